@@ -34,7 +34,6 @@ import io.novakms.message.SnapshotRequest;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Hex;
 import io.novakms.model.Scheduler;
-import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
 import io.novakms.node.ClockSkewMonitor;
 import io.novakms.node.Gate;
@@ -189,6 +188,7 @@ public class NodeGraph implements AutoCloseable {
   private final CreateOnlyKeys once;
   private final SnapshotPull pull;
   private final SnapshotOnDemand snapshots;
+  private final RefusedRecords refused;
   private final ReceivedRecords repaired;
   private final Repair repair;
   private final StaleData stale;
@@ -268,7 +268,13 @@ public class NodeGraph implements AutoCloseable {
         new RegisteredApps(
             substitutes.register(chain), config.chain().timeout(), ticker, scheduler);
     this.intake =
-        new RecordIntake(store, values, config.store(), clock, registered::of, log::awaitDurable);
+        new RecordIntake(
+            store,
+            values,
+            config.store(),
+            clock,
+            registered::of,
+            substitutes.durable(log::awaitDurable));
 
     Eip191 signatures = new Eip191(crypto);
     KmsConfig.Auth auth = config.auth();
@@ -328,7 +334,7 @@ public class NodeGraph implements AutoCloseable {
             ticker,
             catchUp);
     this.gate = new Gate(clock, ticker, config.store().maxClockSkew());
-    RefusedRecords refused = new RefusedRecords(config.store().maxClockSkew(), clock, ticker);
+    this.refused = new RefusedRecords(config.store().maxClockSkew(), clock, ticker);
     this.repaired = new ReceivedRecords(intake, refused);
     this.repair = new Repair(context, repaired, store.feed(), health::of, gate::openings);
     this.push = new DeltaPush(context, store.feed(), health, clock, world.random());
@@ -345,7 +351,6 @@ public class NodeGraph implements AutoCloseable {
     this.claims = new ClaimedWrites(keptClaims, writes, disk.isPresent(), config.writes());
     this.once = new CreateOnlyKeys(config.writes(), claims);
     writes.heed(claims);
-    this.sync = new SyncService(substitutes.handlers(handlers()));
     this.legacy =
         new LegacyMembers(
             peers::current,
@@ -360,6 +365,7 @@ public class NodeGraph implements AutoCloseable {
     this.pull =
         new SnapshotPull(context, intake, secret::status, config.tick().timeout().dividedBy(2));
     this.snapshots = new SnapshotOnDemand(context, intake);
+    this.sync = new SyncService(substitutes.handlers(handlers()));
     this.stale =
         new StaleData(
             new StaleData.Parts(store, journal, pull, catchUp, health::of),
@@ -445,10 +451,10 @@ public class NodeGraph implements AutoCloseable {
         new SnapshotHandler(
             store.feed(),
             Payload.onePiece(config.sync().maxPayloadBytes(), config.inEnclave()),
-            hash -> isComplete(hash),
+            pull::isComplete,
             clock),
         SnapshotPageRequest.TYPE,
-        new SnapshotPageHandler(store.feed(), config.sync(), hash -> isComplete(hash), catchUp),
+        new SnapshotPageHandler(store.feed(), config.sync(), pull::isComplete, catchUp),
         RepairRequest.TYPE,
         new RepairHandler(repaired, store.feed(), config.sync(), repair::equal, catchUp),
         LookupRequest.TYPE,
@@ -456,10 +462,6 @@ public class NodeGraph implements AutoCloseable {
             store,
             catchUp,
             Payload.batch(config.sync().batchSize(), config.sync().maxPayloadBytes())));
-  }
-
-  private boolean isComplete(SecretHash hash) {
-    return pull.isComplete(hash);
   }
 
   private NodeTick tick(SecretListener custodians) {
@@ -572,6 +574,20 @@ public class NodeGraph implements AutoCloseable {
   /** The node's identity. */
   public Tee tee() {
     return tee;
+  }
+
+  /** The parts of replication that no entry uses, for tests that run them step by step. */
+  public record Replication(
+      RecordIntake intake,
+      SnapshotPull pull,
+      SnapshotOnDemand snapshots,
+      LegacyMembers legacy,
+      ReceivedRecords repaired,
+      RefusedRecords refused) {}
+
+  /** This node's inner parts of replication. */
+  public Replication replication() {
+    return new Replication(intake, pull, snapshots, legacy, repaired, refused);
   }
 
   /** Wall time. */

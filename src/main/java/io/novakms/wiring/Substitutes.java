@@ -31,6 +31,11 @@ public interface Substitutes {
     return real;
   }
 
+  /** What waits until the records of peers are on the disk. */
+  default Runnable durable(Runnable real) {
+    return real;
+  }
+
   /** What is done at each tick. */
   default Heartbeat.Work ticks(Heartbeat.Work real) {
     return real;

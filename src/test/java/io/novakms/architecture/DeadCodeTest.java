@@ -33,6 +33,8 @@ class DeadCodeTest {
           "sync.SyncRequest.<init>(VerifiedSecret, Wallet, JsonNode, JsonNode, Optional, LongConsumer)",
           "wiring.NodeGraph.config()",
           "wiring.NodeGraph.secret()",
+          "wiring.NodeGraph.replication()",
+          "wiring.NodeGraph$Replication.<init>(RecordIntake, SnapshotPull, SnapshotOnDemand, LegacyMembers, ReceivedRecords, RefusedRecords)",
           "wiring.server.ExecutorScheduler.<init>(Executor)",
           // That memory is bounded and given back.
           "auth.RateLimiter.clients()",
@@ -50,8 +52,6 @@ class DeadCodeTest {
           "crypto.StrictJson.object(String)",
           "secret.custody.CustodianKey.publicKey()",
           "store.DataRecord.tombstone(String, VectorClock, long)",
-          // What a node says that has loaded its whole journal.
-          "quorum.CatchUp.resumed(SecretHash)",
           // A store of whatever secret, and what an app of it takes.
           "store.AppUsage.bytes()",
           "store.DataStore.delete(AppId, String)",

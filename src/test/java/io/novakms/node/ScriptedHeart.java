@@ -111,6 +111,13 @@ public final class ScriptedHeart {
     awaits = false;
   }
 
+  /** Closes {@code gate} and opens it again, without a tick. */
+  public static void reopen(Gate gate, VerifiedSecret secret, long leaseEnd) {
+    Gate.Control control = gate.takeControl();
+    control.close(Reason.NOT_REGISTERED, "the test says so");
+    control.open(secret, leaseEnd);
+  }
+
   private TickReport tick(long number, Gate.Control control) {
     Instant startedAt = clock.instant();
     mostAtOnce.accumulateAndGet(running.incrementAndGet(), Math::max);

@@ -13,15 +13,14 @@ import io.novakms.model.NotReady;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
-import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.Probe;
-import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
+import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
@@ -59,6 +58,7 @@ class StaleDataTest {
 
   @BeforeEach
   void allHoldAValue() throws Exception {
+    c.restartWithoutSnapshot(Origin.SEEDED);
     stale = fresh();
     c.pull.prepare(SECRET);
     a.put(APP, "deleted", "1");
@@ -259,7 +259,7 @@ class StaleDataTest {
     a.serving = false;
     b.serving = false;
     fillDisk();
-    c.restart();
+    c.restartWithoutSnapshot(Origin.SEEDED);
     stale = fresh();
 
     assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
@@ -476,17 +476,11 @@ class StaleDataTest {
   }
 
   private PeerSet registered(Replica self, Instant at) {
-    PeerCache cache =
-        new PeerCache(
-            () -> self.wallet,
-            Members.KMS,
-            new UrlPolicy(true, true),
-            cluster.time,
-            cluster.time,
-            RETENTION);
-    return cache.refresh(
-        Members.snapshot(
-            1, Optional.empty(), member(self.wallet, at), member(a.wallet, Instant.EPOCH)));
+    return self.graph
+        .peers()
+        .refresh(
+            Members.snapshot(
+                1, Optional.empty(), member(self.wallet, at), member(a.wallet, Instant.EPOCH)));
   }
 
   private static Member member(Wallet wallet, Instant at) {

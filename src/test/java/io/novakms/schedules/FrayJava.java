@@ -24,7 +24,6 @@ final class FrayJava {
   static final Path DIRECTORY = Path.of("target", "fray").toAbsolutePath();
   private static final Path MODULES = DIRECTORY.resolve("modules");
   private static final Path AGENT = DIRECTORY.resolve("agent").resolve("libjvmti.so");
-  private static final Path MADE = DIRECTORY.resolve("java");
   private static final List<String> JDK_MODULES =
       List.of(
           "java.instrument",
@@ -34,7 +33,12 @@ final class FrayJava {
           "java.net.http",
           "java.sql",
           "jdk.management",
-          "jdk.unsupported");
+          "jdk.unsupported",
+          "jdk.zipfs");
+
+  /** Named by its modules, so that a copy with others is not used. */
+  private static final Path MADE =
+      DIRECTORY.resolve("java-" + Integer.toHexString(JDK_MODULES.hashCode()));
 
   private FrayJava() {}
 

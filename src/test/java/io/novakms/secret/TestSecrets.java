@@ -1,7 +1,9 @@
 package io.novakms.secret;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.testing.Members;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** Secrets for tests of other rooms, which can't verify one themselves. */
 public final class TestSecrets {
@@ -27,5 +29,15 @@ public final class TestSecrets {
   /** {@code secret}, as if the chain had shown its hash. */
   public static VerifiedSecret verified(MasterSecret secret) {
     return new VerifiedSecret(secret, secret.hash());
+  }
+
+  /** Has {@code holder} hold {@code secret}, as one that it made. */
+  public static void generated(MasterSecretHolder holder, MasterSecret secret) {
+    holder.propose(Optional::empty, () -> secret);
+  }
+
+  /** Has {@code holder} hold {@code secret}, as one that it fetched. */
+  public static void synced(MasterSecretHolder holder, MasterSecret secret) {
+    holder.synced(secret, Members.peer(Members.wallet(9), Members.KEY, "https://giver.example"));
   }
 }

@@ -5,6 +5,7 @@ import io.novakms.devnet.AttestationAuthority;
 import io.novakms.devnet.CapsuleAttestation;
 import io.novakms.devnet.EnclaveImage;
 import io.novakms.tee.TeeIdentity;
+import io.novakms.testing.TestSettings;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,25 +50,14 @@ final class SimulatedEnclaves {
   static KmsConfig demanding(KmsConfig config) {
     KmsConfig.Secret secret = config.secret();
     KmsConfig.PeerAttestation policy = secret.attestation();
-    return new KmsConfig(
-        config.inEnclave(),
-        config.instanceUrl(),
-        config.dataDir(),
-        config.chain(),
-        config.tee(),
+    return TestSettings.replacing(
+        config,
         new KmsConfig.Secret(
             secret.seed(),
             secret.generate(),
             secret.custody(),
             new KmsConfig.PeerAttestation(true, policy.images(), policy.signer(), policy.root())),
-        config.tick(),
-        config.egress(),
-        config.peers(),
-        config.writes(),
         config.sync(),
-        config.store(),
-        config.auth(),
-        config.http(),
-        config.metrics());
+        config.store());
   }
 }

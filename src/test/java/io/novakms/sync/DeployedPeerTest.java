@@ -7,13 +7,12 @@ import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
-import io.novakms.registry.RegisteredApps.Standing;
+import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.testing.DeployedNode;
 import io.novakms.testing.Members;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,7 +141,7 @@ class DeployedPeerTest {
     cluster.pass(TICK);
     assertThat(a.get(APP, "k")).isNull();
 
-    a.openings++;
+    a.reopen();
     cluster.pass(TICK);
 
     assertThat(a.get(APP, "k")).isEqualTo("1");
@@ -193,7 +192,7 @@ class DeployedPeerTest {
   @Test
   void pullThatFailsIsTriedAgain() {
     cluster.network.set(a, host, Weather.HANG);
-    a.openings++;
+    a.reopen();
     deployed.put(APP, "k", "1");
     deployed.push(a.wallet, body -> false);
     cluster.pass(Duration.ofSeconds(30));
@@ -207,7 +206,7 @@ class DeployedPeerTest {
   @Test
   void pullThatHangsIsGivenUpAfterTwiceTheTimeOfARequest() {
     cluster.network.set(a, host, Weather.HANG);
-    a.openings++;
+    a.reopen();
     cluster.tick(a);
     cluster.network.allFine();
     deployed.put(APP, "k", "1");
@@ -224,15 +223,13 @@ class DeployedPeerTest {
 
   @Test
   void snapshotOfAppsThatTheRegistryDidNotTellOfIsPulledAgainSoon() {
-    a.apps =
-        (apps, member) ->
-            apps.stream().collect(Collectors.toMap(app -> app, app -> Standing.UNKNOWN));
+    a.registryAnswers = false;
     deployed.put(APP, "k", "1");
     deployed.push(a.wallet, body -> false);
     deployed.push(b.wallet, body -> false);
-    a.openings++;
+    a.reopen();
     cluster.pass(TICK);
-    a.apps = Replica.ALL_APPS;
+    a.registryAnswers = true;
 
     cluster.pass(Duration.ofMinutes(1));
 
@@ -242,7 +239,7 @@ class DeployedPeerTest {
   @Test
   void nodesOfThisKindAreNotPulledFrom() {
     cluster.network.sent.clear();
-    a.openings++;
+    a.reopen();
     cluster.pass(Duration.ofHours(3), Duration.ofSeconds(30));
 
     assertThat(cluster.network.sent)
@@ -273,7 +270,7 @@ class DeployedPeerTest {
     deployed.put(APP, "k", "x".repeat(40_000));
     cluster.members.clear();
     Replica joining = cluster.add(new KmsConfig.Sync(Replica.INTERVAL, 500, 64 << 10, false));
-    joining.complete = false;
+    joining.restartWithoutSnapshot(Origin.SEEDED);
 
     Optional<NotReady> missing = joining.pull.missing(SECRET, cluster.peersOf(joining));
 
@@ -295,6 +292,7 @@ class DeployedPeerTest {
     deployed.put(APP, "k", "x".repeat(40_000));
     cluster.members.clear();
     Replica joining = cluster.add(new KmsConfig.Sync(Replica.INTERVAL, 500, 64 << 10, true));
+    joining.restartWithoutSnapshot(Origin.SEEDED);
 
     assertThat(joining.pull.missing(SECRET, cluster.peersOf(joining))).isEmpty();
   }

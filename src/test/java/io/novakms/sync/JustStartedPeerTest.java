@@ -37,7 +37,7 @@ class JustStartedPeerTest {
     cluster.legacy.add(late);
     cluster.pass(TICK.multipliedBy(3));
     cluster.replicas.forEach(r -> assertThat(r.catchUp.status().isCaughtUp()).isTrue());
-    assertThat(node.health.of(late).orElseThrow().status()).isEmpty();
+    assertThat(node.graph.health().of(late).orElseThrow().status()).isEmpty();
   }
 
   private FormerNode former(Wallet wallet) {

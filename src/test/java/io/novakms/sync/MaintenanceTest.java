@@ -46,13 +46,14 @@ class MaintenanceTest {
   private final Maintenance maintenance = maintenance(cluster.time);
 
   private Maintenance maintenance(Ticker ticker) {
+    cluster.peersOf(a);
     return new Maintenance(
         heart.gate(),
         heart.heartbeat(),
-        cluster.peerCacheOf(a),
+        a.graph.peers(),
         a.push,
         WriteConcern.MAJORITY,
-        a.snapshots,
+        a.graph.replication().snapshots(),
         new ExecutorScheduler(Runnable::run),
         ticker);
   }

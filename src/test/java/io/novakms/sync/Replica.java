@@ -6,27 +6,21 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StoredValues;
 import io.novakms.crypto.SyncMac;
-import io.novakms.message.DeltaRequest;
-import io.novakms.message.LookupRequest;
-import io.novakms.message.RepairRequest;
-import io.novakms.message.SnapshotPageRequest;
-import io.novakms.message.SnapshotRequest;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
-import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.node.ScriptedHeart;
 import io.novakms.peer.PeerDetails;
-import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.PeerTransport;
 import io.novakms.quorum.CatchUp;
-import io.novakms.quorum.KnownIncarnations;
+import io.novakms.registry.RegisteredApps;
 import io.novakms.registry.RegisteredApps.Standing;
-import io.novakms.secret.SecretStatus;
+import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.BatchLimit;
@@ -34,40 +28,32 @@ import io.novakms.store.Change;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
-import io.novakms.store.StoreLimits;
-import io.novakms.sync.legacy.LegacyMembers;
-import io.novakms.sync.legacy.LegacyPull;
-import io.novakms.sync.legacy.SnapshotHandler;
-import io.novakms.sync.lookup.AbsentReads;
-import io.novakms.sync.lookup.LookupHandler;
-import io.novakms.sync.lookup.LookupListener;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
-import io.novakms.sync.repair.ReceivedRecords;
-import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.Repair;
-import io.novakms.sync.repair.RepairHandler;
-import io.novakms.sync.snapshot.SnapshotOnDemand;
-import io.novakms.sync.snapshot.SnapshotPageHandler;
 import io.novakms.sync.snapshot.SnapshotPull;
+import io.novakms.tee.Tee;
+import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
-import io.novakms.wiring.server.ExecutorScheduler;
+import io.novakms.testing.Members;
+import io.novakms.testing.OfflineWorld;
+import io.novakms.testing.TestSettings;
+import io.novakms.wiring.NodeGraph;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
-/** One node as far as replication goes: a store, the handlers, and what runs in the tick. */
+/**
+ * A {@link NodeGraph} on a {@link FakeNetwork}. A test runs the replication of its ticks step by
+ * step, and says what its status and its gate show to peers.
+ */
 public final class Replica implements FakeNetwork.Host {
   public static final VerifiedSecret SECRET = TestSecrets.verified(1);
   public static final StoredValues VALUES = new StoredValues(CryptoProviders.available());
@@ -84,8 +70,21 @@ public final class Replica implements FakeNetwork.Host {
       (apps, member) ->
           apps.stream().collect(Collectors.toMap(app -> app, app -> Standing.REGISTERED));
 
-  /** What the registry says of apps to this replica. */
-  public RecordIntake.Apps apps = ALL_APPS;
+  /** Read once: that takes longer than to build a node. */
+  private static final KmsConfig CONFIG =
+      TestSettings.with(
+          Map.of(
+              "MASTER_SECRET_HEX",
+              "01".repeat(32),
+              "KMS_WRITE_TIMEOUT_MS",
+              "100",
+              "PEER_REQUEST_TIMEOUT_SECONDS",
+              Long.toString(REQUEST_TIME.toSeconds()),
+              "PEER_CACHE_TTL_SECONDS",
+              Long.toString(PROBE_LIFE.toSeconds())));
+
+  /** Whether the registry answers it; if so, it has every app. */
+  public boolean registryAnswers = true;
 
   /** What a replica is built with; each test changes what it is about. */
   public record Setup(
@@ -101,9 +100,6 @@ public final class Replica implements FakeNetwork.Host {
 
   public final Wallet wallet;
   public final SkewedClock clock;
-
-  /** How many of the probes that repair asks for next it does not see yet. */
-  public int hiddenProbes;
 
   private final Setup setup;
 
@@ -128,12 +124,6 @@ public final class Replica implements FakeNetwork.Host {
   /** Whether its secret is verified, so that it lets peers in while its gate is closed. */
   public boolean verified;
 
-  /** Whether it has all data, so that it gives snapshots. */
-  public boolean complete = true;
-
-  /** How often its gate has opened. */
-  public long openings = 1;
-
   /** Whether its operator drained it: it serves other nodes only. */
   public boolean drained;
 
@@ -143,118 +133,72 @@ public final class Replica implements FakeNetwork.Host {
   /** Whether it compares digests. */
   public boolean compares = true;
 
-  /** Where its secret came from. */
-  public SecretStatus origin = new SecretStatus(SecretStatus.Origin.SEEDED);
-
+  public NodeGraph graph;
   public DataStore store;
-  public KnownIncarnations incarnations;
   public CatchUp catchUp;
-  public AbsentReads absent;
-
-  /** How its lookups went. */
-  public final List<LookupListener.Result> lookedUp = new CopyOnWriteArrayList<>();
-
-  private final LookupListener lookups =
-      new LookupListener() {
-        @Override
-        public void ended(Result result, Duration waited) {
-          lookedUp.add(result);
-        }
-
-        @Override
-        public void asked(int keys) {}
-      };
-
-  public PeerSet peers;
-  public PeerHealthMonitor health;
   public DeltaPush push;
   public SnapshotPull pull;
-  public SnapshotOnDemand snapshots;
-  public LegacyMembers legacy;
-  public RefusedRecords refused;
-  public ReceivedRecords received;
   public Repair repair;
-  private SyncService service;
 
   public Replica(Wallet wallet, Setup setup) {
     this.wallet = wallet;
     this.setup = setup;
     this.clock = new SkewedClock(setup.time());
     start();
+    openAlone();
     setup.network().add(this);
   }
 
-  /** A new process with nothing in its memory. */
+  /** A new process with nothing in its memory, which needs no snapshot. */
   public void restart() {
+    restartWithoutSnapshot(Origin.SEEDED);
+    openAlone();
+  }
+
+  /** A new process that has its secret from {@code origin}, and has yet to pull a snapshot. */
+  public void restartWithoutSnapshot(Origin origin) {
     push.stop();
     repair.stop();
     start();
+    switch (origin) {
+      case SEEDED -> {}
+      case GENERATED -> TestSecrets.generated(graph.secret(), secret.secret());
+      case SYNCED -> TestSecrets.synced(graph.secret(), secret.secret());
+      default -> throw new IllegalArgumentException("no replica's secret is " + origin);
+    }
   }
 
   private void start() {
-    Ticker ticker = setup.time();
-    store = new DataStore(wallet, StoreLimits.of(setup.limits()), clock, new SecureRandom());
-    incarnations =
-        new KnownIncarnations(
-            () -> wallet, store.feed()::epoch, other -> !other.equals(wallet), clock);
-    catchUp = new CatchUp(incarnations);
-    catchUp.begin(secret.hash(), true, false);
-    RecordIntake intake =
-        new RecordIntake(
-            store,
-            VALUES,
-            setup.limits(),
-            clock,
-            (named, member) -> apps.of(named, member),
-            () -> disk.run());
-    refused = new RefusedRecords(SKEW, clock, ticker);
-    received = new ReceivedRecords(intake, refused);
-    service =
-        new SyncService(
-            Map.of(
-                DeltaRequest.TYPE,
-                new DeltaHandler(intake, store, incarnations),
-                SnapshotRequest.TYPE,
-                new SnapshotHandler(
-                    store.feed(), setup.settings().maxPayloadBytes(), hash -> complete, clock),
-                SnapshotPageRequest.TYPE,
-                new SnapshotPageHandler(store.feed(), setup.settings(), hash -> complete, catchUp),
-                LookupRequest.TYPE,
-                new LookupHandler(
-                    store, catchUp, Payload.batch(500, setup.settings().maxPayloadBytes())),
-                RepairRequest.TYPE,
-                new RepairHandler(
-                    received,
-                    store.feed(),
-                    setup.settings(),
-                    (peer, head, isCaughtUp) -> repair.equal(peer, head, isCaughtUp),
-                    catchUp)));
-    PeerTransport transport = setup.network().from(wallet);
-    Scheduler scheduler = new ExecutorScheduler(setup.executor());
-    health =
-        new PeerHealthMonitor(
-            transport, setup.executor(), ticker, (Clock) setup.time(), PROBE_LIFE, 64);
-    SyncContext context =
-        new SyncContext(
-            () -> wallet, transport, setup.settings(), REQUEST_TIME, scheduler, ticker, catchUp);
-    push = new DeltaPush(context, store.feed(), health, setup.time(), new Random());
-    pull = new SnapshotPull(context, intake, () -> origin, REQUEST_TIME);
-    legacy =
-        new LegacyMembers(
-            () -> peers,
-            health,
-            catchUp,
-            new LegacyPull(
-                context, intake, health::of, () -> openings, store::values, push::deliver));
-    absent = new AbsentReads(context, store, legacy, intake, Duration.ofMillis(100), lookups);
-    repair =
-        new Repair(
-            context,
-            received,
-            store.feed(),
-            peer -> hiddenProbes-- > 0 ? Optional.empty() : health.of(peer),
-            () -> openings);
-    snapshots = new SnapshotOnDemand(context, intake);
+    KmsConfig config =
+        TestSettings.replacing(CONFIG, CONFIG.secret(), setup.settings(), setup.limits());
+    graph = new NodeGraph(config, new ReplicaWorld());
+    store = graph.store();
+    catchUp = graph.catchUp();
+    push = graph.push();
+    pull = graph.replication().pull();
+    repair = graph.repair();
+  }
+
+  private void openAlone() {
+    pull.missing(secret, Members.peers());
+    reopen();
+  }
+
+  /** Its gate opens once more. */
+  public void reopen() {
+    ScriptedHeart.reopen(graph.gate(), secret, setup.time().nanos() + INTERVAL.toNanos());
+  }
+
+  /** For a part of this replica that a test builds itself, to run it on {@code scheduler}. */
+  public SyncContext context(Scheduler scheduler) {
+    return new SyncContext(
+        () -> wallet,
+        setup.network().from(wallet),
+        setup.settings(),
+        REQUEST_TIME,
+        scheduler,
+        setup.time(),
+        catchUp);
   }
 
   /** The last step of a tick. */
@@ -262,14 +206,13 @@ public final class Replica implements FakeNetwork.Host {
     know(members);
     store.collect();
     push.push(secret, members);
-    legacy.pull(secret, members);
+    graph.replication().legacy().pull(secret, members);
     repair.run(secret, members);
   }
 
   /** What the first step of a tick finds. */
   public void know(PeerSet members) {
-    peers = members;
-    legacy.classify(members);
+    graph.replication().legacy().classify(members);
   }
 
   public DataRecord put(AppId app, String key, String value) {
@@ -294,7 +237,7 @@ public final class Replica implements FakeNetwork.Host {
    * @throws io.novakms.sync.lookup.UndecidedException where nobody can tell
    */
   public Optional<String> find(AppId app, String key) {
-    return absent.find(secret, app, key).map(found -> plain(app, found));
+    return graph.absent().find(secret, app, key).map(found -> plain(app, found));
   }
 
   private String plain(AppId app, DataRecord record) {
@@ -349,7 +292,8 @@ public final class Replica implements FakeNetwork.Host {
 
   private PeerDetails details() {
     return new PeerDetails(
-        Optional.of(Reason.AWAITING_SNAPSHOT.code()).filter(code -> !serving && !complete),
+        Optional.of(Reason.AWAITING_SNAPSHOT.code())
+            .filter(code -> !serving && !pull.isComplete(secret.hash())),
         Optional.empty(),
         OptionalLong.empty(),
         Optional.empty(),
@@ -373,8 +317,36 @@ public final class Replica implements FakeNetwork.Host {
     }
     onAnswer.run();
     ObjectNode envelope = JsonNodeFactory.instance.objectNode().put("nonce", "00");
-    return service.answer(
-        new SyncRequest(
-            secret, from, envelope, inner, Optional.of(mac.sign(envelope)), responseMemory));
+    return graph
+        .sync()
+        .answer(
+            new SyncRequest(
+                secret, from, envelope, inner, Optional.of(mac.sign(envelope)), responseMemory));
+  }
+
+  private final class ReplicaWorld extends OfflineWorld {
+    ReplicaWorld() {
+      super(Replica.this.clock, setup.time(), setup.executor());
+    }
+
+    @Override
+    public Tee tee(KmsConfig config, CryptoProviders crypto) {
+      return new FakeTee(wallet, Members.KEY);
+    }
+
+    @Override
+    public PeerTransport peers(PeerTransport real) {
+      return setup.network().from(wallet);
+    }
+
+    @Override
+    public RegisteredApps.Register register(RegisteredApps.Register real) {
+      return apps -> registryAnswers ? super.register(real).registered(apps) : Map.of();
+    }
+
+    @Override
+    public Runnable durable(Runnable real) {
+      return () -> disk.run();
+    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
+import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
 import java.time.Duration;
@@ -206,7 +207,7 @@ class ReplicationTest {
       quick.pass(moment.multipliedBy(2), moment);
       assertThat(ahead.get(APP, "shared")).isEqualTo("before " + round);
 
-      node.restart();
+      node.restartWithoutSnapshot(Origin.SEEDED);
       assertThat(node.pull.missing(node.secret, quick.peersOf(node))).isEmpty();
       node.put(APP, "shared", "after " + round);
       node.put(APP, "after-" + round, "1");

@@ -29,7 +29,6 @@ class SecretChangeTest {
   @BeforeEach
   void allHoldTheSame() {
     a.put(APP, "old", "1");
-    cluster.replicas.forEach(replica -> assertThat(catchUp(replica)).isEmpty());
     cluster.settle();
     assertThat(c.get(APP, "old")).isEqualTo("1");
   }

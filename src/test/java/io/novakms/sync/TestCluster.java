@@ -3,13 +3,10 @@ package io.novakms.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
-import io.novakms.peer.UrlPolicy;
+import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
@@ -26,8 +23,6 @@ import java.util.stream.Stream;
 
 /** Replicas that know each other, over a network in memory, in a time of their own. */
 public final class TestCluster {
-  private static final TeePublicKey KEY =
-      new P384(CryptoProviders.available()).generate().publicKey();
 
   public final ManualTime time = new ManualTime();
   public final FakeNetwork network = new FakeNetwork();
@@ -45,7 +40,7 @@ public final class TestCluster {
 
   private final Map<Wallet, String> urls = new HashMap<>();
   private final Replica.Setup setup;
-  private final Map<Replica, PeerSet> peerSets = new HashMap<>();
+  private final Map<PeerCache, PeerSet> peerSets = new HashMap<>();
   private List<Object> membersThen = List.of();
 
   public TestCluster(int size) {
@@ -99,7 +94,7 @@ public final class TestCluster {
     urls.put(replica.wallet, url == null ? "" : url);
   }
 
-  /** The members but {@code self}, as its peers. */
+  /** The members but {@code self}, as its peers; it has read the chain by then. */
   public PeerSet peersOf(Replica self) {
     List<Object> now = new ArrayList<>(members);
     now.addAll(legacy);
@@ -109,33 +104,21 @@ public final class TestCluster {
       membersThen = now;
       peerSets.clear();
     }
-    return peerSets.computeIfAbsent(self, this::freshPeersOf);
+    return peerSets.computeIfAbsent(self.graph.peers(), cache -> cache.refresh(chain()));
   }
 
-  private PeerSet freshPeersOf(Replica self) {
-    return peerCacheOf(self).current();
-  }
-
-  /** What {@code self} knows of the members as they are now. */
-  public PeerCache peerCacheOf(Replica self) {
-    PeerCache cache =
-        new PeerCache(
-            () -> self.wallet,
-            Members.KMS,
-            new UrlPolicy(true, true),
-            time,
-            time,
-            Duration.ofDays(1));
-    cache.refresh(
-        Members.snapshot(
-            1,
-            Optional.empty(),
-            Map.of(),
-            unknown,
-            Stream.concat(members.stream().map(m -> m.wallet), legacy.stream())
-                .map(m -> Members.member(m, KEY, urls.getOrDefault(m, "https://" + m + ".example")))
-                .toArray(Member[]::new)));
-    return cache;
+  private ChainSnapshot chain() {
+    return Members.snapshot(
+        1,
+        Optional.empty(),
+        Map.of(),
+        unknown,
+        Stream.concat(members.stream().map(m -> m.wallet), legacy.stream())
+            .map(
+                m ->
+                    Members.member(
+                        m, Members.KEY, urls.getOrDefault(m, "https://" + m + ".example")))
+            .toArray(Member[]::new));
   }
 
   /** As a cluster whose nodes don't compare digests, for what is about pushes alone. */

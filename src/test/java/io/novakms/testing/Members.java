@@ -1,5 +1,7 @@
 package io.novakms.testing;
 
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.P384;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
@@ -27,6 +29,10 @@ import java.util.stream.Collectors;
 public final class Members {
   /** The app that the members run. */
   public static final AppId KMS = AppId.of(1);
+
+  /** A key for members to which nothing is sealed. */
+  public static final TeePublicKey KEY =
+      new P384(CryptoProviders.available()).generate().publicKey();
 
   private Members() {}
 

@@ -183,26 +183,15 @@ public final class TestNode {
   /** The same settings, with {@code secret} as the seed. */
   static KmsConfig seeded(KmsConfig config, VerifiedSecret secret) {
     String seed = Hex.encode(InsecureSecretAccess.bytes(secret.secret()));
-    return new KmsConfig(
-        config.inEnclave(),
-        config.instanceUrl(),
-        config.dataDir(),
-        config.chain(),
-        config.tee(),
+    return TestSettings.replacing(
+        config,
         new KmsConfig.Secret(
             Optional.of(new SensitiveText(seed)),
             false,
             config.secret().custody(),
             config.secret().attestation()),
-        config.tick(),
-        config.egress(),
-        config.peers(),
-        config.writes(),
         config.sync(),
-        config.store(),
-        config.auth(),
-        config.http(),
-        config.metrics());
+        config.store());
   }
 
   /** Sets the membership to this node and {@code others}. */

@@ -44,4 +44,25 @@ public final class TestSettings {
       throw new UncheckedIOException(e);
     }
   }
+
+  /** {@code config} with other parts, which need not be what settings could say. */
+  public static KmsConfig replacing(
+      KmsConfig config, KmsConfig.Secret secret, KmsConfig.Sync sync, KmsConfig.Store store) {
+    return new KmsConfig(
+        config.inEnclave(),
+        config.instanceUrl(),
+        config.dataDir(),
+        config.chain(),
+        config.tee(),
+        secret,
+        config.tick(),
+        config.egress(),
+        config.peers(),
+        config.writes(),
+        sync,
+        store,
+        config.auth(),
+        config.http(),
+        config.metrics());
+  }
 }

@@ -1,33 +1,22 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.journal.Disk;
-import io.novakms.journal.FileDisk;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.message.SyncJson;
 import io.novakms.model.KmsException;
-import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.node.Heartbeat;
 import io.novakms.node.ScriptedHeart;
 import io.novakms.peer.Peer;
-import io.novakms.peer.PeerException;
-import io.novakms.peer.PeerException.Fault;
-import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.registry.AppCaller;
 import io.novakms.registry.AppDirectory;
-import io.novakms.registry.RegisteredApps;
-import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.store.ChangeFeed;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncHandler;
@@ -36,21 +25,9 @@ import io.novakms.sync.legacy.SnapshotHandler;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
-import io.novakms.wiring.Substitutes;
-import io.novakms.wiring.World;
-import io.novakms.wiring.server.ExecutorScheduler;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,21 +35,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
-import java.util.stream.Collectors;
 
 /**
- * A world without network, but for the id of its chain: the keys are real, and a test says what
- * time it is, what the registry and the peers answer, and what ticks do. Requests of the type
- * {@code echo} are answered with the text that they sent, and {@code snapshot_request} with what is
- * stored.
+ * A world for tests of entries: the keys are real, and a test says what time it is, what the
+ * registry and the peers answer, and what ticks do. Requests of the type {@code echo} are answered
+ * with the text that they sent, and {@code snapshot_request} with what is stored.
  */
-public final class TestWorld implements World, Substitutes {
-  private final Clock clock;
-  private final Ticker ticker;
-  private final Scheduler scheduler;
-  private final SecureRandom random = new SecureRandom();
-
+public final class TestWorld extends OfflineWorld {
   /** The TEE, which fails when a test says so. */
   public final FailingTee tee;
 
@@ -99,55 +68,10 @@ public final class TestWorld implements World, Substitutes {
 
   /** A world with new keys, in which ticks close the gate. */
   public TestWorld(KmsConfig config, Clock clock, Ticker ticker, Executor executor) {
+    super(clock, ticker, executor);
     CryptoProviders crypto = CryptoProviders.available();
-    this.clock = clock;
-    this.ticker = ticker;
-    this.scheduler = new ExecutorScheduler(executor);
     this.tee = new FailingTee(new KeystoreTee(TeeKeys.generate(crypto), crypto));
     this.heart = new ScriptedHeart(config.tick(), clock, ticker);
-  }
-
-  @Override
-  public Clock clock() {
-    return clock;
-  }
-
-  @Override
-  public Ticker ticker() {
-    return ticker;
-  }
-
-  @Override
-  public Scheduler scheduler() {
-    return scheduler;
-  }
-
-  @Override
-  public SecureRandom random() {
-    return random;
-  }
-
-  @Override
-  public Optional<Disk> disk(KmsConfig config) {
-    return config.dataDir().map(TestWorld::directory);
-  }
-
-  private static Disk directory(Path path) {
-    try {
-      return new FileDisk(path);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  @Override
-  public RpcTransport.Factory chain() {
-    return (url, timeout, maxAnswerBytes) -> new NoChain();
-  }
-
-  @Override
-  public PeerHttp.Factory peers() {
-    return (settings, policy) -> new NoNetwork();
   }
 
   @Override
@@ -156,18 +80,8 @@ public final class TestWorld implements World, Substitutes {
   }
 
   @Override
-  public Substitutes substitutes() {
-    return this;
-  }
-
-  @Override
   public AppDirectory apps(AppDirectory real) {
     return this::find;
-  }
-
-  @Override
-  public RegisteredApps.Register register(RegisteredApps.Register real) {
-    return apps -> apps.stream().collect(Collectors.toMap(app -> app, app -> true));
   }
 
   @Override
@@ -185,7 +99,7 @@ public final class TestWorld implements World, Substitutes {
    */
   void giveSnapshotsOf(ChangeFeed feed, KmsConfig config) {
     long most = Payload.onePiece(config.sync().maxPayloadBytes(), config.inEnclave());
-    snapshots = new SnapshotHandler(feed, most, hash -> true, clock);
+    snapshots = new SnapshotHandler(feed, most, hash -> true, clock());
   }
 
   @Override
@@ -224,40 +138,6 @@ public final class TestWorld implements World, Substitutes {
               throw new KmsException(KmsException.Kind.FORBIDDEN, "this wallet may not call");
             })
         .get();
-  }
-
-  /** Tells its id, 31337, and nothing else. */
-  private static final class NoChain implements RpcTransport {
-    @Override
-    public InputStream post(String json) throws IOException {
-      ArrayNode answers = JsonNodeFactory.instance.arrayNode();
-      for (JsonNode call : new ObjectMapper().readTree(json)) {
-        if (!call.path("method").asText().equals("eth_chainId")) {
-          throw new IOException("there is no chain in this test");
-        }
-        answers.addObject().put("jsonrpc", "2.0").put("result", "0x7a69").set("id", call.get("id"));
-      }
-      return new ByteArrayInputStream(answers.toString().getBytes(StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public void close() {
-      // Nothing is open.
-    }
-  }
-
-  private static final class NoNetwork implements PeerHttp {
-    @Override
-    public CompletableFuture<Answer> send(
-        Request request, Duration time, ToIntFunction<Head> limit) {
-      return CompletableFuture.failedFuture(
-          new PeerException(Fault.UNREACHABLE, "there is no network in this test"));
-    }
-
-    @Override
-    public void close() {
-      // Nothing is open.
-    }
   }
 
   private static ObjectNode ok() {

@@ -3,15 +3,19 @@ package io.novakms.sync.lookup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.lookup.LookupListener.Result;
+import io.novakms.testing.Exposition;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +42,7 @@ class AbsentReadsTest {
   @Test
   void aMajorityThatHasCaughtUpSaysThatThereIsNoValue() {
     assertThat(find(a, "never")).isEmpty();
-    assertThat(a.lookedUp).containsExactly(Result.ABSENT);
+    assertOneLookupEnded(Result.ABSENT);
 
     c.up = false;
     assertThat(find(a, "never")).isEmpty();
@@ -51,7 +55,7 @@ class AbsentReadsTest {
 
     assertThat(find(a, "k")).contains(written);
     assertThat(a.get(APP, "k")).isEqualTo("v");
-    assertThat(a.lookedUp).containsExactly(Result.FOUND);
+    assertOneLookupEnded(Result.FOUND);
   }
 
   @Test
@@ -93,7 +97,7 @@ class AbsentReadsTest {
     assertThatThrownBy(() -> find(a, "never"))
         .isInstanceOf(UndecidedException.class)
         .hasMessageContaining("1 of 3 members vouch");
-    assertThat(a.lookedUp).containsExactly(Result.UNDECIDED);
+    assertOneLookupEnded(Result.UNDECIDED);
 
     c.up = true;
     cluster.time.advance(PeerLookups.RETRY);
@@ -108,7 +112,7 @@ class AbsentReadsTest {
     cluster.network.set(a, c, Weather.HANG);
 
     assertThatThrownBy(() -> find(a, "never")).isInstanceOf(UndecidedException.class);
-    assertThat(a.absent.waiting()).isZero();
+    assertThat(a.graph.absent().waiting()).isZero();
   }
 
   @Test
@@ -195,7 +199,7 @@ class AbsentReadsTest {
   @Test
   void nothingIsKnownBeforeTheMembersAre() {
     a.restart();
-    a.peers = cluster.peersOf(a);
+    cluster.peersOf(a);
 
     assertThatThrownBy(() -> find(a, "never"))
         .isInstanceOf(UndecidedException.class)
@@ -221,12 +225,20 @@ class AbsentReadsTest {
   }
 
   private Optional<DataRecord> find(Replica at, String key) {
-    return at.absent.find(Replica.SECRET, APP, key);
+    return at.graph.absent().find(Replica.SECRET, APP, key);
   }
 
   /** As a read does it. */
   private Optional<DataRecord> held(Replica at, String key) {
     return at.store.get(APP, key).or(() -> find(at, key));
+  }
+
+  private void assertOneLookupEnded(Result result) {
+    byte[] scraped = a.graph.metrics().scrape(ScrapeFormat.TEXT);
+    Exposition metrics = Exposition.text(new String(scraped, StandardCharsets.UTF_8));
+    String lookups = "nova_kms_lookup_duration_seconds_count";
+    assertThat(metrics.sum(lookups)).isOne();
+    assertThat(metrics.value(lookups, "result", result.name().toLowerCase(Locale.ROOT))).isOne();
   }
 
   private void assertCaughtUp(Replica replica) {

@@ -50,6 +50,8 @@ class LookupHandlerTest {
 
   @Test
   void theIncarnationOfWhoAsksIsRemembered() {
+    cluster.replicas.forEach(cluster::peersOf);
+
     asking.restart();
     long incarnation = asking.catchUp.incarnation();
     answer(new BatchLimit(500, 1000, record -> 10), "a");

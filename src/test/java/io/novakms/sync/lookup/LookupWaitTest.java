@@ -9,9 +9,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.secret.TestSecrets;
 import io.novakms.sync.FakeNetwork;
-import io.novakms.sync.RecordIntake;
 import io.novakms.sync.Replica;
-import io.novakms.sync.SyncContext;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
@@ -47,18 +45,10 @@ class LookupWaitTest {
     cluster.pass(Replica.INTERVAL);
     reads =
         new AbsentReads(
-            new SyncContext(
-                () -> a.wallet,
-                cluster.network.from(a.wallet),
-                Replica.SETTINGS,
-                Replica.REQUEST_TIME,
-                new Steps(),
-                cluster.time,
-                a.catchUp),
+            a.context(new Steps()),
             a.store,
-            a.legacy,
-            new RecordIntake(
-                a.store, Replica.VALUES, Replica.LIMITS, a.clock, Replica.ALL_APPS, () -> {}),
+            a.graph.replication().legacy(),
+            a.graph.replication().intake(),
             TIMEOUT,
             new LookupListener() {
               @Override

@@ -201,8 +201,7 @@ class PendingWritesTest {
     cluster.tasks.runAll();
     assertThat(a.push.holders(write)).startsWith("2 of the 3");
 
-    c.incarnations.learn(
-        new IncarnationView(b.wallet, b.incarnations.incarnation() + 1, Incarnations.NONE));
+    c.catchUp.learn(new IncarnationView(b.wallet, b.catchUp.incarnation() + 1, Incarnations.NONE));
     cluster.network.setTo(c, Weather.FINE);
     cluster.time.advance(Backoff.HURRIED);
     write("other", WriteConcern.LOCAL);
@@ -237,14 +236,14 @@ class PendingWritesTest {
   @ParameterizedTest
   @CsvSource({"4, 2", "5, -1", "7, -1"})
   void newerRecordStandsForNoWriteFromBeforeAPromise(long promisedMs, int replicas) {
-    PendingWrite write = new PendingWrite(a.incarnations.own(), WriteConcern.MAJORITY);
+    PendingWrite write = new PendingWrite(a.catchUp.own(), WriteConcern.MAJORITY);
     write.heed();
     VectorClock clock = VectorClock.of(Map.of(a.wallet, 5L));
     write.stored(new DataRecord("k", new byte[] {1}, clock, 5, 0));
     DataRecord newer = new DataRecord("k", new byte[] {2}, clock, 9, 0);
     Majority ofThree = new Majority(3);
 
-    write.acknowledged(newer, 1, b.incarnations.own(), promisedMs);
+    write.acknowledged(newer, 1, b.catchUp.own(), promisedMs);
     write.settle(Incarnations.NONE, ofThree, ofThree, member -> 1);
     write.endClaimed();
 

@@ -12,7 +12,6 @@ import io.novakms.peer.PeerSet;
 import io.novakms.schedules.Schedules;
 import io.novakms.schedules.Together;
 import io.novakms.sync.Replica;
-import io.novakms.sync.SyncContext;
 import io.novakms.sync.TestCluster;
 import java.time.Duration;
 import java.util.List;
@@ -88,16 +87,9 @@ public final class PushSchedules implements Schedules {
     final Replica self = cluster.get(0);
     final DeltaPush push =
         new DeltaPush(
-            new SyncContext(
-                () -> self.wallet,
-                cluster.network.from(self.wallet),
-                Replica.SETTINGS,
-                Replica.REQUEST_TIME,
-                threads,
-                cluster.time,
-                self.catchUp),
+            self.context(threads),
             self.store.feed(),
-            self.health,
+            self.graph.health(),
             cluster.time,
             new Random(1));
     final ReplicatedWrites writes =

@@ -16,12 +16,14 @@ import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
+import io.novakms.wiring.server.ExecutorScheduler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -55,14 +57,21 @@ class RepairTest {
 
   @Test
   void peerWhoseProbeEndsDuringARoundIsComparedWithLater() {
-    a.hiddenProbes = Integer.MAX_VALUE;
     cluster.settle();
-    a.hiddenProbes = 1;
     hide(b, "only b", 1, 1);
+    AtomicBoolean hasEnded = new AtomicBoolean();
+    Repair repair =
+        new Repair(
+            a.context(new ExecutorScheduler(Runnable::run)),
+            a.graph.replication().repaired(),
+            a.store.feed(),
+            peer -> a.graph.health().of(peer).filter(probe -> hasEnded.getAndSet(true)),
+            a.graph.gate()::openings);
 
-    cluster.pass(INTERVAL.multipliedBy(3));
+    repair.run(Replica.SECRET, cluster.peersOf(a));
+    assertThat(a.get(APP, "only b")).isNull();
 
-    assertThat(a.hiddenProbes).isNegative();
+    repair.run(Replica.SECRET, cluster.peersOf(a));
     assertThat(a.get(APP, "only b")).isEqualTo("hidden");
   }
 
@@ -81,7 +90,10 @@ class RepairTest {
     cluster.pass(INTERVAL.multipliedBy(2));
 
     assertThat(b.contents()).isEqualTo(a.contents()).hasSize(503);
-    assertThat(a.received.repaired() + b.received.repaired()).isEqualTo(3);
+    assertThat(
+            a.graph.replication().repaired().repaired()
+                + b.graph.replication().repaired().repaired())
+        .isEqualTo(3);
     // Digest, ranges, buckets, records; and one that finds both equal.
     assertThat(cluster.network.sent).filteredOn(one -> one.type().equals("repair")).hasSize(6);
   }
@@ -132,7 +144,7 @@ class RepairTest {
     cluster.pass(Duration.ofMinutes(4));
     assertThat(b.get(APP, "other")).isEqualTo("hidden");
     assertThat(b.get(APP, "early")).isNull();
-    assertThat(b.refused.lacking()).isEqualTo(1);
+    assertThat(b.graph.replication().refused().lacking()).isEqualTo(1);
     assertThat(timesSent("early")).isEqualTo(1);
 
     cluster.pass(Duration.ofMinutes(1).plus(INTERVAL.multipliedBy(2)));
@@ -149,7 +161,7 @@ class RepairTest {
     a.restart();
     a.know(cluster.peersOf(a));
     cluster.pass(Duration.ofMinutes(1));
-    assertThat(a.refused.lacking()).isEqualTo(1);
+    assertThat(a.graph.replication().refused().lacking()).isEqualTo(1);
     long acceptedMs = atMs - Replica.SKEW.toMillis();
     cluster.time.advance(Duration.ofMillis(acceptedMs - 1 - cluster.time.millis()));
     b.onAnswer =
@@ -205,18 +217,18 @@ class RepairTest {
   void peersThatDifferOrDoNotAnswerAreCounted() {
     cluster.settle();
     hide(b, "k", 1, 1);
-    a.openings++;
+    a.reopen();
     cluster.tick(a);
     assertThat(a.repair.differingPeers()).isOne();
     assertThat(a.repair.failingPeers()).isZero();
 
     cluster.network.set(a, b, Weather.DROP);
-    a.openings++;
+    a.reopen();
     cluster.tick(a);
     assertThat(a.repair.failingPeers()).isOne();
 
     cluster.network.allFine();
-    a.openings++;
+    a.reopen();
     cluster.tick(a);
     assertThat(a.repair.differingPeers()).isZero();
     assertThat(a.repair.failingPeers()).isZero();
@@ -298,7 +310,7 @@ class RepairTest {
     assertThat(two.network.sent).allMatch(sent -> sent.records() <= most);
     assertThat(IntStream.range(0, StoreDigest.BUCKETS))
         .as("taken, so not refused")
-        .allMatch(bucket -> two.get(0).refused.waiting(bucket).isEmpty());
+        .allMatch(bucket -> two.get(0).graph.replication().refused().waiting(bucket).isEmpty());
   }
 
   /** A comparison of a with b that is not answered. */
@@ -306,7 +318,7 @@ class RepairTest {
     cluster.settle();
     cluster.pass(INTERVAL);
     cluster.network.set(a, b, Weather.HANG);
-    a.openings++;
+    a.reopen();
     cluster.tick(a);
     assertThat(cluster.network.hanging).hasSize(1);
     return cluster.network.hanging.get(0);
@@ -317,7 +329,7 @@ class RepairTest {
     cluster.settle();
     cluster.pass(INTERVAL);
     cluster.network.sent.clear();
-    a.openings++;
+    a.reopen();
 
     cluster.tick(a);
 

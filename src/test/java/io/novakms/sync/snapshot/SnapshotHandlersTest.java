@@ -13,6 +13,7 @@ import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncExtensions;
@@ -63,7 +64,7 @@ class SnapshotHandlersTest {
   @ParameterizedTest
   @ValueSource(strings = {"snapshot_request", "snapshot_page"})
   void nodeThatWaitsForASnapshotItselfGivesNone(String type) {
-    replica.complete = false;
+    replica.restartWithoutSnapshot(Origin.SYNCED);
 
     assertThatThrownBy(() -> ask("{'type': '" + type + "'}"))
         .isInstanceOfSatisfying(

@@ -29,6 +29,7 @@ class SnapshotOnDemandTest {
   private final TestCluster cluster = new TestCluster(2, SMALL_PAGES);
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
+  private final SnapshotOnDemand snapshots = a.graph.replication().snapshots();
 
   @Test
   void everythingThatThePeerHasIsMerged() throws Exception {
@@ -99,7 +100,7 @@ class SnapshotOnDemandTest {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return a.snapshots.pull(SECRET, peer(), Duration.ofMillis(500));
+                return snapshots.pull(SECRET, peer(), Duration.ofMillis(500));
               } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
               }
@@ -108,7 +109,7 @@ class SnapshotOnDemandTest {
         .pollInterval(Duration.ofMillis(5))
         .untilAsserted(
             () ->
-                assertThatThrownBy(() -> a.snapshots.pull(SECRET, peer(), Duration.ZERO))
+                assertThatThrownBy(() -> snapshots.pull(SECRET, peer(), Duration.ZERO))
                     .isInstanceOf(KmsException.class)
                     .hasMessageContaining("another"));
 
@@ -118,7 +119,7 @@ class SnapshotOnDemandTest {
   }
 
   private PullReport pull() throws InterruptedException {
-    return a.snapshots.pull(SECRET, peer(), TIME);
+    return snapshots.pull(SECRET, peer(), TIME);
   }
 
   private Peer peer() {

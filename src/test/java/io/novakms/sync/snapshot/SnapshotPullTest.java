@@ -22,7 +22,6 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
-import io.novakms.sync.RecordIntake;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.TestCluster;
@@ -57,7 +56,7 @@ class SnapshotPullTest {
   private final Replica c = cluster.get(2);
 
   SnapshotPullTest() {
-    joining.origin = SYNCED;
+    joining.restartWithoutSnapshot(Origin.SYNCED);
     joining.serving = false;
     write(b, 95);
     write(c, 95);
@@ -104,7 +103,7 @@ class SnapshotPullTest {
   void nextPeerIsAskedWhereOneFails(Weather weather) {
     for (Replica failing : List.of(b, c)) {
       Replica other = failing == b ? c : b;
-      joining.restart();
+      joining.restartWithoutSnapshot(Origin.SYNCED);
       network.allFine();
       network.set(joining, failing, weather);
       other.put(APP, "only here", "x");
@@ -149,6 +148,36 @@ class SnapshotPullTest {
   }
 
   @Test
+  void memberOfWhichNothingIsKnownIsNotTakenForNone() {
+    joining.restartWithoutSnapshot(Origin.SEEDED);
+    cluster.members.removeAll(List.of(b, c));
+    cluster.unknown.add(b.wallet);
+
+    for (int tick = 0; tick < 5; tick++) {
+      assertThat(missing().orElseThrow()).contains("1 more members");
+    }
+    cluster.unknown.clear();
+
+    assertThat(missing()).isEmpty();
+  }
+
+  @Test
+  void nodeThatWasGivenItsSecretWaitsForTheMemberThatItCantAskYet() {
+    joining.restartWithoutSnapshot(Origin.SEEDED);
+    b.serving = false;
+    cluster.members.remove(c);
+    cluster.unknown.add(c.wallet);
+
+    assertThat(missing()).isPresent();
+    assertThat(missing()).isPresent();
+    cluster.unknown.clear();
+    cluster.members.add(c);
+
+    assertThat(missing()).isEmpty();
+    assertThat(joining.contents()).hasSize(95);
+  }
+
+  @Test
   void formerSecretThatIsBackNeedsNoFurtherSnapshot() {
     VerifiedSecret other = TestSecrets.verified(2);
     assertThat(missing()).isEmpty();
@@ -183,7 +212,7 @@ class SnapshotPullTest {
 
   @Test
   void nodeThatGaveUpItsDataOpensByThatOfAnotherOrAnOperatorsWordOnly() {
-    joining.origin = new SecretStatus(Origin.SEEDED);
+    joining.restartWithoutSnapshot(Origin.SEEDED);
     joining.pull.relyOnOthers(true);
     b.serving = false;
     c.up = false;
@@ -213,7 +242,7 @@ class SnapshotPullTest {
   @Test
   void operatorsWordOpensAfterOneAttempt() {
     Replica free = cluster.add(new KmsConfig.Sync(Replica.INTERVAL, 10, 1 << 20, true));
-    free.origin = SYNCED;
+    free.restartWithoutSnapshot(Origin.SYNCED);
     network.set(free, b, Weather.CLOSED);
     network.set(free, c, Weather.CLOSED);
     network.set(free, joining, Weather.CLOSED);
@@ -227,7 +256,7 @@ class SnapshotPullTest {
       value = Origin.class,
       names = {"SEEDED", "GENERATED"})
   void nodeWithASecretOfItsOwnTakesASnapshotWhereAPeerServes(Origin origin) {
-    joining.origin = new SecretStatus(origin);
+    joining.restartWithoutSnapshot(origin);
     b.serving = false;
 
     assertThat(missing()).isEmpty();
@@ -238,7 +267,7 @@ class SnapshotPullTest {
 
   @Test
   void drainedPeerGivesItsSnapshotToANodeWithASecretOfItsOwn() {
-    joining.origin = new SecretStatus(Origin.SEEDED);
+    joining.restartWithoutSnapshot(Origin.SEEDED);
     b.drained = true;
     c.up = false;
 
@@ -252,7 +281,7 @@ class SnapshotPullTest {
       value = Origin.class,
       names = {"SEEDED", "GENERATED"})
   void nodeWithASecretOfItsOwnDoesNotWaitWhereNoPeerServes(Origin origin) {
-    joining.origin = new SecretStatus(origin);
+    joining.restartWithoutSnapshot(origin);
     b.serving = false;
     c.up = false;
 
@@ -264,9 +293,8 @@ class SnapshotPullTest {
   void seededClusterThatStartsTogetherOpens() {
     cluster.replicas.forEach(
         replica -> {
-          replica.restart();
           replica.serving = false;
-          replica.origin = new SecretStatus(Origin.SEEDED);
+          replica.restartWithoutSnapshot(Origin.SEEDED);
         });
     for (Replica replica : cluster.replicas) {
       assertThat(missing(replica)).isEmpty();
@@ -291,7 +319,7 @@ class SnapshotPullTest {
     assertThat(missing()).isPresent();
 
     c.up = true;
-    c.complete = true;
+    c.restart();
     c.verified = false;
     assertThat(missing()).isPresent();
     assertThat(missing()).isPresent();
@@ -303,16 +331,14 @@ class SnapshotPullTest {
   }
 
   private void restartWithNothingButTheSecret(Replica replica) {
-    replica.restart();
-    replica.origin = SYNCED;
+    replica.restartWithoutSnapshot(Origin.SYNCED);
     replica.serving = false;
     replica.verified = true;
-    replica.complete = false;
   }
 
   @Test
   void nodeWithASecretOfItsOwnWaitsForAPeerThatServesAndOpensWhenItIsGone() {
-    joining.origin = new SecretStatus(Origin.SEEDED);
+    joining.restartWithoutSnapshot(Origin.SEEDED);
     b.up = false;
     network.set(joining, c, Weather.FORBID);
     assertThat(missing()).isPresent();
@@ -360,7 +386,7 @@ class SnapshotPullTest {
             },
             Duration.ofSeconds(10));
 
-    assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isEmpty();
+    assertThat(missing(pull)).isEmpty();
 
     Replica giver = network.sent.get(0).to().equals(b.wallet) ? b : c;
     assertThat(joining.contents()).isEqualTo(giver.contents());
@@ -384,7 +410,7 @@ class SnapshotPullTest {
     Optional<String> missing = Optional.of("");
     int ticks = 0;
     for (; ticks < 10 && missing.isPresent(); ticks++) {
-      missing = pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail);
+      missing = missing(pull);
     }
 
     assertThat(missing).isEmpty();
@@ -408,11 +434,11 @@ class SnapshotPullTest {
                         CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE))
                     : network.from(joining.wallet)::sync,
             Duration.ofSeconds(10));
-    assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isPresent();
+    assertThat(missing(pull)).isPresent();
     assertThat(joining.contents()).hasSize(30);
     network.allFine();
 
-    assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isEmpty();
+    assertThat(missing(pull)).isEmpty();
 
     assertThat(network.sent.stream().filter(sent -> sent.to().equals(first.wallet))).hasSize(1);
     assertThat(network.sent.stream().filter(sent -> sent.to().equals(second.wallet))).hasSize(10);
@@ -430,12 +456,12 @@ class SnapshotPullTest {
                         CompletableFuture.failedFuture(PeerFaults.refused(400))
                     : network.from(joining.wallet)::sync,
             Duration.ofSeconds(10));
-    assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isPresent();
-    assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isPresent();
+    assertThat(missing(pull)).isPresent();
+    assertThat(missing(pull)).isPresent();
     assertThat(network.sent).hasSize(2).allMatch(sent -> sent.body().path("cursor").isNull());
     forgetful[0] = false;
 
-    assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isEmpty();
+    assertThat(missing(pull)).isEmpty();
     assertThat(joining.contents()).hasSize(95);
   }
 
@@ -454,7 +480,7 @@ class SnapshotPullTest {
     Optional<String> missing = Optional.of("");
     int ticks = 0;
     for (; ticks < 20 && missing.isPresent(); ticks++) {
-      missing = pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail);
+      missing = missing(pull);
     }
 
     assertThat(ticks).isEqualTo(5);
@@ -466,7 +492,7 @@ class SnapshotPullTest {
   void silentPeersDelayNoOther() {
     TestCluster large = new TestCluster(8, SMALL_PAGES);
     Replica one = large.get(0);
-    one.origin = SYNCED;
+    one.restartWithoutSnapshot(Origin.SYNCED);
     large.get(7).put(APP, "k", "v");
     for (int i = 1; i < 7; i++) {
       large.network.set(one, large.get(i), Weather.HANG);
@@ -495,7 +521,7 @@ class SnapshotPullTest {
                 new ExecutorScheduler(Runnable::run),
                 System::nanoTime,
                 one.catchUp),
-            intakeOf(one),
+            one.graph.replication().intake(),
             () -> SYNCED,
             Duration.ofMillis(100));
     Optional<String> missing = Optional.of("");
@@ -509,24 +535,24 @@ class SnapshotPullTest {
 
   @Test
   void nodeWithASecretOfItsOwnDoesNotWaitForPeersThatSayNothing() {
-    joining.origin = new SecretStatus(Origin.SEEDED);
+    joining.restartWithoutSnapshot(Origin.SEEDED);
     network.set(joining, b, Weather.HANG);
     network.set(joining, c, Weather.HANG);
     SnapshotPull pull =
         pull((peer, body) -> network.from(joining.wallet)::sync, Duration.ofMillis(100));
 
-    assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isEmpty();
+    assertThat(missing(pull)).isEmpty();
   }
 
   @Test
   void pagesThatLeadNowhereAreGivenUp() {
     for (UnaryOperator<ObjectNode> lie : lies()) {
-      joining.restart();
+      joining.restartWithoutSnapshot(Origin.SYNCED);
       SnapshotPull pull = pull(lie);
 
       network.sent.clear();
 
-      assertThat(pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail)).isPresent();
+      assertThat(missing(pull)).isPresent();
 
       assertThat(network.sent).hasSizeLessThanOrEqualTo(4);
     }
@@ -557,7 +583,7 @@ class SnapshotPullTest {
             cluster.time);
     Optional<String> missing = Optional.of("");
     for (int tick = 0; tick < 100 && missing.isPresent(); tick++) {
-      missing = pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail);
+      missing = missing(pull);
     }
 
     assertThat(missing).isEmpty();
@@ -635,16 +661,12 @@ class SnapshotPullTest {
             new ExecutorScheduler(Runnable::run),
             ticker,
             joining.catchUp);
-    return new SnapshotPull(context, intakeOf(joining), () -> joining.origin, attempt);
+    return new SnapshotPull(
+        context, joining.graph.replication().intake(), joining.graph.secret()::status, attempt);
   }
 
   private CompletableFuture<PeerStatus> status(Peer peer) {
     return network.status(joining.wallet, peer);
-  }
-
-  private RecordIntake intakeOf(Replica replica) {
-    return new RecordIntake(
-        replica.store, Replica.VALUES, Replica.LIMITS, replica.clock, Replica.ALL_APPS, () -> {});
   }
 
   private Optional<String> missing() {
@@ -653,6 +675,10 @@ class SnapshotPullTest {
 
   private Optional<String> missing(Replica replica) {
     return replica.pull.missing(SECRET, cluster.peersOf(replica)).map(NotReady::detail);
+  }
+
+  private Optional<String> missing(SnapshotPull pull) {
+    return pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail);
   }
 
   private static void write(Replica replica, int records) {
