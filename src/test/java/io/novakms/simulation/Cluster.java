@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,15 +126,12 @@ final class Cluster {
     boolean journal = plan.journal() != (upgraded && plan.seed() % 3 == 0);
     int sync = upgraded ? Plan.LONG_SYNC_SECONDS - plan.syncSeconds() + 10 : plan.syncSeconds();
     int batch = upgraded ? 7 : plan.batch();
-    Map<String, String> settings = new LinkedHashMap<>();
+    Map<String, String> settings = SimulatedChain.settings();
     List<String> providers = new ArrayList<>();
     for (int i = 1; i <= plan.providers(); i++) {
       providers.add("http://chain-" + i + ":8545");
     }
     settings.put("NODE_URL", String.join(",", providers));
-    settings.put("NOVA_APP_REGISTRY_ADDRESS", SimulatedChain.REGISTRY.address());
-    settings.put("KMS_REGISTRY_ADDRESS", SimulatedChain.KMS_REGISTRY.address());
-    settings.put("KMS_APP_ID", SimulatedChain.KMS.toString());
     settings.put("CHAIN_TIMEOUT_SECONDS", "5");
     settings.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
     settings.put("KMS_NODE_TICK_SECONDS", Integer.toString(plan.tickSeconds()));
@@ -150,7 +146,6 @@ final class Cluster {
     settings.put("SYNC_BATCH_SIZE", Integer.toString(batch));
     settings.put("MAX_APP_STORAGE_BYTES", Integer.toString(plan.appBytes()));
     settings.put("MAX_KV_VALUE_SIZE_BYTES", Releases.areMixed() ? "1048576" : "1024");
-    settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     if (journal) {
       settings.put("KMS_DATA_DIR", "/data");
     }

@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.RepeatableCrypto;
+import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.node.GateState;
 import io.novakms.peer.PeerHttp;
@@ -122,6 +123,10 @@ final class Machine implements Network.Host {
 
   boolean isRunning() {
     return process != null && process.isAlive();
+  }
+
+  boolean isClosedFor(Reason reason) {
+    return node.gate().state() instanceof GateState.Unavailable closed && closed.reason() == reason;
   }
 
   /** The process that runs, or ran last. */

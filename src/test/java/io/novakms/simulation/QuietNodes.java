@@ -2,11 +2,16 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
+import io.novakms.model.TeePublicKey;
+import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.Purpose;
+import io.novakms.secret.custody.ShareOffer;
+import io.novakms.testing.TestCustodians;
 import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +24,7 @@ import java.util.function.Supplier;
  * time.
  */
 final class QuietNodes implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(30);
+  private static final Duration PATIENCE = Duration.ofMinutes(15);
   private static final double SLOWNESS = 50;
   private static final AppId APP = AppId.of(2);
 
@@ -28,6 +33,7 @@ final class QuietNodes implements AutoCloseable {
   private final Process world;
   private final Network network;
   private final SimulatedChain chain;
+  private final SimulatedProvider[] providers;
   private final AuditLines audit = new AuditLines();
   private final List<Machine> machines = new ArrayList<>();
   private final List<AppClient> apps = new ArrayList<>();
@@ -44,27 +50,30 @@ final class QuietNodes implements AutoCloseable {
     Faults faults = new Faults(chance.of("faults"));
     this.network = new Network(timeline, world, faults, chance.of("network"), 5);
     this.chain = new SimulatedChain(timeline);
-    SimulatedProvider[] providers = {
-      new SimulatedProvider(chain, timeline, world, faults, chance.of("provider"))
-    };
+    this.providers =
+        new SimulatedProvider[] {
+          new SimulatedProvider(chain, timeline, world, faults, chance.of("provider"))
+        };
     for (int i = 1; i <= count; i++) {
-      var config = TestSettings.with(settings(i, settings));
-      Chance own = chance.of("node " + i);
-      machines.add(
-          new Machine(i, config, config, timeline, network, providers, audit, own, SLOWNESS));
+      add(TestSettings.with(settings(i, settings)));
     }
-    machines.forEach(this::register);
+  }
+
+  /** A further node, which is registered, and does not run yet. */
+  Machine add(KmsConfig config) {
+    int number = machines.size() + 1;
+    Chance own = chance.of("node " + number);
+    Machine machine =
+        new Machine(number, config, config, timeline, network, providers, audit, own, SLOWNESS);
+    machines.add(machine);
+    register(machine);
+    return machine;
   }
 
   private static Map<String, String> settings(int number, Map<String, String> more) {
-    Map<String, String> settings = new HashMap<>();
-    settings.put("NODE_URL", "http://chain-1:8545");
-    settings.put("NOVA_APP_REGISTRY_ADDRESS", SimulatedChain.REGISTRY.address());
-    settings.put("KMS_REGISTRY_ADDRESS", SimulatedChain.KMS_REGISTRY.address());
-    settings.put("KMS_APP_ID", SimulatedChain.KMS.toString());
+    Map<String, String> settings = SimulatedChain.settings();
     settings.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
     settings.put("KMS_WRITE_CONCERN", "majority");
-    settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     settings.putAll(more);
     return settings;
   }
@@ -96,6 +105,15 @@ final class QuietNodes implements AutoCloseable {
   /** Has the registry list the keys that {@code machine} has now. */
   void register(Machine machine) {
     chain.join(machine.wallet(), machine.keys().envelopeKeys().publicKey(), machine.url());
+  }
+
+  /** Has the custodians with these {@code numbers} give their shares of {@code file}. */
+  void recover(Machine machine, CustodyFile file, TestCustodians custodians, int... numbers) {
+    for (int number : numbers) {
+      TeePublicKey key = custodians.key(number).publicKey();
+      ShareOffer offer = custodians.offer(number, Purpose.RECOVER, file, machine.clock().instant());
+      within(machine.process(), () -> machine.node().custody().give(key, offer));
+    }
   }
 
   /** Lets {@code time} pass. */

@@ -4,10 +4,8 @@ import io.novakms.config.KmsConfig;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -141,18 +139,8 @@ final class SameProgramRun {
   }
 
   private static KmsConfig settings(boolean seeded, boolean demands) {
-    Map<String, String> settings = new HashMap<>();
-    settings.put("NODE_URL", "http://chain-1:8545");
-    settings.put("NOVA_APP_REGISTRY_ADDRESS", SimulatedChain.REGISTRY.address());
-    settings.put("KMS_REGISTRY_ADDRESS", SimulatedChain.KMS_REGISTRY.address());
-    settings.put("KMS_APP_ID", SimulatedChain.KMS.toString());
-    settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
-    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
-    settings.put("KMS_ATTESTATION_ROOT", SimulatedEnclaves.AUTHORITY.root());
-    if (seeded) {
-      settings.put("MASTER_SECRET_HEX", "03".repeat(32));
-    }
-    KmsConfig config = TestSettings.with(settings);
+    Map<String, String> seed = seeded ? Map.of("MASTER_SECRET_HEX", "03".repeat(32)) : Map.of();
+    KmsConfig config = SimulatedEnclaves.trusting(seed);
     return demands ? SimulatedEnclaves.demanding(config) : config;
   }
 }

@@ -346,4 +346,15 @@ final class SimulatedChain {
         .put("timestamp", "0x" + Long.toHexString(time))
         .put("baseFeePerGas", "0x2540be400");
   }
+
+  /** The settings by which a node finds this chain and its members; more may be put in. */
+  static Map<String, String> settings() {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("NODE_URL", "http://chain-1:8545");
+    settings.put("NOVA_APP_REGISTRY_ADDRESS", REGISTRY.address());
+    settings.put("KMS_REGISTRY_ADDRESS", KMS_REGISTRY.address());
+    settings.put("KMS_APP_ID", KMS.toString());
+    settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
+    return settings;
+  }
 }

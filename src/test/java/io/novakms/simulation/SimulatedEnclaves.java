@@ -9,6 +9,7 @@ import io.novakms.testing.TestSettings;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** Who vouches for the images that simulated machines run. */
@@ -59,5 +60,14 @@ final class SimulatedEnclaves {
             new KmsConfig.PeerAttestation(true, policy.images(), policy.signer(), policy.root())),
         config.sync(),
         config.store());
+  }
+
+  /** The settings of a node that trusts this authority, with {@code more}. */
+  static KmsConfig trusting(Map<String, String> more) {
+    Map<String, String> settings = SimulatedChain.settings();
+    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
+    settings.put("KMS_ATTESTATION_ROOT", AUTHORITY.root());
+    settings.putAll(more);
+    return TestSettings.with(settings);
   }
 }
