@@ -7,10 +7,10 @@ import io.novakms.peer.PeerSet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.testing.Members;
+import io.novakms.testing.UtcClock;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -159,20 +159,10 @@ class ClockSkewMonitorTest {
 
   private ClockSkewMonitor monitor(int confirmations) {
     Clock clock =
-        new Clock() {
+        new UtcClock() {
           @Override
           public Instant instant() {
             return START.plus(passed).plus(fault);
-          }
-
-          @Override
-          public ZoneOffset getZone() {
-            return ZoneOffset.UTC;
-          }
-
-          @Override
-          public Clock withZone(java.time.ZoneId zone) {
-            return this;
           }
         };
     return new ClockSkewMonitor(

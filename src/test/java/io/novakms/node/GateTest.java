@@ -11,10 +11,9 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SkewedClock;
 import io.novakms.testing.ManualTime;
-import java.time.Clock;
+import io.novakms.testing.UtcClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,7 +93,7 @@ class GateTest {
   }
 
   /** Shows the time, and then lets some pass before it returns, once. */
-  private final class PausingClock extends Clock {
+  private final class PausingClock extends UtcClock {
     private Duration pause = Duration.ZERO;
 
     @Override
@@ -103,16 +102,6 @@ class GateTest {
       time.advance(pause);
       pause = Duration.ZERO;
       return now;
-    }
-
-    @Override
-    public ZoneId getZone() {
-      return time.getZone();
-    }
-
-    @Override
-    public Clock withZone(ZoneId zone) {
-      return time.withZone(zone);
     }
   }
 

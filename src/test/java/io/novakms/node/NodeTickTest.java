@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,8 +64,6 @@ class NodeTickTest {
   private static final Duration LEASE = Duration.ofSeconds(45);
   private static final Wallet SELF = Members.wallet(1);
   private static final Wallet OTHER = Members.wallet(2);
-  private static final TeePublicKey KEY =
-      new P384(CryptoProviders.available()).generate().publicKey();
   private static final TeePublicKey OTHER_KEY =
       new P384(CryptoProviders.available()).generate().publicKey();
   private static final Member OWN = Members.member(SELF, KEY, "https://self.example");

@@ -1,22 +1,17 @@
 package io.novakms.node;
 
 import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
 import io.novakms.journal.FileDisk;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
-import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
-import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.Probe;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
@@ -24,6 +19,7 @@ import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
+import io.novakms.testing.ReportedStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,8 +37,6 @@ class StaleDataTest {
   private static final AppId APP = AppId.of(7);
   private static final Duration RETENTION = Replica.LIMITS.tombstoneRetention();
   private static final Duration STEP = Duration.ofMinutes(30);
-  private static final TeePublicKey KEY =
-      new P384(CryptoProviders.available()).generate().publicKey();
 
   @TempDir Path directory;
 
@@ -414,32 +406,9 @@ class StaleDataTest {
   private Optional<Probe> probe(Wallet peer) {
     return cluster.replicas.stream()
         .filter(one -> isAsked && one.wallet.equals(peer))
-        .map(
-            one ->
-                new Probe(
-                    OptionalInt.of(200), STEP, Instant.EPOCH, reported(one), Optional.empty()))
+        .map(one -> ReportedStatus.serving(one.serving).caughtUp(one.catchUp.status().isCaughtUp()))
+        .map(status -> status.probe(Instant.EPOCH))
         .findFirst();
-  }
-
-  private static Optional<PeerStatus> reported(Replica node) {
-    return Optional.of(
-        new PeerStatus(
-            Optional.of(node.wallet),
-            node.serving,
-            node.serving,
-            SecretState.SEEDED,
-            true,
-            Optional.empty(),
-            List.of(),
-            new PeerDetails(
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                Optional.of(node.catchUp.status().isCaughtUp()),
-                OptionalLong.empty(),
-                false,
-                Optional.empty())));
   }
 
   /** Has the disk take no membership file until what this returns is deleted. */

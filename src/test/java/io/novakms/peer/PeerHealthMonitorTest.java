@@ -11,6 +11,7 @@ import io.novakms.peer.PeerException.Fault;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.RegisteredAnew;
+import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,28 +28,10 @@ import org.junit.jupiter.api.Test;
 
 class PeerHealthMonitorTest {
   private static final Duration TTL = Duration.ofSeconds(30);
-  private static final PeerStatus UP =
-      new PeerStatus(
-          Optional.empty(),
-          true,
-          true,
-          PeerStatus.SecretState.SYNCED,
-          true,
-          Optional.of("e1"),
-          List.of(),
-          PeerDetails.NONE);
+  private static final PeerStatus UP = ReportedStatus.serving(true).epoch("e1").status();
 
   /** What a legacy node says. */
-  private static final PeerStatus VAGUE =
-      new PeerStatus(
-          Optional.empty(),
-          true,
-          true,
-          PeerStatus.SecretState.SYNCED,
-          true,
-          Optional.empty(),
-          List.of(),
-          PeerDetails.NONE);
+  private static final PeerStatus VAGUE = ReportedStatus.serving(true).status();
 
   private final ManualTime time = new ManualTime();
 
@@ -56,10 +39,10 @@ class PeerHealthMonitorTest {
   private final Map<Wallet, CompletableFuture<PeerStatus>> running = new LinkedHashMap<>();
 
   private final List<Peer> started = new ArrayList<>();
+  private PeerHealthMonitor monitor = monitor(8);
 
   @Test
   void answeredProbeIsShown() {
-    PeerHealthMonitor monitor = monitor(8);
     monitor.refresh(peers(peer(2)));
     assertThat(monitor.of(wallet(2))).isEmpty();
 
@@ -83,7 +66,7 @@ class PeerHealthMonitorTest {
           looks.incrementAndGet();
           return time.nanos();
         };
-    PeerHealthMonitor monitor = monitor(8, counting);
+    monitor = monitor(8, counting);
     PeerSet peers = peers(peer(2), peer(3), peer(4));
     monitor.refresh(peers);
     running.keySet().stream().toList().forEach(wallet -> running.remove(wallet).complete(UP));
@@ -100,7 +83,6 @@ class PeerHealthMonitorTest {
 
   @Test
   void peerWithoutAnAnswerIsNotReachable() {
-    PeerHealthMonitor monitor = monitor(8);
     monitor.refresh(peers(peer(2)));
 
     fail(2, new PeerException(Fault.TIMED_OUT, "late"));
@@ -114,7 +96,6 @@ class PeerHealthMonitorTest {
 
   @Test
   void peerThatRefusesIsReachableWithItsCode() {
-    PeerHealthMonitor monitor = monitor(8);
     monitor.refresh(peers(peer(2)));
 
     fail(2, PeerException.refused(503, ""));
@@ -127,7 +108,6 @@ class PeerHealthMonitorTest {
 
   @Test
   void freshResultIsNotAskedForAgain() {
-    PeerHealthMonitor monitor = monitor(8);
     monitor.refresh(peers(peer(2)));
     running.remove(wallet(2)).complete(UP);
 
@@ -143,7 +123,6 @@ class PeerHealthMonitorTest {
 
   @Test
   void peerThatTellsNoEpochIsAskedAtEachLook() {
-    PeerHealthMonitor monitor = monitor(8);
     monitor.refresh(peers(peer(2)));
     running.remove(wallet(2)).complete(VAGUE);
 
@@ -155,7 +134,6 @@ class PeerHealthMonitorTest {
 
   @Test
   void peerIsProbedOnceAtATime() {
-    PeerHealthMonitor monitor = monitor(8);
 
     monitor.refresh(peers(peer(2)));
     monitor.refresh(peers(peer(2)));
@@ -167,7 +145,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void probesAreBoundedInNumberAndAllGetTheirTurn() {
-    PeerHealthMonitor monitor = monitor(3);
+    monitor = monitor(3);
     monitor.refresh(
         peers(IntStream.rangeClosed(2, 11).mapToObj(SamplePeers::peer).toArray(Peer[]::new)));
 
@@ -182,7 +160,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void thousandsOfProbesThatEndAtOnceDoNotExhaustTheStack() {
-    PeerHealthMonitor monitor =
+    monitor =
         new PeerHealthMonitor(
             ScriptedPeers.telling(peer -> CompletableFuture.completedFuture(UP)),
             new Trampoline(),
@@ -200,7 +178,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void slowPeerDelaysNoOther() {
-    PeerHealthMonitor monitor = monitor(2);
+    monitor = monitor(2);
     monitor.refresh(peers(peer(2), peer(3), peer(4)));
 
     running.remove(wallet(3)).complete(UP);
@@ -212,7 +190,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void vanishedPeerIsForgotten() {
-    PeerHealthMonitor monitor = monitor(1);
+    monitor = monitor(1);
     monitor.refresh(peers(peer(2), peer(3), peer(4)));
     running.remove(wallet(2)).complete(UP);
 
@@ -226,7 +204,6 @@ class PeerHealthMonitorTest {
 
   @Test
   void resultOfAnOldUrlCountsForNothing() {
-    PeerHealthMonitor monitor = monitor(8);
     Peer moved = Members.peer(wallet(2), SamplePeers.KEY, "https://elsewhere.example");
     monitor.refresh(peers(peer(2)));
     running.remove(wallet(2)).complete(UP);
@@ -240,7 +217,6 @@ class PeerHealthMonitorTest {
   /** It may be of another release now, and had no time to be silent. */
   @Test
   void resultFromBeforeARegistrationCountsForNothing() {
-    PeerHealthMonitor monitor = monitor(8);
     Peer before = peer(2);
     monitor.refresh(peers(before));
     running.remove(wallet(2)).complete(UP);
@@ -254,7 +230,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void probeThatCannotEvenStartLeavesRoomForOthers() {
-    PeerHealthMonitor monitor =
+    monitor =
         new PeerHealthMonitor(
             ScriptedPeers.telling(
                 peer -> {
@@ -278,7 +254,7 @@ class PeerHealthMonitorTest {
   @Test
   void peerIsProbedOnceTheServerHasAThreadAgain() {
     AtomicBoolean full = new AtomicBoolean(true);
-    PeerHealthMonitor monitor =
+    monitor =
         new PeerHealthMonitor(
             ScriptedPeers.telling(peer -> CompletableFuture.completedFuture(UP)),
             task -> {

@@ -1,7 +1,5 @@
 package io.novakms.peer;
 
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.Member;
 import io.novakms.testing.Members;
@@ -9,7 +7,7 @@ import java.net.URI;
 
 /** Peers that are acceptable in every way, and whose keys do not exist. */
 final class SamplePeers {
-  static final TeePublicKey KEY = new P384(CryptoProviders.available()).generate().publicKey();
+  static final TeePublicKey KEY = Members.KEY;
 
   private SamplePeers() {}
 

@@ -2,9 +2,7 @@ package io.novakms.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.crypto.P384;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.model.AppId;
 import io.novakms.peer.Peer;
@@ -15,10 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MasterSecretHolderTest {
   private static final Peer PEER =
-      Members.peer(
-          Members.wallet(2),
-          new P384(CryptoProviders.available()).generate().publicKey(),
-          "https://node-2.example");
+      Members.peer(Members.wallet(2), Members.KEY, "https://node-2.example");
 
   private final MasterSecretHolder holder = new MasterSecretHolder();
 

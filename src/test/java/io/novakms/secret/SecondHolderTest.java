@@ -1,12 +1,9 @@
 package io.novakms.secret;
 
+import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
@@ -14,6 +11,7 @@ import io.novakms.peer.PeerTransport;
 import io.novakms.registry.Member;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.testing.Members;
+import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
@@ -26,8 +24,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SecondHolderTest {
-  private static final TeePublicKey KEY =
-      new P384(CryptoProviders.available()).generate().publicKey();
   private static final Wallet SECOND = Members.wallet(2);
   private static final Wallet THIRD = Members.wallet(3);
   private static final VerifiedSecret SECRET = TestSecrets.verified(1);
@@ -118,15 +114,7 @@ class SecondHolderTest {
   }
 
   private static PeerStatus says(SecretState state, boolean serves) {
-    return new PeerStatus(
-        Optional.empty(),
-        serves,
-        serves,
-        state,
-        state != SecretState.UNINITIALIZED,
-        Optional.empty(),
-        List.of(),
-        PeerDetails.NONE);
+    return ReportedStatus.serving(serves).secret(state).status();
   }
 
   private static PeerSet peers(Map<Wallet, String> unknown, Wallet... wallets) {

@@ -1,12 +1,10 @@
 package io.novakms.secret;
 
+import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
@@ -25,8 +23,6 @@ import org.junit.jupiter.api.Test;
 
 /** How a node waits for another one that has a secret, while the chain shows no hash. */
 class SecretBootstrapTest {
-  private static final TeePublicKey KEY =
-      new P384(CryptoProviders.available()).generate().publicKey();
   private static final Member SELF = member(1);
 
   private final ManualTime time = new ManualTime();

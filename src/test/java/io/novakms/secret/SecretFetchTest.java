@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -7,7 +8,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.crypto.P384;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
@@ -39,7 +39,6 @@ class SecretFetchTest {
   private static final CryptoProviders PROVIDERS = CryptoProviders.available();
   private static final SecretSealing SEALING = new SecretSealing(PROVIDERS);
   private static final Scheduler WAITING = new ExecutorScheduler(Runnable::run);
-  private static final TeePublicKey KEY = new P384(PROVIDERS).generate().publicKey();
   private static final SecretHash WANTED = TestSecrets.secret(1).hash();
 
   private final Map<Wallet, CompletableFuture<JsonNode>> silent = new ConcurrentHashMap<>();

@@ -1,14 +1,12 @@
 package io.novakms.simulation;
 
 import io.novakms.model.Ticker;
-import java.time.Clock;
+import io.novakms.testing.UtcClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 
 /** The clocks of one machine: a wall clock, which may be off, and a monotonic one. */
-final class MachineClock extends Clock implements Ticker {
+final class MachineClock extends UtcClock implements Ticker {
   /** The wall time at the beginning of every timeline. */
   static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -53,15 +51,5 @@ final class MachineClock extends Clock implements Ticker {
   @Override
   public Instant instant() {
     return BEGINNING.plusNanos(timeline.now()).plus(offset());
-  }
-
-  @Override
-  public ZoneId getZone() {
-    return ZoneOffset.UTC;
-  }
-
-  @Override
-  public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("always UTC");
   }
 }

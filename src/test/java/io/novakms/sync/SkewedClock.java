@@ -1,13 +1,13 @@
 package io.novakms.sync;
 
+import io.novakms.testing.UtcClock;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A clock that is off by a span that a test may change. */
-public final class SkewedClock extends Clock {
+public final class SkewedClock extends UtcClock {
   private final Clock right;
   private final AtomicReference<Duration> offset = new AtomicReference<>(Duration.ZERO);
 
@@ -22,15 +22,5 @@ public final class SkewedClock extends Clock {
   @Override
   public Instant instant() {
     return right.instant().plus(offset.get());
-  }
-
-  @Override
-  public ZoneId getZone() {
-    return right.getZone();
-  }
-
-  @Override
-  public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("one zone only");
   }
 }

@@ -1,15 +1,12 @@
 package io.novakms.testing;
 
 import io.novakms.model.Ticker;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Time that moves only when a test says so: both the wall clock and the monotonic one. */
-public final class ManualTime extends Clock implements Ticker {
+public final class ManualTime extends UtcClock implements Ticker {
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
   private final AtomicLong nanos = new AtomicLong();
@@ -27,15 +24,5 @@ public final class ManualTime extends Clock implements Ticker {
   /** Lets both clocks advance. */
   public void advance(Duration by) {
     nanos.addAndGet(by.toNanos());
-  }
-
-  @Override
-  public ZoneId getZone() {
-    return ZoneOffset.UTC;
-  }
-
-  @Override
-  public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("always UTC");
   }
 }

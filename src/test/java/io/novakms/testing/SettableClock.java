@@ -1,13 +1,10 @@
 package io.novakms.testing;
 
-import java.time.Clock;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A wall clock that stands still until it is set, forwards or backwards. */
-public final class SettableClock extends Clock {
+public final class SettableClock extends UtcClock {
   private final AtomicLong millis;
 
   /** A clock that shows {@code millis} since 1970. */
@@ -33,15 +30,5 @@ public final class SettableClock extends Clock {
   @Override
   public Instant instant() {
     return Instant.ofEpochMilli(millis());
-  }
-
-  @Override
-  public ZoneId getZone() {
-    return ZoneOffset.UTC;
-  }
-
-  @Override
-  public Clock withZone(ZoneId zone) {
-    return this;
   }
 }

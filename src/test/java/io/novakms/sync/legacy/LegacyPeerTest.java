@@ -3,11 +3,10 @@ package io.novakms.sync.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
-import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.sync.SyncExtensions;
 import io.novakms.testing.FormerNode;
+import io.novakms.testing.ReportedStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -169,22 +168,6 @@ class LegacyPeerTest {
   }
 
   private static PeerStatus status(boolean serves, long keys, List<String> protocol) {
-    return new PeerStatus(
-        Optional.empty(),
-        serves,
-        serves,
-        SecretState.SEEDED,
-        true,
-        Optional.empty(),
-        protocol,
-        new PeerDetails(
-            Optional.empty(),
-            Optional.empty(),
-            OptionalLong.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            OptionalLong.of(keys),
-            false,
-            Optional.empty()));
+    return ReportedStatus.serving(serves).keys(keys).protocol(protocol).status();
   }
 }

@@ -4,15 +4,10 @@ import static io.novakms.sync.Replica.REQUEST_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
 import io.novakms.message.DeltaResponse;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
-import io.novakms.peer.PeerDetails;
-import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.Probe;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
@@ -28,6 +23,7 @@ import io.novakms.sync.SyncExtensions;
 import io.novakms.sync.TaskQueue;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.security.SecureRandom;
@@ -36,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -44,11 +39,7 @@ import org.junit.jupiter.api.Test;
 class PeerReplicatorTest {
   private static final AppId APP = AppId.of(7);
   private static final Wallet THEIRS = Members.wallet(2);
-  private static final Peer PEER =
-      Members.peer(
-          THEIRS,
-          new P384(CryptoProviders.available()).generate().publicKey(),
-          "https://p.example");
+  private static final Peer PEER = Members.peer(THEIRS, Members.KEY, "https://p.example");
 
   private final ManualTime time = new ManualTime();
   private final TaskQueue tasks = new TaskQueue();
@@ -231,23 +222,9 @@ class PeerReplicatorTest {
   }
 
   private void look(Optional<String> epoch) {
-    PeerStatus status =
-        new PeerStatus(
-            Optional.of(THEIRS),
-            true,
-            true,
-            SecretState.SYNCED,
-            true,
-            epoch,
-            SyncExtensions.NAMES,
-            PeerDetails.NONE);
-    Probe probe =
-        new Probe(
-            OptionalInt.of(200),
-            Duration.ZERO,
-            time.instant(),
-            Optional.of(status),
-            Optional.empty());
+    ReportedStatus status = ReportedStatus.serving(true).protocol(SyncExtensions.NAMES);
+    epoch.ifPresent(status::epoch);
+    Probe probe = status.probe(time.instant());
     replicator.look(PEER, Optional.of(probe), store.feed().head(), time.nanos());
   }
 

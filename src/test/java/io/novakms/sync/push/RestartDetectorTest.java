@@ -2,16 +2,13 @@ package io.novakms.sync.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.peer.PeerDetails;
-import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.Probe;
+import io.novakms.testing.ReportedStatus;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** What is taken for a restart of a peer. */
@@ -127,61 +124,24 @@ class RestartDetectorTest {
   }
 
   private Probe holds(long keys) {
-    return probe(
-        Optional.of(
-            new PeerStatus(
-                Optional.empty(),
-                true,
-                true,
-                SecretState.UNKNOWN,
-                true,
-                Optional.empty(),
-                List.of(),
-                new PeerDetails(
-                    Optional.empty(),
-                    Optional.empty(),
-                    OptionalLong.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    OptionalLong.of(keys),
-                    false,
-                    Optional.empty()))));
+    return ReportedStatus.serving(true).keys(keys).probe(next());
   }
 
   private Probe tells(String epoch) {
-    return probe(
-        Optional.of(
-            new PeerStatus(
-                Optional.empty(),
-                true,
-                true,
-                SecretState.SYNCED,
-                true,
-                Optional.of(epoch),
-                List.of(),
-                PeerDetails.NONE)));
+    return ReportedStatus.serving(true).epoch(epoch).probe(next());
   }
 
   private Probe silent(boolean serving, boolean hasSecret) {
-    return probe(
-        Optional.of(
-            new PeerStatus(
-                Optional.empty(),
-                serving,
-                serving,
-                SecretState.UNKNOWN,
-                hasSecret,
-                Optional.empty(),
-                List.of(),
-                PeerDetails.NONE)));
+    SecretState secret = hasSecret ? SecretState.SYNCED : SecretState.UNKNOWN;
+    return ReportedStatus.serving(serving).secret(secret).probe(next());
   }
 
   private Probe unreachable() {
-    return probe(Optional.empty());
+    return new Probe(
+        OptionalInt.empty(), Duration.ZERO, next(), Optional.empty(), Optional.empty());
   }
 
-  private Probe probe(Optional<PeerStatus> status) {
-    return new Probe(
-        OptionalInt.empty(), Duration.ZERO, now.plusMillis(probes++), status, Optional.empty());
+  private Instant next() {
+    return now.plusMillis(probes++);
   }
 }

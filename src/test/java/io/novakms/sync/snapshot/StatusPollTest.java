@@ -1,19 +1,16 @@
 package io.novakms.sync.snapshot;
 
+import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
-import io.novakms.model.TeePublicKey;
 import io.novakms.peer.Peer;
-import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerFaults;
 import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.sync.snapshot.StatusPoll.Answer;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
@@ -26,22 +23,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StatusPollTest {
-  private static final TeePublicKey KEY =
-      new P384(CryptoProviders.available()).generate().publicKey();
   private static final List<Peer> PEERS =
       IntStream.range(0, 20)
           .mapToObj(i -> Members.peer(Members.wallet(i), KEY, "https://p" + i + ".example"))
           .toList();
-  private static final PeerStatus STATUS =
-      new PeerStatus(
-          Optional.empty(),
-          true,
-          true,
-          SecretState.SYNCED,
-          true,
-          Optional.empty(),
-          List.of(),
-          PeerDetails.NONE);
+  private static final PeerStatus STATUS = ReportedStatus.serving(true).status();
   private static final long SHORTLY = Duration.ofMillis(1).toNanos();
 
   private final ManualTime time = new ManualTime();
