@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -66,8 +67,9 @@ class NodeJournalTest {
 
   @Test
   void nothingIsStoredBeforeTheJournalIsOpen() {
-    assertRefused(Kind.UNAVAILABLE, () -> node.put("key", "value"));
-    assertRefused(Kind.UNAVAILABLE, () -> node.store.merge(APP, record("key", "v", PEER, 5), PEER));
+    assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("key", "value"));
+    assertRefusedAs(
+        Kind.UNAVAILABLE, () -> node.store.merge(APP, record("key", "v", PEER, 5), PEER));
     assertThat(node.log.durable()).isCompletedExceptionally();
     assertThat(node.value("key")).isEmpty();
 
@@ -88,7 +90,7 @@ class NodeJournalTest {
     NotReady notReady = node.journal.missing(Fixtures.SECRET).orElseThrow();
     assertThat(notReady.reason()).isEqualTo(Reason.JOURNAL_LOADING);
     assertThat(node.opened).hasValue(0);
-    assertRefused(Kind.UNAVAILABLE, () -> node.put("key", "other"));
+    assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("key", "other"));
 
     node.threads.disk.runAll();
     assertThat(node.opened).hasValue(1);
@@ -111,8 +113,8 @@ class NodeJournalTest {
 
     assertThat(refused.kind()).isEqualTo(Kind.STORAGE_FULL);
     DataRecord held = node.store.get(APP, "key").orElseThrow();
-    assertRefused(Kind.STORAGE_FULL, () -> node.put("key", "y".repeat(200)));
-    assertRefused(Kind.STORAGE_FULL, () -> node.store.delete(APP, "key"));
+    assertRefusedAs(Kind.STORAGE_FULL, () -> node.put("key", "y".repeat(200)));
+    assertRefusedAs(Kind.STORAGE_FULL, () -> node.store.delete(APP, "key"));
     assertThat(node.store.get(APP, "key")).contains(held);
     assertThat(node.status().state()).isEqualTo(State.FULL);
 
@@ -133,10 +135,10 @@ class NodeJournalTest {
     disk.capacity(0);
 
     node.put("taken", "before it was known");
-    assertRefused(Kind.UNAVAILABLE, node.log::awaitDurable);
-    assertRefused(Kind.STORAGE_FULL, () -> node.put("key", "refused"));
+    assertRefusedAs(Kind.UNAVAILABLE, node.log::awaitDurable);
+    assertRefusedAs(Kind.STORAGE_FULL, () -> node.put("key", "refused"));
     node.maintain();
-    assertRefused(Kind.STORAGE_FULL, () -> node.put("key", "refused"));
+    assertRefusedAs(Kind.STORAGE_FULL, () -> node.put("key", "refused"));
     assertThat(node.value("key")).contains("kept");
     assertThat(node.status().state()).isEqualTo(State.FULL);
 
@@ -198,8 +200,8 @@ class NodeJournalTest {
     disk.failsAt(2, new Random(1));
 
     node.put("key", "lost");
-    assertRefused(Kind.UNAVAILABLE, node.log::awaitDurable);
-    assertRefused(Kind.UNAVAILABLE, () -> node.put("other", "value"));
+    assertRefusedAs(Kind.UNAVAILABLE, node.log::awaitDurable);
+    assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("other", "value"));
     assertThat(node.value("other")).isEmpty();
     assertThat(node.journal.missing(Fixtures.SECRET)).isEmpty();
 
@@ -230,7 +232,7 @@ class NodeJournalTest {
     assertThat(node.missing()).isPresent();
     assertThat(disk.operations()).isEqualTo(operations);
     assertThat(disk.content(name)).isEqualTo(bytes);
-    assertRefused(Kind.UNAVAILABLE, () -> node.put("key", "value"));
+    assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("key", "value"));
   }
 
   @Test
@@ -347,7 +349,7 @@ class NodeJournalTest {
     // They don't fit into one segment, so that the second is not even tried.
     node.put("filler", "x".repeat(300));
     node.store.merge(APP, record(key, value + " ".repeat(600), PEER, 50), PEER);
-    assertRefused(Kind.UNAVAILABLE, node.log::awaitDurable);
+    assertRefusedAs(Kind.UNAVAILABLE, node.log::awaitDurable);
     return node.store.get(APP, key).orElseThrow();
   }
 
@@ -575,10 +577,6 @@ class NodeJournalTest {
 
   private JournaledNode newNode() {
     return new JournaledNode(disk, born++);
-  }
-
-  private static void assertRefused(Kind kind, Runnable work) {
-    assertThat(catchThrowableOfType(KmsException.class, work::run).kind()).isEqualTo(kind);
   }
 
   private static DataRecord record(String key, String value, Wallet writer, long counter) {

@@ -1,11 +1,10 @@
 package io.novakms.message;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
-import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Members;
@@ -112,9 +111,7 @@ class MalformedMessagesTest {
   }
 
   private static void assertBadRequest(ThrowingCallable reading) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(reading)
-        .satisfies(refusal -> assertThat(refusal.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(Kind.BAD_REQUEST, reading);
   }
 
   private static ObjectNode json(String text) {

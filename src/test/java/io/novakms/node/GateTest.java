@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,9 +43,7 @@ class GateTest {
   void closedGateHandsOutNothingAndNamesItsReason() {
     gate.takeControl().close(Reason.NOT_REGISTERED, "wallet 0x00");
 
-    assertThatThrownBy(gate::serving)
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE))
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, gate::serving)
         .hasMessageContaining("not_registered")
         .hasMessageNotContaining("0x00");
   }

@@ -4,8 +4,8 @@ import static io.novakms.peer.SamplePeers.KEY;
 import static io.novakms.peer.SamplePeers.member;
 import static io.novakms.peer.SamplePeers.url;
 import static io.novakms.testing.Members.wallet;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
@@ -118,9 +118,7 @@ class PeerCacheTest {
     cache.refresh(snapshot(with(2, KEY.hex(), ""), with(3, "", url(3))));
 
     assertThat(cache.byWallet(wallet(2)).map(Peer::publicKey)).contains(KEY);
-    assertThatThrownBy(() -> cache.byWallet(wallet(3)))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.FORBIDDEN));
+    assertRefusedAs(KmsException.Kind.FORBIDDEN, () -> cache.byWallet(wallet(3)));
   }
 
   /** Else a node that lacks a setting would take itself for the only member. */
@@ -251,9 +249,7 @@ class PeerCacheTest {
     suspended.refresh(snapshot(member(2)));
 
     wall.advance(TTL.plusMillis(1));
-    assertThatThrownBy(() -> suspended.byWallet(wallet(2)))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE));
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> suspended.byWallet(wallet(2)));
 
     suspended.refresh(snapshot(member(2)));
     assertThat(suspended.byWallet(wallet(2))).isPresent();
@@ -280,9 +276,7 @@ class PeerCacheTest {
   }
 
   private void assertUnavailable() {
-    assertThatThrownBy(() -> cache.byWallet(wallet(2)))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE));
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> cache.byWallet(wallet(2)));
   }
 
   private static Member with(int n, String key, String url) {
@@ -370,8 +364,6 @@ class PeerCacheTest {
   }
 
   private void assertUnavailable(int peer) {
-    assertThatThrownBy(() -> cache.byWallet(wallet(peer)))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE));
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> cache.byWallet(wallet(peer)));
   }
 }

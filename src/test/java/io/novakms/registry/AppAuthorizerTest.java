@@ -1,6 +1,7 @@
 package io.novakms.registry;
 
 import static io.novakms.registry.Structs.wallet;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -87,9 +88,7 @@ class AppAuthorizerTest {
   }
 
   private static void assertRefused(AppAuthorizer authorizer, Kind kind) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> authorizer.authorize(wallet(1)))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(kind));
+    assertRefusedAs(kind, () -> authorizer.authorize(wallet(1)));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.novakms.registry;
 
 import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.registry.Structs.wallet;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -11,7 +12,6 @@ import io.novakms.devnet.DevChain;
 import io.novakms.devnet.DevChain.NewInstance;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
-import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -70,11 +70,9 @@ class AppDirectoryAnvilTest {
   }
 
   private void assertRefused(Kind kind, Wallet wallet, String why) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> chain.find(wallet))
-        .withMessageContaining(wallet.address())
-        .withMessageContaining(why)
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(kind));
+    assertRefusedAs(kind, () -> chain.find(wallet))
+        .hasMessageContaining(wallet.address())
+        .hasMessageContaining(why);
   }
 
   @ParameterizedTest

@@ -2,11 +2,10 @@ package io.novakms.registry;
 
 import static io.novakms.registry.ScriptedRegistry.KMS;
 import static io.novakms.registry.Structs.wallet;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.registry.Structs.InstanceFields;
 import io.novakms.registry.rpc.RpcDouble;
@@ -39,10 +38,7 @@ class CallerPlanTest {
   }
 
   private void assertRefused(Kind kind, String why) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> chain.find(wallet(1)))
-        .withMessageContaining(why)
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(kind));
+    assertRefusedAs(kind, () -> chain.find(wallet(1))).hasMessageContaining(why);
   }
 
   @Test

@@ -8,11 +8,10 @@ import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.value;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.testing.SettableClock;
 import java.security.SecureRandom;
@@ -124,8 +123,8 @@ class DataStoreTest {
 
   @Test
   void clusterItselfHasNoStorage() {
-    assertRefused(Kind.BAD_REQUEST, () -> store.put(AppId.CLUSTER, "k", bytes("v"), 0));
-    assertRefused(
+    assertRefusedAs(Kind.BAD_REQUEST, () -> store.put(AppId.CLUSTER, "k", bytes("v"), 0));
+    assertRefusedAs(
         Kind.BAD_REQUEST, () -> store.merge(AppId.CLUSTER, value("k", "v", clock(B, 1), NOW), B));
     assertThat(StoreStats.of(store)).isEqualTo(StoreStats.EMPTY);
   }
@@ -133,8 +132,8 @@ class DataStoreTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "half \ud83d"})
   void badKeyIsRefused(String key) {
-    assertRefused(Kind.BAD_REQUEST, () -> store.put(APP, key, bytes("v"), 0));
-    assertRefused(Kind.BAD_REQUEST, () -> store.put(APP, null, bytes("v"), 0));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> store.put(APP, key, bytes("v"), 0));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> store.put(APP, null, bytes("v"), 0));
     assertThat(store.get(APP, key)).isEmpty();
     assertThat(store.delete(APP, key)).isEmpty();
     assertThat(StoreStats.of(store)).isEqualTo(StoreStats.EMPTY);
@@ -145,12 +144,12 @@ class DataStoreTest {
     String longest = "é".repeat(DataRecord.MAX_KEY_BYTES / 2);
     store.put(APP, longest, bytes("v"), 0);
     assertThat(store.keys(APP)).containsExactly(longest);
-    assertRefused(Kind.BAD_REQUEST, () -> store.put(APP, longest + "k", bytes("v"), 0));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> store.put(APP, longest + "k", bytes("v"), 0));
   }
 
   @Test
   void negativeValidityIsRefused() {
-    assertRefused(Kind.BAD_REQUEST, () -> store.put(APP, "k", bytes("v"), -1));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> store.put(APP, "k", bytes("v"), -1));
   }
 
   @Test
@@ -277,10 +276,5 @@ class DataStoreTest {
     DataRecord second = store.get(APP, "key").orElseThrow();
     assertThat(second.key()).isSameAs(first.key());
     assertThat(second.version().nodes()).isSameAs(first.version().nodes());
-  }
-
-  private static void assertRefused(Kind kind, Runnable action) {
-    assertThatThrownBy(action::run)
-        .isInstanceOfSatisfying(KmsException.class, e -> assertThat(e.kind()).isEqualTo(kind));
   }
 }

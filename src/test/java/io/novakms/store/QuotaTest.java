@@ -6,8 +6,8 @@ import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.value;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.novakms.model.AppId;
@@ -205,8 +205,6 @@ class QuotaTest {
   }
 
   private static void assertFull(Runnable write) {
-    assertThatThrownBy(write::run)
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.STORAGE_FULL));
+    assertRefusedAs(Kind.STORAGE_FULL, write::run);
   }
 }

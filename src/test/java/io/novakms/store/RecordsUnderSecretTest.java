@@ -7,6 +7,7 @@ import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
 import static io.novakms.store.Samples.value;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -286,9 +287,7 @@ class RecordsUnderSecretTest {
   }
 
   private static void assertUnavailable(Runnable what) {
-    assertThatThrownBy(what::run)
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNAVAILABLE));
+    assertRefusedAs(Kind.UNAVAILABLE, what::run);
   }
 
   private static SecretHash hash(int fill) {

@@ -2,6 +2,7 @@ package io.novakms.sync;
 
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.sync.Replica.VALUES;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -206,9 +207,7 @@ class DeltaHandlerTest {
         "{'data': {'x': 7}}"
       })
   void bodyOfAnotherStructureIsABadRequest(String body) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> handler.answer(request(json(body), SECRET)))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> handler.answer(request(json(body), SECRET)));
   }
 
   @Test
@@ -267,10 +266,9 @@ class DeltaHandlerTest {
     Replica receiver = cluster.get(1);
     Wallet sender = cluster.get(0).wallet;
 
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(
-            () -> receiver.answer(sender, json("{'type': 'of_the_future'}"), SECRET.syncMac()))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(
+        Kind.BAD_REQUEST,
+        () -> receiver.answer(sender, json("{'type': 'of_the_future'}"), SECRET.syncMac()));
     assertThat(
             receiver
                 .answer(sender, json("{'type': 'delta', 'data': {}}"), SECRET.syncMac())

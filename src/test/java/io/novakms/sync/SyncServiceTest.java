@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,9 +71,7 @@ class SyncServiceTest {
     String mac = secret.syncMac().sign(envelope);
 
     assertThat(answer(inner, Optional.of(mac)).path("said").textValue()).isEqualTo("hello");
-    assertThatThrownBy(() -> answer(inner, Optional.empty()))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.FORBIDDEN));
+    assertRefusedAs(Kind.FORBIDDEN, () -> answer(inner, Optional.empty()));
     assertThatThrownBy(() -> answer(inner, Optional.of("00" + mac.substring(2))))
         .isInstanceOf(KmsException.class);
     assertThatThrownBy(
@@ -84,9 +83,8 @@ class SyncServiceTest {
   void unknownTypeIsABadRequestOnlyForOneWhoKnowsTheSyncKey() {
     ObjectNode inner = object().put("type", "no_such_type");
 
-    assertThatThrownBy(() -> answer(inner, Optional.of(secret.syncMac().sign(envelope))))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(
+        Kind.BAD_REQUEST, () -> answer(inner, Optional.of(secret.syncMac().sign(envelope))));
     assertRefused(inner, Kind.FORBIDDEN);
   }
 
@@ -121,8 +119,7 @@ class SyncServiceTest {
   }
 
   private void assertRefused(ObjectNode inner, Kind kind) {
-    assertThatThrownBy(() -> answer(inner, Optional.empty()))
-        .isInstanceOfSatisfying(KmsException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+    assertRefusedAs(kind, () -> answer(inner, Optional.empty()));
   }
 
   private static ObjectNode object() {

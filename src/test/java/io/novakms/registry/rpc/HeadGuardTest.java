@@ -1,6 +1,7 @@
 package io.novakms.registry.rpc;
 
 import static io.novakms.registry.Structs.wallet;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -142,9 +143,7 @@ class HeadGuardTest {
 
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.find(wallet(7)));
     registry.head = 100;
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> chain.find(wallet(7)))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED));
+    assertRefusedAs(KmsException.Kind.UNAUTHORIZED, () -> chain.find(wallet(7)));
   }
 
   @Test

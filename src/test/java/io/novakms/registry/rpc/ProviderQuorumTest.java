@@ -1,6 +1,7 @@
 package io.novakms.registry.rpc;
 
 import static io.novakms.registry.Structs.wallet;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -224,9 +225,7 @@ class ProviderQuorumTest {
 
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.find(wallet(1)));
     registries.get(2).revert(registries.get(2).apps.getInstanceByWallet(wallet(1)));
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> chain.find(wallet(1)))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED));
+    assertRefusedAs(KmsException.Kind.UNAUTHORIZED, () -> chain.find(wallet(1)));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.novakms.secret.custody;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.StrictJson;
-import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.TestCustodians;
@@ -55,9 +55,7 @@ class ShareOfferTest {
     ObjectNode json = custodians.offer(1, Purpose.RECOVER, file, NOW).toJson();
     json.put(field, value);
 
-    assertThatThrownBy(() -> ShareOffer.parse(json, reader))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST))
+    assertRefusedAs(Kind.BAD_REQUEST, () -> ShareOffer.parse(json, reader))
         .hasMessageContaining(named);
   }
 

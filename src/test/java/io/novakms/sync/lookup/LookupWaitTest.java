@@ -1,8 +1,8 @@
 package io.novakms.sync.lookup;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -156,9 +156,7 @@ class LookupWaitTest {
   void aReadUnderAFormerSecretSaysThatTheNodeHasAnother() {
     a.store.switchTo(TestSecrets.verified(2).hash());
 
-    assertThatThrownBy(() -> reads.find(Replica.SECRET, APP, "never"))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE))
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> reads.find(Replica.SECRET, APP, "never"))
         .isNotInstanceOf(UndecidedException.class);
   }
 

@@ -1,9 +1,8 @@
 package io.novakms.sync.snapshot;
 
 import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -66,9 +65,7 @@ class SnapshotHandlersTest {
   void nodeThatWaitsForASnapshotItselfGivesNone(String type) {
     replica.restartWithoutSnapshot(Origin.SYNCED);
 
-    assertThatThrownBy(() -> ask("{'type': '" + type + "'}"))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.UNAVAILABLE))
+    assertRefusedAs(Kind.UNAVAILABLE, () -> ask("{'type': '" + type + "'}"))
         .hasMessageContaining("awaiting_snapshot");
   }
 
@@ -135,9 +132,7 @@ class SnapshotHandlersTest {
           throw new KmsException(Kind.UNAVAILABLE, "no room");
         };
 
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> ask("{'type': 'snapshot_request'}"))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.UNAVAILABLE));
+    assertRefusedAs(Kind.UNAVAILABLE, () -> ask("{'type': 'snapshot_request'}"));
     assertThat(keys(ask("{'type': 'snapshot_page'}"))).hasSize(10);
   }
 
@@ -263,9 +258,8 @@ class SnapshotHandlersTest {
   private void assertBadRequest(ObjectNode fields) {
     ObjectNode body = json("{'type': 'snapshot_page'}");
     body.setAll(fields);
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> replica.answer(Members.wallet(9), body, SECRET.syncMac()))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(
+        Kind.BAD_REQUEST, () -> replica.answer(Members.wallet(9), body, SECRET.syncMac()));
   }
 
   private ObjectNode page(JsonNode cursor, int limit) {
