@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 /** A gate that an operator drained. */
 class GateDrainTest {
   private static final Duration LEASE = Duration.ofSeconds(45);
-  private static final Duration AT_ONCE = Duration.ZERO;
 
   private final ManualTime time = new ManualTime();
   private final Gate gate = new Gate(time, time, Duration.ZERO);

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -34,7 +35,7 @@ class HeartbeatTest {
   private final Gate gate = new Gate(time, time, Duration.ZERO);
   private final VerifiedSecret secret = TestSecrets.verified(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<Long> ran = new ArrayList<>();
+  private final List<Long> ran = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void stopThreads() {
@@ -92,22 +93,11 @@ class HeartbeatTest {
 
   @Test
   void hungTickIsInterruptedAndTheNextOneStarts() {
-    CountDownLatch never = new CountDownLatch(1);
     CountDownLatch interrupted = new CountDownLatch(1);
     Heartbeat heart =
         heart(
-            (number, control) -> {
-              if (number == 1) {
-                note(number);
-                try {
-                  never.await();
-                } catch (InterruptedException e) {
-                  interrupted.countDown();
-                }
-                return report(number);
-              }
-              return opens(number, control);
-            },
+            (number, control) ->
+                number == 1 ? awaitInterrupt(number, interrupted) : opens(number, control),
             threads);
     heart.beat();
     awaitRan(1);
@@ -126,7 +116,7 @@ class HeartbeatTest {
     Heartbeat heart =
         heart(
             (number, control) -> {
-              note(number);
+              ran.add(number);
               if (number == 1) {
                 awaitUninterruptibly(late);
                 control.open(secret, time.nanos() + LEASE.toNanos());
@@ -149,14 +139,7 @@ class HeartbeatTest {
   @Test
   void heartIsDeadWhenTooManyTicksHangForGoodAndAliveAgainWhenTheyEnd() {
     CountDownLatch release = new CountDownLatch(1);
-    Heartbeat heart =
-        heart(
-            (number, control) -> {
-              note(number);
-              awaitUninterruptibly(release);
-              return report(number);
-            },
-            threads);
+    Heartbeat heart = heart((number, control) -> hang(number, release), threads);
     for (int hung = 1; hung <= 3; hung++) {
       assertThat(heart.alive()).isTrue();
       heart.beat();
@@ -179,9 +162,7 @@ class HeartbeatTest {
 
     time.advance(LEASE);
 
-    assertThat(gate.state())
-        .isInstanceOfSatisfying(
-            Unavailable.class, c -> assertThat(c.reason()).isEqualTo(Reason.LEASE_EXPIRED));
+    assertClosed(Reason.LEASE_EXPIRED);
   }
 
   @Test
@@ -195,9 +176,7 @@ class HeartbeatTest {
               return opens(number, control);
             });
     heart.beat();
-    assertThat(gate.state())
-        .isInstanceOfSatisfying(
-            Unavailable.class, c -> assertThat(c.reason()).isEqualTo(Reason.INTERNAL_ERROR));
+    assertClosed(Reason.INTERNAL_ERROR);
 
     time.advance(INTERVAL);
     heart.beat();
@@ -235,9 +214,7 @@ class HeartbeatTest {
 
     assertThat(ran).hasSize(1);
     assertThat(heart.tickNow()).isFalse();
-    assertThat(gate.state())
-        .isInstanceOfSatisfying(
-            Unavailable.class, c -> assertThat(c.reason()).isEqualTo(Reason.STOPPING));
+    assertClosed(Reason.STOPPING);
   }
 
   @Test
@@ -393,18 +370,7 @@ class HeartbeatTest {
   @Test
   void stopInterruptsTheTickThatRuns() throws InterruptedException {
     CountDownLatch interrupted = new CountDownLatch(1);
-    Heartbeat heart =
-        heart(
-            (number, control) -> {
-              note(number);
-              try {
-                new CountDownLatch(1).await();
-              } catch (InterruptedException e) {
-                interrupted.countDown();
-              }
-              return report(number);
-            },
-            threads);
+    Heartbeat heart = heart((number, control) -> awaitInterrupt(number, interrupted), threads);
     heart.beat();
     awaitRan(1);
 
@@ -432,31 +398,33 @@ class HeartbeatTest {
   }
 
   private TickReport opens(long number, Gate.Control control) {
-    note(number);
+    ran.add(number);
     control.open(secret, time.nanos() + LEASE.toNanos());
     return report(number);
   }
 
   private TickReport hang(long number, CountDownLatch release) {
-    note(number);
+    ran.add(number);
     awaitUninterruptibly(release);
     return report(number);
   }
 
-  private void note(long number) {
-    synchronized (ran) {
-      ran.add(number);
+  private TickReport awaitInterrupt(long number, CountDownLatch interrupted) {
+    ran.add(number);
+    try {
+      new CountDownLatch(1).await();
+    } catch (InterruptedException e) {
+      interrupted.countDown();
     }
+    return report(number);
+  }
+
+  private void assertClosed(Reason reason) {
+    assertThat(gate.snapshot().closed().orElseThrow().reason()).isEqualTo(reason);
   }
 
   private void awaitRan(int count) {
-    Awaitility.await()
-        .until(
-            () -> {
-              synchronized (ran) {
-                return ran.size() == count;
-              }
-            });
+    Awaitility.await().until(() -> ran.size() == count);
   }
 
   private TickReport report(long number) {

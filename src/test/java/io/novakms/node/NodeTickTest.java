@@ -24,8 +24,6 @@ import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.UrlPolicy;
-import io.novakms.registry.Chain;
-import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.Member;
 import io.novakms.registry.VersionStatus;
@@ -41,6 +39,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.SealedSecretFile;
 import io.novakms.tee.TeeIdentity;
+import io.novakms.testing.FakeChain;
 import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
@@ -90,6 +89,7 @@ class NodeTickTest {
 
   @BeforeEach
   void oneMemberAndAnUnsetHash() {
+    chain.whileReading = () -> order.add("read");
     chain.shows(Optional.empty(), OWN);
     build();
   }
@@ -110,8 +110,7 @@ class NodeTickTest {
 
   @Test
   void unlistedNodeIsClosedAtOnceAndGoesNoFurther() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     chain.shows(chain.hash, PEER);
 
     TickReport report = run();
@@ -128,9 +127,7 @@ class NodeTickTest {
             own(InstanceStatus.FAILED, true, VersionStatus.ENROLLED),
             own(InstanceStatus.ACTIVE, false, VersionStatus.ENROLLED),
             own(InstanceStatus.ACTIVE, true, VersionStatus.REVOKED))) {
-      seedAndShow(1);
-      run();
-      assertThat(gate.state()).isInstanceOf(Serving.class);
+      serveWith(1);
       chain.shows(chain.hash, member);
 
       run();
@@ -158,8 +155,7 @@ class NodeTickTest {
 
   @Test
   void removalIsToldOnceTheGateIsClosed() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     order.clear();
     chain.shows(chain.hash, PEER);
 
@@ -171,8 +167,7 @@ class NodeTickTest {
 
   @Test
   void anotherTeesRegisteredKeyKeepsTheGateClosed() {
-    holder = MasterSecretHolder.seeded(TestSecrets.secret(1));
-    build();
+    seed(1);
     chain.shows(hash(1), Members.member(SELF, OTHER_KEY, "https://self.example"));
 
     TickReport report = run();
@@ -195,29 +190,27 @@ class NodeTickTest {
 
   @Test
   void unreachableChainLeavesAnOpenGateToItsLease() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     chain.fault = new ChainException("refused", null);
     time.advance(LEASE.minusSeconds(1));
     run();
 
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
     time.advance(Duration.ofSeconds(1));
 
     assertClosed(Reason.CHAIN_UNREACHABLE);
     chain.fault = null;
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
   void unreachableTeeLeavesAnOpenGateToItsLease() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     tee.unreachable = true;
     run();
 
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
     time.advance(LEASE);
 
     assertClosed(Reason.TEE_UNREACHABLE);
@@ -225,8 +218,7 @@ class NodeTickTest {
 
   @Test
   void teeThatCameBackWithOtherKeysClosesTheGateAtOnce() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     for (TeeIdentity other :
         List.of(new TeeIdentity(SELF, OTHER_KEY), new TeeIdentity(OTHER, KEY))) {
       tee.replacedBy = other;
@@ -234,7 +226,7 @@ class NodeTickTest {
       assertClosed(Reason.TEE_KEY_MISMATCH);
       tee.replacedBy = null;
       run();
-      assertThat(gate.state()).isInstanceOf(Serving.class);
+      assertOpen();
     }
   }
 
@@ -283,7 +275,7 @@ class NodeTickTest {
   @Test
   void leaseCountsFromTheStartOfTheTickNotFromItsEnd() {
     seedAndShow(1);
-    chain.takes = Duration.ofSeconds(20);
+    chain.whileReading = () -> time.advance(Duration.ofSeconds(20));
     run();
 
     time.advance(LEASE.minusSeconds(20));
@@ -302,7 +294,7 @@ class NodeTickTest {
     assertThat(report.steps().get(0).detail()).doesNotContain("a bug");
     chain.fault = null;
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
@@ -312,7 +304,7 @@ class NodeTickTest {
 
     TickReport report = run();
 
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
     assertThat(report.steps().get(4).outcome()).isEqualTo(Outcome.FAILED);
   }
 
@@ -326,7 +318,7 @@ class NodeTickTest {
 
     missingData = Optional.empty();
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
@@ -407,7 +399,7 @@ class NodeTickTest {
 
     clockFault = Optional.empty();
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
@@ -421,7 +413,7 @@ class NodeTickTest {
 
     chain.shows(Optional.of(chain.submitted.get(0)), OWN);
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
@@ -461,8 +453,7 @@ class NodeTickTest {
 
   @Test
   void deprecatedNodeNeverSubmitsAndNeverGenerates() {
-    holder = MasterSecretHolder.seeded(TestSecrets.secret(5));
-    build();
+    seed(5);
     chain.shows(Optional.empty(), own(InstanceStatus.ACTIVE, true, VersionStatus.DEPRECATED));
 
     run();
@@ -473,13 +464,12 @@ class NodeTickTest {
 
   @Test
   void deprecatedNodeServesOnceTheChainShowsItsSecret() {
-    holder = MasterSecretHolder.seeded(TestSecrets.secret(5));
-    build();
+    seed(5);
     chain.shows(hash(5), own(InstanceStatus.ACTIVE, true, VersionStatus.DEPRECATED));
 
     run();
 
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
@@ -563,8 +553,7 @@ class NodeTickTest {
 
   @Test
   void seededNodeWithAnotherSecretThanTheChainsFetchesTheRightOne() {
-    holder = MasterSecretHolder.seeded(TestSecrets.secret(5));
-    build();
+    seed(5);
     peersSecret = TestSecrets.secret(9);
     chain.shows(hash(9), OWN, PEER);
 
@@ -585,8 +574,7 @@ class NodeTickTest {
 
   @Test
   void resetHashClosesTheGateAndTheSameSecretIsSubmittedAgain() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     chain.shows(Optional.empty(), OWN);
 
     run();
@@ -595,13 +583,12 @@ class NodeTickTest {
     assertThat(chain.submitted).containsExactly(TestSecrets.secret(1).hash());
     chain.shows(hash(1), OWN);
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
   void hashThatChangesUnderAServingNodeClosesIt() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     chain.shows(hash(2), OWN);
 
     run();
@@ -611,8 +598,7 @@ class NodeTickTest {
 
   @Test
   void gateIsClosedToTheOldSecretBeforeTheDataOfANewOneIsTaken() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     peersSecret = TestSecrets.secret(2);
     chain.shows(hash(2), OWN, PEER);
     order.clear();
@@ -625,8 +611,7 @@ class NodeTickTest {
 
   @Test
   void drainedNodeLetsPeersInWithTheNewSecretOnly() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     gate.drain();
     peersSecret = TestSecrets.secret(2);
     chain.shows(hash(2), OWN, PEER);
@@ -640,8 +625,7 @@ class NodeTickTest {
 
   @Test
   void tickThatWasGivenUpTakesNoData() {
-    seedAndShow(1);
-    run();
+    serveWith(1);
     peersSecret = TestSecrets.secret(2);
     chain.shows(hash(2), OWN, PEER);
     whileFetching = gate::takeControl;
@@ -655,13 +639,10 @@ class NodeTickTest {
 
   @Test
   void secretThatWasSealedOpensTheNodeAfterARestartWithoutAnyPeer(@TempDir Path directory) {
-    tee.sealedSecrets =
-        Optional.of(new SealedSecretFile(directory.resolve("keys.p12"), "password"));
-    seedAndShow(1);
-    run();
+    sealSecretsIn(directory);
+    serveWith(1);
 
-    holder = new MasterSecretHolder();
-    build();
+    restart();
     run();
 
     assertThat(gate.serving().secret().hash()).isEqualTo(TestSecrets.secret(1).hash());
@@ -670,14 +651,11 @@ class NodeTickTest {
 
   @Test
   void sealedSecretThatIsNotTheChainsIsNotTakenAndComesBackWithItsHash(@TempDir Path directory) {
-    tee.sealedSecrets =
-        Optional.of(new SealedSecretFile(directory.resolve("keys.p12"), "password"));
+    sealSecretsIn(directory);
     mayGenerate = false;
-    seedAndShow(1);
-    run();
+    serveWith(1);
 
-    holder = new MasterSecretHolder();
-    build();
+    restart();
     chain.shows(hash(2), OWN);
     run();
     assertClosed(Reason.SECRET_LOST);
@@ -688,22 +666,17 @@ class NodeTickTest {
 
     chain.shows(hash(1), OWN);
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   @Test
   void restartedNodeOffersTheSecretThatItServedWithAndMakesNoOther(@TempDir Path directory) {
-    tee.sealedSecrets =
-        Optional.of(new SealedSecretFile(directory.resolve("keys.p12"), "password"));
-    seedAndShow(1);
-    run();
-    seedAndShow(2);
-    run();
-    seedAndShow(1);
-    run();
+    sealSecretsIn(directory);
+    serveWith(1);
+    serveWith(2);
+    serveWith(1);
 
-    holder = new MasterSecretHolder();
-    build();
+    restart();
     chain.shows(Optional.empty(), OWN);
     run();
     run();
@@ -711,18 +684,15 @@ class NodeTickTest {
     assertThat(chain.submitted).hasSize(2).containsOnly(TestSecrets.secret(1).hash());
     chain.shows(hash(1), OWN);
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
     assertThat(holder.status().origin()).isEqualTo(Origin.RECOVERED);
   }
 
   @Test
   void restartedNodeThatCantPayOffersItsFormerSecretAgainAndAgain(@TempDir Path directory) {
-    tee.sealedSecrets =
-        Optional.of(new SealedSecretFile(directory.resolve("keys.p12"), "password"));
-    seedAndShow(1);
-    run();
-    holder = new MasterSecretHolder();
-    build();
+    sealSecretsIn(directory);
+    serveWith(1);
+    restart();
     chain.shows(Optional.empty(), OWN);
     chain.submission = new Submission(Submission.State.UNPAYABLE, "", "the wallet has no funds");
 
@@ -751,12 +721,10 @@ class NodeTickTest {
   void noSecretIsMadeWhileTheFormerOnesCantBeRead(@TempDir Path directory) throws Exception {
     Path keystore = directory.resolve("keys.p12");
     tee.sealedSecrets = Optional.of(new SealedSecretFile(keystore, "password"));
-    seedAndShow(1);
-    run();
+    serveWith(1);
     tee.sealedSecrets = Optional.of(new SealedSecretFile(keystore, "another password"));
     time.advance(LEASE);
-    holder = new MasterSecretHolder();
-    build();
+    restart();
     chain.shows(Optional.empty(), OWN);
 
     run();
@@ -769,13 +737,10 @@ class NodeTickTest {
   @Test
   void secretThatCanNotBeSealedServesAllTheSame(@TempDir Path directory) throws Exception {
     Files.createDirectory(directory.resolve("keys.p12.secrets"));
-    tee.sealedSecrets =
-        Optional.of(new SealedSecretFile(directory.resolve("keys.p12"), "password"));
-    seedAndShow(1);
+    sealSecretsIn(directory);
+    serveWith(1);
     run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
-    run();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen();
   }
 
   private void build() {
@@ -841,9 +806,33 @@ class NodeTickTest {
             time);
   }
 
-  private void seedAndShow(int fill) {
+  private void restart() {
+    holder = new MasterSecretHolder();
+    build();
+  }
+
+  private void seed(int fill) {
     holder = MasterSecretHolder.seeded(TestSecrets.secret(fill));
     build();
+  }
+
+  private void sealSecretsIn(Path directory) {
+    tee.sealedSecrets =
+        Optional.of(new SealedSecretFile(directory.resolve("keys.p12"), "password"));
+  }
+
+  private void serveWith(int fill) {
+    seedAndShow(fill);
+    run();
+    assertOpen();
+  }
+
+  private void assertOpen() {
+    assertThat(gate.state()).isInstanceOf(Serving.class);
+  }
+
+  private void seedAndShow(int fill) {
+    seed(fill);
     chain.shows(hash(fill), OWN);
   }
 
@@ -881,42 +870,5 @@ class NodeTickTest {
 
   private static Optional<SecretHash> hash(int fill) {
     return Optional.of(TestSecrets.secret(fill).hash());
-  }
-
-  private final class FakeChain implements Chain {
-    private final List<SecretHash> submitted = new ArrayList<>();
-    private Submission submission = new Submission(Submission.State.PENDING, "0x", "sent");
-    private ChainSnapshot snapshot;
-    private Optional<SecretHash> hash;
-    private RuntimeException fault;
-    private RuntimeException submitFault;
-    private Duration takes = Duration.ZERO;
-    private Runnable whileReading = () -> {};
-    private long block;
-
-    void shows(Optional<SecretHash> newHash, Member... members) {
-      hash = newHash;
-      snapshot = Members.snapshot(++block, newHash, members);
-    }
-
-    @Override
-    public ChainSnapshot read() {
-      order.add("read");
-      time.advance(takes);
-      whileReading.run();
-      if (fault != null) {
-        throw fault;
-      }
-      return snapshot;
-    }
-
-    @Override
-    public Submission submit(SecretHash newHash) {
-      if (submitFault != null) {
-        throw submitFault;
-      }
-      submitted.add(newHash);
-      return submission;
-    }
   }
 }

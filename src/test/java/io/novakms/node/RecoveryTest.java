@@ -16,19 +16,14 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
-import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
-import io.novakms.model.Wallet;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.UrlPolicy;
-import io.novakms.registry.Chain;
-import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
-import io.novakms.registry.tx.Submission;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.MasterSecretReconciler;
 import io.novakms.secret.SecretBootstrap;
@@ -45,6 +40,7 @@ import io.novakms.secret.custody.ShareVerdict;
 import io.novakms.secret.custody.ShareVerdict.Result;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
+import io.novakms.testing.FakeChain;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
@@ -59,6 +55,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,12 +67,13 @@ import org.junit.jupiter.api.Test;
 class RecoveryTest {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
   private static final Duration LEASE = Duration.ofSeconds(45);
+  private static final KmsConfig.Chain CONTRACTS = TestSettings.with(Map.of()).chain();
   private static final AppId APP = AppId.of(7);
   private static final MasterSecret SECRET = MasterSecret.of(secretBytes());
 
   private final ManualTime time = new ManualTime();
   private final TestCustodians custodians = new TestCustodians();
-  private final Ledger ledger = new Ledger();
+  private final FakeChain chain = new FakeChain();
   private final Map<TeePublicKey, Node> network = new HashMap<>();
   private List<Node> nodes;
   private CustodyFile file;
@@ -83,8 +81,9 @@ class RecoveryTest {
 
   @BeforeEach
   void threeNodesServeAndAllAreLost() {
+    chain.submitFault = new UnsupportedOperationException();
     nodes = start(MasterSecretHolder.seeded(SECRET));
-    ledger.hash = Optional.of(SECRET.hash());
+    chain.hash = Optional.of(SECRET.hash());
     nodes.forEach(Node::tick);
     assertThat(nodes).allMatch(node -> node.gate.state() instanceof Serving);
     // As it was published: its bytes are all that outlives the nodes.
@@ -156,14 +155,14 @@ class RecoveryTest {
 
   @Test
   void memberWhoseRecordCanNotBeReadMayHaveTheSecret() {
-    ledger.unknown = Map.of(Members.wallet(99), "limited");
+    chain.unknown = Set.of(Members.wallet(99));
     nodes.forEach(Node::tick);
 
     for (Node node : nodes) {
       assertThat(node.closed().reason()).isEqualTo(Reason.SECRET_UNAVAILABLE);
     }
 
-    ledger.unknown = Map.of();
+    chain.unknown = Set.of();
     nodes.forEach(Node::tick);
 
     assertThat(nodes).allMatch(node -> node.closed().reason() == Reason.SECRET_LOST);
@@ -210,7 +209,7 @@ class RecoveryTest {
   @Test
   void nodeThatTheRegistryDropsTakesNoShareOnceItsLastLookIsOld() {
     Node node = nodes.get(0);
-    ledger.members.remove(node.member());
+    chain.members.remove(node.member());
     node.tick();
     time.advance(LEASE);
 
@@ -251,7 +250,7 @@ class RecoveryTest {
 
   private List<Node> start(MasterSecretHolder firsts) {
     network.clear();
-    ledger.members.clear();
+    chain.members.clear();
     List<Node> started = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       started.add(new Node(i == 0 ? firsts : new MasterSecretHolder()));
@@ -278,13 +277,12 @@ class RecoveryTest {
 
     Node(MasterSecretHolder holder) {
       this.holder = holder;
-      KmsConfig.Chain contracts = TestSettings.with(Map.of()).chain();
       KmsConfig.Custody settings = custodians.twoOfThree();
       this.custody =
           new Custody(
               new Custody.Settings(settings, LEASE, Duration.ofSeconds(120)),
               new CustodyFileMaker(
-                  settings, contracts, () -> BigInteger.valueOf(31_337), tee, CRYPTO, time),
+                  settings, CONTRACTS, () -> BigInteger.valueOf(31_337), tee, CRYPTO, time),
               holder,
               new SecretSharing(CRYPTO),
               () -> ticksAsked++,
@@ -293,13 +291,13 @@ class RecoveryTest {
       SecretSealing sealing = new SecretSealing(CRYPTO);
       this.tick =
           new NodeTick(
-              ledger,
+              chain,
               tee,
               new PeerCache(tee::wallet, Members.KMS, new UrlPolicy(true, true), time, time, LEASE),
               peers -> {},
               new MasterSecretReconciler(
                   holder,
-                  new SecretBootstrap(holder, tee, ledger, false, peers -> Optional.empty(), time),
+                  new SecretBootstrap(holder, tee, chain, false, peers -> Optional.empty(), time),
                   new SecretSeal(Optional.empty()),
                   new SecretFetch(
                       ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),
@@ -317,7 +315,7 @@ class RecoveryTest {
               time,
               time);
       network.put(tee.publicKey(), this);
-      ledger.members.add(member());
+      chain.members.add(member());
     }
 
     Member member() {
@@ -353,25 +351,6 @@ class RecoveryTest {
       return CompletableFuture.completedFuture(answer);
     } catch (KmsException e) {
       return CompletableFuture.failedFuture(PeerException.refused(503, "closed"));
-    }
-  }
-
-  /** What the contracts say. */
-  private static final class Ledger implements Chain {
-    final List<Member> members = new ArrayList<>();
-    Optional<SecretHash> hash = Optional.of(SECRET.hash());
-    Map<Wallet, String> unknown = Map.of();
-    private long block;
-
-    @Override
-    public ChainSnapshot read() {
-      return Members.snapshot(
-          ++block, hash, Map.of(), unknown.keySet(), members.toArray(Member[]::new));
-    }
-
-    @Override
-    public Submission submit(SecretHash submitted) {
-      throw new UnsupportedOperationException();
     }
   }
 }

@@ -112,8 +112,7 @@ class StaleDataTest {
 
   @Test
   void nothingIsGivenUpBeforeAnotherMemberServes() {
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
     a.serving = false;
     b.serving = false;
 
@@ -127,8 +126,7 @@ class StaleDataTest {
 
   @Test
   void nothingIsDecidedAfterAnAbsenceBeforeTheOthersWereAsked() {
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
     isAsked = false;
 
     assertThat(comeBack().orElseThrow().detail())
@@ -137,16 +135,14 @@ class StaleDataTest {
 
   @Test
   void whatTheNodeHasIsSetAsideWhileItIsOut() {
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
 
     assertThatThrownBy(() -> c.store.get(APP, "kept")).isInstanceOf(KmsException.class);
   }
 
   @Test
   void soleMemberKeepsWhatItHas() {
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
     cluster.members.clear();
 
     assertThat(comeBack()).isEmpty();
@@ -157,8 +153,7 @@ class StaleDataTest {
   @Test
   void nodeThatWasNeverAMemberWasNotOut() {
     stale = new StaleData(parts(), concern, RETENTION, cluster.time, Optional.empty());
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
 
     assertThat(comeBack()).isEmpty();
 
@@ -180,8 +175,7 @@ class StaleDataTest {
 
   @Test
   void nothingIsGivenUpForMembersThatLackSomethingThemselves() {
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
     a.restart();
     b.restart();
 
@@ -221,8 +215,7 @@ class StaleDataTest {
 
   @Test
   void nodeThatGaveUpItsDataWaitsForThatOfAnotherMemberAlsoAfterARestart() throws Exception {
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
     cluster.members.add(c);
     assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
     a.serving = false;
@@ -245,8 +238,7 @@ class StaleDataTest {
 
   @Test
   void nodeThatGaveUpItsDataWaitsAlsoWhereItRestartsWithAFullDisk() throws Exception {
-    cluster.time.advance(RETENTION.multipliedBy(3));
-    stale = fresh();
+    downForLong();
     assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
     a.serving = false;
     b.serving = false;
@@ -262,8 +254,7 @@ class StaleDataTest {
 
   @Test
   void nodeThatIsOutOnceMoreBeforeItHasAllBeginsEmptyOnceMore() {
-    remove();
-    out(RETENTION.multipliedBy(3));
+    outForLong();
     assertThat(comeBack()).isEmpty();
     remove();
     a.store.delete(APP, "deleted");
@@ -276,8 +267,7 @@ class StaleDataTest {
 
   @Test
   void nothingIsGivenUpWhileTheDiskTakesNoFile() throws Exception {
-    cluster.time.advance(RETENTION.multipliedBy(3));
-    stale = fresh();
+    downForLong();
     Path full = fillDisk();
 
     assertThat(stale.missing(SECRET, cluster.peersOf(c)).orElseThrow().detail())
@@ -292,8 +282,7 @@ class StaleDataTest {
 
   @Test
   void nodeThatWasDownAndIsRegisteredAnewWasOut() throws Exception {
-    cluster.time.advance(RETENTION.multipliedBy(3));
-    stale = fresh();
+    downForLong();
     assertThat(stale.missing(SECRET, registered(c, cluster.time.instant()))).isEmpty();
     assertThat(c.pull.prepare(SECRET)).isEmpty();
 
@@ -302,8 +291,7 @@ class StaleDataTest {
 
   @Test
   void journalOlderThanTheRetentionIsSetAsideWhereEnoughOthersHaveEverything() throws Exception {
-    cluster.time.advance(RETENTION.multipliedBy(3));
-    stale = fresh();
+    downForLong();
 
     assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
     assertThat(c.pull.prepare(SECRET)).isEmpty();
@@ -335,8 +323,7 @@ class StaleDataTest {
 
   @Test
   void nothingIsDecidedOfAnOldJournalBeforeTheOthersWereAsked() throws Exception {
-    cluster.time.advance(RETENTION.multipliedBy(3));
-    stale = fresh();
+    downForLong();
     isAsked = false;
 
     assertThat(stale.missing(SECRET, cluster.peersOf(c)).orElseThrow().detail())
@@ -414,6 +401,16 @@ class StaleDataTest {
   /** Has the disk take no membership file until what this returns is deleted. */
   private Path fillDisk() throws IOException {
     return Files.createDirectories(directory.resolve("membership.new").resolve("not-empty"));
+  }
+
+  private void outForLong() {
+    remove();
+    out(RETENTION.multipliedBy(3));
+  }
+
+  private void downForLong() throws Exception {
+    cluster.time.advance(RETENTION.multipliedBy(3));
+    stale = fresh();
   }
 
   private void remove() {

@@ -4,20 +4,15 @@ import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.Reason;
-import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
-import io.novakms.registry.Chain;
-import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
-import io.novakms.registry.tx.Submission;
+import io.novakms.testing.FakeChain;
 import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -27,12 +22,12 @@ class SecretBootstrapTest {
 
   private final ManualTime time = new ManualTime();
   private final MasterSecretHolder holder = new MasterSecretHolder();
-  private final List<SecretHash> submitted = new ArrayList<>();
+  private final FakeChain chain = new FakeChain();
   private Wallet found;
   private boolean isInterrupted;
   private final SecretBootstrap bootstrap =
       new SecretBootstrap(
-          holder, new FakeTee(Members.wallet(1), KEY), new FakeChain(), true, this::search, time);
+          holder, new FakeTee(Members.wallet(1), KEY), chain, true, this::search, time);
 
   @Test
   void nodeWarnsOnceAHolderHasNotSetItsHashInTime() {
@@ -42,7 +37,7 @@ class SecretBootstrapTest {
     assertThat(advance()).isEqualTo(Reason.AWAITING_BOOTSTRAP);
     time.advance(Duration.ofNanos(1));
     assertThat(advance()).isEqualTo(Reason.AWAITING_HOLDER);
-    assertThat(submitted).isEmpty();
+    assertThat(chain.submitted).isEmpty();
   }
 
   @Test
@@ -58,7 +53,7 @@ class SecretBootstrapTest {
   @Test
   void nodeMakesASecretWhereNoOtherHasOne() {
     assertThat(advance()).isEqualTo(Reason.AWAITING_CHAIN);
-    assertThat(submitted).containsExactly(holder.secret().orElseThrow().hash());
+    assertThat(chain.submitted).containsExactly(holder.secret().orElseThrow().hash());
   }
 
   @Test
@@ -69,7 +64,7 @@ class SecretBootstrapTest {
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(holder.secret()).isEmpty();
-    assertThat(submitted).isEmpty();
+    assertThat(chain.submitted).isEmpty();
   }
 
   private Reason advance() {
@@ -88,19 +83,5 @@ class SecretBootstrapTest {
   private static Member member(int number) {
     Wallet wallet = Members.wallet(number);
     return Members.member(wallet, KEY, "https://node-" + number + ".example");
-  }
-
-  /** Takes every hash, and mines none. */
-  private final class FakeChain implements Chain {
-    @Override
-    public ChainSnapshot read() {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public Submission submit(SecretHash hash) {
-      submitted.add(hash);
-      return new Submission(Submission.State.PENDING, "0x", "waits to be mined");
-    }
   }
 }
