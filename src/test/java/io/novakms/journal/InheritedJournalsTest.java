@@ -56,8 +56,7 @@ class InheritedJournalsTest {
   void powerFailureWhileAJournalIsTakenOverLosesNothing() {
     JournaledNode former = writes("key", "value");
     for (int i = 0; i < 12; i++) {
-      former.put("filler " + i, "x".repeat(300));
-      former.log.awaitDurable();
+      former.putDurably("filler " + i, "x".repeat(300));
     }
     former.store.delete(APP, "filler 0");
     former.close();
@@ -114,8 +113,7 @@ class InheritedJournalsTest {
     disk.letLocksGo();
 
     JournaledNode node = opened();
-    living.put("key", "later");
-    living.log.awaitDurable();
+    living.putDurably("key", "later");
     pass(node, UNTIL_GONE);
     node.close();
 
@@ -131,8 +129,7 @@ class InheritedJournalsTest {
     rename(old, "hidden-");
     JournaledNode later = newNode(Fixtures.NOW_MS + LONG_AFTER);
     later.open();
-    later.put("key", "value");
-    later.log.awaitDurable();
+    later.putDurably("key", "value");
     later.close();
     disk.processEnds();
     for (String name : old) {
@@ -210,8 +207,7 @@ class InheritedJournalsTest {
   void journalUnderAnotherSecretWaitsForIt() {
     JournaledNode former = newNode(Fixtures.NOW_MS);
     former.open(Fixtures.secret(2));
-    former.put("key", "value");
-    former.log.awaitDurable();
+    former.putDurably("key", "value");
     former.close();
 
     JournaledNode node = opened();
@@ -243,8 +239,7 @@ class InheritedJournalsTest {
   private JournaledNode writes(String key, String value) {
     JournaledNode node = opened();
     node.put(key, value);
-    node.put("gone", "soon");
-    node.log.awaitDurable();
+    node.putDurably("gone", "soon");
     return node;
   }
 

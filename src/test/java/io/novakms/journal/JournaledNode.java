@@ -99,6 +99,12 @@ final class JournaledNode {
     store.put(APP, key, value.getBytes(StandardCharsets.UTF_8), 0);
   }
 
+  /** Writes as for an app that is answered. */
+  void putDurably(String key, String value) {
+    put(key, value);
+    log.awaitDurable();
+  }
+
   Optional<String> value(String key) {
     return store
         .get(APP, key)
@@ -115,8 +121,7 @@ final class JournaledNode {
     long all = status().releasedSegments() + status().segments();
     for (int i = 0; status().releasedSegments() < all; i++) {
       assertThat(i).isLessThan(1_000);
-      put("busy", "value " + i);
-      log.awaitDurable();
+      putDurably("busy", "value " + i);
       maintain();
     }
   }

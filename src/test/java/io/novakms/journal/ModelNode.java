@@ -199,10 +199,6 @@ final class ModelNode implements CurrentRecords {
     }
   }
 
-  void runTasks() {
-    executor.runAll();
-  }
-
   /** Closes in order. */
   CompletableFuture<Void> close() {
     CompletableFuture<Void> closed = journal.close();

@@ -36,15 +36,11 @@ class NodeJournalTest {
   @Test
   void answeredWritesAreThereAfterAPowerFailure() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
     node.store.delete(APP, "key");
-    node.put("other", "kept");
-    node.log.awaitDurable();
+    node.putDurably("other", "kept");
 
-    disk.powerFails(new Random(1));
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
 
     assertThat(node.value("key")).isEmpty();
     assertThat(node.value("other")).contains("kept");
@@ -58,9 +54,7 @@ class NodeJournalTest {
     node.store.merge(APP, merged, PEER);
     node.log.awaitDurable();
 
-    disk.powerFails(new Random(1));
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
 
     assertThat(node.store.get(APP, "key")).contains(merged);
   }
@@ -81,8 +75,7 @@ class NodeJournalTest {
   @Test
   void tickDoesNotWaitForALongJournalAndIsToldOfItsEnd() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
     disk.processEnds();
 
     node = newNode();
@@ -101,8 +94,7 @@ class NodeJournalTest {
   @Test
   void fullDiskRefusesAWriteThatNobodyCanSeeThen() {
     node.open();
-    node.put("key", "kept");
-    node.log.awaitDurable();
+    node.putDurably("key", "kept");
     disk.capacity(0);
 
     KmsException refused = null;
@@ -120,8 +112,7 @@ class NodeJournalTest {
 
     disk.capacity(1 << 20);
     node.maintain();
-    node.put("key", "room again");
-    node.log.awaitDurable();
+    node.putDurably("key", "room again");
     assertThat(node.value("key")).contains("room again");
   }
 
@@ -130,8 +121,7 @@ class NodeJournalTest {
   void fullDiskThatCopiesOnWriteDelaysWhatWasTakenAndRefusesTheRest() {
     disk.copiesOnWrite();
     node.open();
-    node.put("key", "kept");
-    node.log.awaitDurable();
+    node.putDurably("key", "kept");
     disk.capacity(0);
 
     node.put("taken", "before it was known");
@@ -144,12 +134,9 @@ class NodeJournalTest {
 
     disk.capacity(1 << 20);
     node.maintain();
-    node.put("key", "room again");
-    node.log.awaitDurable();
+    node.putDurably("key", "room again");
     assertThat(node.status().state()).isEqualTo(State.OPEN);
-    disk.powerFails(new Random(1));
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
     assertThat(node.value("taken")).contains("before it was known");
     assertThat(node.value("key")).contains("room again");
   }
@@ -158,8 +145,7 @@ class NodeJournalTest {
   @Test
   void startOnAFullDiskThatCopiesOnWriteGoesOnOnceThereIsRoom() {
     node.open();
-    node.put("key", "kept");
-    node.log.awaitDurable();
+    node.putDurably("key", "kept");
     node.close();
     disk.copiesOnWrite();
     disk.capacity(0);
@@ -168,8 +154,7 @@ class NodeJournalTest {
 
     disk.capacity(1 << 20);
     node.open();
-    node.put("other", "later");
-    node.log.awaitDurable();
+    node.putDurably("other", "later");
 
     assertThat(node.value("key")).contains("kept");
   }
@@ -188,15 +173,13 @@ class NodeJournalTest {
     assertThat(closed).isCompletedExceptionally();
     disk.capacity(1 << 20);
     disk.processEnds();
-    node = newNode();
-    node.open();
+    restart();
   }
 
   @Test
   void failedSyncIsNoAnswerAndEndsWritesUntilARestart() {
     node.open();
-    node.put("key", "kept");
-    node.log.awaitDurable();
+    node.putDurably("key", "kept");
     disk.failsAt(2, new Random(1));
 
     node.put("key", "lost");
@@ -206,18 +189,15 @@ class NodeJournalTest {
     assertThat(node.journal.missing(Fixtures.SECRET)).isEmpty();
 
     disk.processEnds();
-    node = newNode();
-    node.open();
+    restart();
     assertThat(node.value("key").orElseThrow()).isIn("kept", "lost");
-    node.put("other", "value");
-    node.log.awaitDurable();
+    node.putDurably("other", "value");
   }
 
   @Test
   void damagedJournalKeepsTheNodeClosedAndIsNotReadAgain() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
     node.close();
     String name = node.segments().get(0);
     byte[] bytes = disk.content(name);
@@ -238,8 +218,7 @@ class NodeJournalTest {
   @Test
   void journalOfAnotherProcessIsTriedAgain() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
     JournaledNode second = newNode();
     assertThat(second.missing().orElseThrow().detail()).contains("open in another process");
 
@@ -251,13 +230,11 @@ class NodeJournalTest {
   @Test
   void journalOfAFormerSecretComesBackWithIt() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
 
     node.open(OTHER_SECRET);
     assertThat(node.value("key")).isEmpty();
-    node.put("key", "under the other");
-    node.log.awaitDurable();
+    node.putDurably("key", "under the other");
 
     node.open(Fixtures.SECRET);
     assertThat(node.value("key")).contains("value");
@@ -267,33 +244,19 @@ class NodeJournalTest {
 
   @Test
   void whatCameOfTwoRecordsSurvivesTheCleaningOfBoth() {
-    Journal journal =
-        Journal.open(
-            Fixtures.setup(disk, node.threads.disk, 1), Fixtures.WALLET, Fixtures.SECRET, r -> {});
-    journal.append(APP, record("key", "mine", Fixtures.WALLET, 5));
-    journal.append(APP, record("key", "theirs", PEER, 7));
-    journal.close();
-    node.threads.disk.runAll();
+    journalHasTwoConcurrentRecords();
 
     node.open();
     DataRecord joined = node.store.get(APP, "key").orElseThrow();
     assertThat(joined.version().size()).isEqualTo(2);
     node.cleanAll();
-    disk.powerFails(new Random(1));
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
     assertThat(node.store.get(APP, "key")).contains(joined);
   }
 
   @Test
   void whatCameOfTwoRecordsIsWrittenWhereTheFirstOpeningFailed() {
-    Journal journal =
-        Journal.open(
-            Fixtures.setup(disk, node.threads.disk, 1), Fixtures.WALLET, Fixtures.SECRET, r -> {});
-    journal.append(APP, record("key", "mine", Fixtures.WALLET, 5));
-    journal.append(APP, record("key", "theirs", PEER, 7));
-    journal.close();
-    node.threads.disk.runAll();
+    journalHasTwoConcurrentRecords();
 
     disk.capacity(0);
     assertThat(node.missing().orElseThrow().reason()).isEqualTo(Reason.JOURNAL_UNUSABLE);
@@ -302,9 +265,7 @@ class NodeJournalTest {
     DataRecord joined = node.store.get(APP, "key").orElseThrow();
     node.cleanAll();
 
-    disk.powerFails(new Random(1));
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
     assertThat(node.store.get(APP, "key")).contains(joined);
   }
 
@@ -318,17 +279,14 @@ class NodeJournalTest {
     node.store.merge(APP, merged, PEER);
     node.log.awaitDurable();
 
-    disk.powerFails(new Random(1));
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
     assertThat(node.store.get(APP, "key")).contains(merged);
   }
 
   @Test
   void answeredWriteOutlivesTheCleaningAfterAFailedJournalComesBack() {
     node.open();
-    node.put("key", "answered");
-    node.log.awaitDurable();
+    node.putDurably("key", "answered");
     DataRecord later = loseInJournal("key", "later");
 
     node.open(OTHER_SECRET);
@@ -336,9 +294,7 @@ class NodeJournalTest {
     assertThat(node.store.get(APP, "key")).contains(later);
     node.cleanAll();
 
-    disk.powerFails(new Random(1));
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
     assertThat(node.store.get(APP, "key")).contains(later);
   }
 
@@ -357,15 +313,13 @@ class NodeJournalTest {
   void maintenanceKeepsTheJournalOfFewKeysShort() {
     node.open();
     for (int i = 0; i < 500; i++) {
-      node.put("key " + i % 3, "value " + i);
-      node.log.awaitDurable();
+      node.putDurably("key " + i % 3, "value " + i);
       node.maintain();
     }
     assertThat(node.status().bytes()).isLessThan(20L * Fixtures.SEGMENT_BYTES);
 
     node.close();
-    node = newNode();
-    node.open();
+    restart();
     assertThat(node.value("key 1")).contains("value 499");
     assertThat(node.value("key 2")).contains("value 497");
     assertThat(node.status().tornBytes()).isZero();
@@ -374,12 +328,10 @@ class NodeJournalTest {
   @Test
   void maintenanceLeavesTheJournalOfAFormerSecretAlone() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
     node.open(OTHER_SECRET);
     for (int i = 0; i < 200; i++) {
-      node.put("busy", "value " + i);
-      node.log.awaitDurable();
+      node.putDurably("busy", "value " + i);
       node.maintain();
     }
     node.open(Fixtures.SECRET);
@@ -389,28 +341,24 @@ class NodeJournalTest {
   @Test
   void journalThatIsSetAsideIsNotReadAgainAndStaysOnTheDisk() throws IOException {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
 
     node.store.setAside();
     node.store.discard(Fixtures.SECRET.hash());
     node.journal.setAside(Fixtures.SECRET.hash());
     node.open();
     assertThat(node.value("key")).isEmpty();
-    node.put("other", "later");
-    node.log.awaitDurable();
+    node.putDurably("other", "later");
     node.close();
 
-    node = newNode();
-    node.open();
+    restart();
     assertThat(node.value("key")).isEmpty();
     assertThat(node.value("other")).contains("later");
     assertThat(node.segments()).anyMatch(name -> name.startsWith("former-"));
 
     node.close();
     restoreFormer();
-    node = newNode();
-    node.open();
+    restart();
     assertThat(node.value("key")).contains("value");
   }
 
@@ -419,8 +367,7 @@ class NodeJournalTest {
   void journalThatIsAboutToBeSetAsideIsNotCleaned() throws IOException {
     node.open();
     for (int i = 0; i < 20; i++) {
-      node.put("key " + i, "x".repeat(200));
-      node.log.awaitDurable();
+      node.putDurably("key " + i, "x".repeat(200));
     }
 
     node.store.setAside();
@@ -434,8 +381,7 @@ class NodeJournalTest {
     node.close();
 
     restoreFormer();
-    node = newNode();
-    node.open();
+    restart();
     assertThat(node.store.keys(APP)).hasSize(20);
   }
 
@@ -457,12 +403,8 @@ class NodeJournalTest {
   @Test
   void incarnationIsOnTheDiskBeforeAnythingOfIt() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
-    disk.powerFails(new Random(1));
-
-    node = newNode();
-    node.open();
+    node.putDurably("key", "value");
+    restartAfterPowerFailure();
 
     assertThat(node.incarnations.begun).containsExactly("1 whole");
   }
@@ -471,8 +413,7 @@ class NodeJournalTest {
   @Test
   void laterStartKnowsOfATailThatWasCutBeforeAPowerFailure() {
     node.open();
-    node.put("key", "value");
-    node.log.awaitDurable();
+    node.putDurably("key", "value");
     String name = node.segments().get(0);
     byte[] bytes = disk.content(name);
     bytes[endOf(bytes) - 1] ^= 1;
@@ -489,8 +430,7 @@ class NodeJournalTest {
         hasOpened = opensBeforePowerFails();
         disk.powerFails(new Random(outcome));
 
-        node = newNode();
-        node.open();
+        restart();
 
         assertThat(node.value("key")).isEmpty();
         assertThat(node.incarnations.begun)
@@ -520,15 +460,11 @@ class NodeJournalTest {
   void incarnationOutlivesTheCleaningOfWhereItWasWritten() {
     node.open();
     for (int i = 0; i < 200; i++) {
-      node.put("busy", "value " + i);
-      node.log.awaitDurable();
+      node.putDurably("busy", "value " + i);
       node.maintain();
     }
     assertThat(node.status().releasedSegments()).isPositive();
-    disk.powerFails(new Random(1));
-
-    node = newNode();
-    node.open();
+    restartAfterPowerFailure();
 
     assertThat(node.incarnations.begun).containsExactly("1 whole");
     IncarnationMark former = node.formerIncarnation();
@@ -573,6 +509,26 @@ class NodeJournalTest {
     none.append(APP, record("key", "value", PEER, 5));
     none.awaitDurable();
     assertThat(none.durable()).isCompleted();
+  }
+
+  private void journalHasTwoConcurrentRecords() {
+    Journal journal =
+        Journal.open(
+            Fixtures.setup(disk, node.threads.disk, 1), Fixtures.WALLET, Fixtures.SECRET, r -> {});
+    journal.append(APP, record("key", "mine", Fixtures.WALLET, 5));
+    journal.append(APP, record("key", "theirs", PEER, 7));
+    journal.close();
+    node.threads.disk.runAll();
+  }
+
+  private void restartAfterPowerFailure() {
+    disk.powerFails(new Random(1));
+    restart();
+  }
+
+  private void restart() {
+    node = newNode();
+    node.open();
   }
 
   private JournaledNode newNode() {

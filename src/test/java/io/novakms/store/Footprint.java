@@ -76,11 +76,6 @@ final class Footprint {
     return store;
   }
 
-  /** Bytes a record of {@code kind}, beyond its key and ciphertext. */
-  static double overhead(Kind kind, int count) {
-    return measured(kind, count)[0];
-  }
-
   /** The bytes that a record takes, and those that it counts, beyond its key and ciphertext. */
   private static double[] measured(Kind kind, int count) {
     fill(kind, 1000);

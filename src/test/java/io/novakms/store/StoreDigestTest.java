@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
@@ -167,10 +166,12 @@ class StoreDigestTest {
   /** From the records in the buckets, which are all that are in the feed. */
   private static long recomputed(DataStore store) {
     store.collect();
+    StoreDigest digest = digest(store);
     List<Digested> held =
         IntStream.range(0, StoreDigest.BUCKETS)
-            .mapToObj(bucket -> digest(store).records(bucket).stream())
-            .flatMap(Function.identity())
+            .mapToObj(digest::records)
+            .filter(records -> !records.isEmpty())
+            .flatMap(List::stream)
             .toList();
     assertThat(held)
         .extracting(Digested::record)
