@@ -1,7 +1,6 @@
 package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Scheduler;
@@ -10,7 +9,6 @@ import io.novakms.store.DataRecord;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.push.ReplicatedWrites;
-import io.novakms.sync.push.WriteListener;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -43,13 +41,7 @@ class WriteDurabilityTest {
           self.push,
           log,
           new KmsConfig.Writes(WriteConcern.MAJORITY, TIMEOUT, List.of()),
-          new WriteListener() {
-            @Override
-            public void replicated(Duration waited) {}
-
-            @Override
-            public void notReplicated(Duration waited) {}
-          },
+          self.graph.metrics().writes(),
           scheduler,
           cluster.time);
 
@@ -70,15 +62,7 @@ class WriteDurabilityTest {
         };
 
     Future<Integer> write = threads.submit(this::write);
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> {
-              cluster.tasks.runAll();
-              return write.isDone();
-            });
-
-    assertThat(write.get()).isEqualTo(2);
+    assertThat(cluster.finish(write)).isEqualTo(2);
     assertThat(journal.durable()).isNotDone();
   }
 

@@ -140,8 +140,7 @@ class ConvergencePropertiesTest {
 
   private static void heal(TestCluster cluster) {
     cluster.network.allFine();
-    cluster.network.deliverDelayed(new Random(1));
-    cluster.tasks.runAll();
+    cluster.deliver();
     cluster.replicas.forEach(
         replica -> {
           replica.up = true;

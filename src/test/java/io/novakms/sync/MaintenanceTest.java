@@ -85,7 +85,7 @@ class MaintenanceTest {
     a.put(APP, "k", "written late");
     request.close();
 
-    assertThat(doing(drained).complete()).isTrue();
+    assertThat(cluster.finish(drained).complete()).isTrue();
     assertThat(b.get(APP, "k")).isEqualTo("written late");
   }
 
@@ -173,7 +173,7 @@ class MaintenanceTest {
     network.allFine();
     cluster.time.advance(Duration.ofSeconds(2));
 
-    assertThat(doing(stopped).notReplicated()).isZero();
+    assertThat(cluster.finish(stopped).notReplicated()).isZero();
     assertThat(a.progress(b).lag()).isZero();
   }
 
@@ -235,7 +235,7 @@ class MaintenanceTest {
     a.put(APP, "k", "written late");
     request.close();
 
-    assertThat(doing(stopped).complete()).isTrue();
+    assertThat(cluster.finish(stopped).complete()).isTrue();
     assertThat(b.get(APP, "k")).isEqualTo("written late");
     assertThat(c.get(APP, "k")).isEqualTo("written late");
   }
@@ -282,17 +282,7 @@ class MaintenanceTest {
 
   /** What waits for the tasks of the cluster has to run in another thread. */
   private <T> T doing(Supplier<T> work) {
-    return doing(CompletableFuture.supplyAsync(work));
-  }
-
-  private <T> T doing(CompletableFuture<T> work) {
-    await()
-        .until(
-            () -> {
-              cluster.tasks.runAll();
-              return work.isDone();
-            });
-    return work.join();
+    return cluster.finish(CompletableFuture.supplyAsync(work));
   }
 
   @Test

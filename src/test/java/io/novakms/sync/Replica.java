@@ -225,6 +225,13 @@ public final class Replica implements FakeNetwork.Host {
     return store.put(app, key, VALUES.seal(secret.keys().dataKey(app), plain), ttl.toMillis());
   }
 
+  /** Writes so many values, under {@code key-0} and on. */
+  public void fill(AppId app, int records) {
+    for (int i = 0; i < records; i++) {
+      put(app, "key-" + i, "v" + i);
+    }
+  }
+
   /** The value in plain; null where there is none. */
   public String get(AppId app, String key) {
     return store.get(app, key).map(found -> plain(app, found)).orElse(null);

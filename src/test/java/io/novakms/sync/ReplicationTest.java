@@ -171,18 +171,18 @@ class ReplicationTest {
     Replica sender = small.get(0);
     Replica receiver = small.get(1);
     small.tickAll();
-    write(sender, 100);
+    sender.fill(APP, 100);
     small.network.set(sender, receiver, Weather.DELAY);
     small.time.advance(INTERVAL);
     small.tick(sender);
     for (int batch = 0; batch < 5; batch++) {
-      deliver(small);
+      small.deliver();
     }
     assertThat(receiver.contents()).hasSize(50);
 
     receiver.restart();
     small.network.allFine();
-    deliver(small);
+    small.deliver();
 
     assertThat(receiver.contents()).isEqualTo(sender.contents()).hasSize(100);
   }
@@ -246,7 +246,7 @@ class ReplicationTest {
     cluster.network.allFine();
     cluster.pass(Duration.ofSeconds(15));
 
-    deliver(cluster);
+    cluster.deliver();
     cluster.settle(a, b);
 
     assertThat(b.get(APP, "k")).isEqualTo("v");
@@ -388,7 +388,7 @@ class ReplicationTest {
   @Test
   void peerThatRefusesLargeBodiesGetsSmallOnes() {
     cluster.settle();
-    write(a, 40);
+    a.fill(APP, 40);
     cluster.network.set(a, b, Weather.ONE_AT_A_TIME);
 
     cluster.pass(INTERVAL.multipliedBy(2));
@@ -402,7 +402,7 @@ class ReplicationTest {
     cluster.settle();
     cluster.network.setTo(c, Weather.HANG);
     for (int i = 0; i < 50; i++) {
-      write(a, 200);
+      a.fill(APP, 200);
       cluster.pass(INTERVAL);
     }
 
@@ -413,17 +413,6 @@ class ReplicationTest {
     assertThat(cluster.network.sent)
         .extracting(Sent::records)
         .allMatch(records -> records <= Replica.SETTINGS.batchSize());
-  }
-
-  private static void write(Replica replica, int records) {
-    for (int i = 0; i < records; i++) {
-      replica.put(APP, "key-" + i, "value " + i);
-    }
-  }
-
-  private static void deliver(TestCluster cluster) {
-    cluster.network.deliverDelayed(new java.util.Random(1));
-    cluster.tasks.runAll();
   }
 
   private static KmsConfig.Sync settings(int batchSize, long maxPayloadBytes) {

@@ -17,9 +17,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 
 /** Replicas that know each other, over a network in memory, in a time of their own. */
 public final class TestCluster {
@@ -138,6 +141,24 @@ public final class TestCluster {
   /** A tick of every replica. */
   public void tickAll() {
     replicas.forEach(this::tick);
+  }
+
+  /** Lets what the network delayed arrive, and everything happen that follows from it. */
+  public void deliver() {
+    network.deliverDelayed(new Random(1));
+    tasks.runAll();
+  }
+
+  /** Runs the cluster's tasks until {@code work}, which waits for them in another thread, ends. */
+  public <T> T finish(Future<T> work) {
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () -> {
+              tasks.runAll();
+              return work.isDone();
+            });
+    return assertThat(work).succeedsWithin(Duration.ZERO).actual();
   }
 
   /** Lets time pass in steps of a tick. */

@@ -5,7 +5,6 @@ import static io.novakms.sync.Replica.REQUEST_TIME;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.message.StoredRecord;
@@ -22,7 +21,6 @@ import io.novakms.testing.Members;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
@@ -239,8 +237,7 @@ class DeltaPushTest {
     tick(REQUEST_TIME.multipliedBy(2));
     assertThat(a.progress(b).underWay()).isFalse();
 
-    network.deliverDelayed(new Random(1));
-    cluster.tasks.runAll();
+    cluster.deliver();
 
     assertThat(b.get(APP, "k")).isEqualTo("1");
     assertThat(a.progress(b).position()).isEqualTo(before);
@@ -294,23 +291,18 @@ class DeltaPushTest {
     slow.time.advance(INTERVAL);
     slow.tick(sender);
     slow.time.advance(REQUEST_TIME.minusMillis(1));
-    deliver(slow);
+    slow.deliver();
     assertThat(slow.network.sent).hasSize(2 * DeltaPush.PARALLEL);
     assertThat(last.contents()).isEmpty();
 
     slow.time.advance(Duration.ofMillis(1));
-    deliver(slow);
+    slow.deliver();
 
     assertThat(last.contents()).hasSize(10);
     assertThat(sender.progress(slow.get(1)).lag()).isEqualTo(8);
     // A peer that had to give way goes on as soon as the others had their turn, without another
     // tick.
     assertThat(slow.network.sent).hasSize(3 * DeltaPush.PARALLEL + 10);
-  }
-
-  private static void deliver(TestCluster cluster) {
-    cluster.network.deliverDelayed(new Random(1));
-    cluster.tasks.runAll();
   }
 
   @Test
@@ -499,13 +491,7 @@ class DeltaPushTest {
     CompletableFuture<Boolean> flush =
         CompletableFuture.supplyAsync(
             () -> a.push.flush(WriteConcern.LOCAL, Duration.ofSeconds(30)));
-    await()
-        .until(
-            () -> {
-              cluster.tasks.runAll();
-              return flush.isDone();
-            });
-    return flush.join();
+    return cluster.finish(flush);
   }
 
   @Test

@@ -69,8 +69,7 @@ class PendingWritesTest {
     cluster.tasks.runAll();
     assertThat(write.result()).isNotDone();
 
-    cluster.network.deliverDelayed(new java.util.Random(1));
-    cluster.tasks.runAll();
+    cluster.deliver();
 
     assertThat(write.result()).isCompletedWithValue(3);
   }
@@ -188,8 +187,7 @@ class PendingWritesTest {
     cluster.tick(a);
     cluster.tick(a);
     assertThat(a.push.holders(write)).startsWith("1 of the 3");
-    cluster.network.deliverDelayed(new java.util.Random(1));
-    cluster.tasks.runAll();
+    cluster.deliver();
 
     assertThat(a.push.holders(write)).startsWith("2 of the 3");
   }
@@ -223,8 +221,7 @@ class PendingWritesTest {
     cluster.tasks.runAll();
     cluster.network.setTo(b, Weather.FINE);
 
-    cluster.network.deliverDelayed(new java.util.Random(1));
-    cluster.tasks.runAll();
+    cluster.deliver();
 
     assertThat(first.result()).isCompletedWithValue(2);
     assertThat(second.result()).isCompletedWithValue(2);
@@ -265,8 +262,7 @@ class PendingWritesTest {
     cluster.tasks.runAll();
     assertThat(last.result()).isNotDone();
 
-    cluster.network.deliverDelayed(new java.util.Random(1));
-    cluster.tasks.runAll();
+    cluster.deliver();
 
     assertThat(last.result()).isCompletedWithValue(2);
     assertThat(cluster.network.sent.stream().filter(sent -> sent.to().equals(b.wallet)))

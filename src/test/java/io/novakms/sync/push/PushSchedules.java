@@ -81,7 +81,7 @@ public final class PushSchedules implements Schedules {
   }
 
   /** Two members, of which the first writes, and knows the other. */
-  private static final class Fixture implements WriteListener {
+  private static final class Fixture {
     final Threads threads = new Threads();
     final TestCluster cluster = new TestCluster(2, Replica.SETTINGS, Runnable::run);
     final Replica self = cluster.get(0);
@@ -97,7 +97,7 @@ public final class PushSchedules implements Schedules {
             push,
             DurableLog.none(threads),
             new KmsConfig.Writes(WriteConcern.MAJORITY, Duration.ofSeconds(60), List.of()),
-            this,
+            self.graph.metrics().writes(),
             threads,
             cluster.time);
     private final PeerSet peers = cluster.peersOf(self);
@@ -119,16 +119,6 @@ public final class PushSchedules implements Schedules {
               .orElseThrow()
               .replicas();
       require(replicas == 2, replicas + " members hold it");
-    }
-
-    @Override
-    public void replicated(Duration waited) {
-      // Nothing to count.
-    }
-
-    @Override
-    public void notReplicated(Duration waited) {
-      // Nothing to count.
     }
   }
 }

@@ -92,15 +92,7 @@ class ReplicatedWritesTest {
     await().atMost(TIMEOUT).until(() -> a.get(APP, "k") != null && writes.waiting() == 1);
     assertThat(write).isNotDone();
 
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> {
-              cluster.tasks.runAll();
-              return write.isDone();
-            });
-
-    assertThat(write.get()).isEqualTo(2);
+    assertThat(cluster.finish(write)).isEqualTo(2);
     assertThat(writes.waiting()).isZero();
     assertThat(replicated).hasValue(1);
   }
@@ -205,15 +197,7 @@ class ReplicatedWritesTest {
     a.store.put(APP, "no value of this app", new byte[40], 0);
     Future<Integer> write = threads.submit(() -> write("k"));
 
-    await()
-        .atMost(TIMEOUT)
-        .until(
-            () -> {
-              cluster.tasks.runAll();
-              return write.isDone();
-            });
-
-    assertThat(write.get()).isEqualTo(2);
+    assertThat(cluster.finish(write)).isEqualTo(2);
     assertThat(cluster.get(1).get(APP, "k")).isEqualTo("v");
     assertThat(cluster.get(1).contents()).hasSize(1);
   }

@@ -41,9 +41,7 @@ class RepairTest {
 
   @Test
   void equalStoresCostOneSmallRequestInAnInterval() {
-    for (int i = 0; i < 2000; i++) {
-      a.put(APP, "key-" + i, "value");
-    }
+    a.fill(APP, 2000);
     cluster.settle();
     cluster.network.sent.clear();
 
@@ -77,9 +75,7 @@ class RepairTest {
 
   @Test
   void recordsThatNoPushWouldBringAreFoundAndExchanged() {
-    for (int i = 0; i < 500; i++) {
-      a.put(APP, "key-" + i, "value");
-    }
+    a.fill(APP, 500);
     cluster.settle();
     hide(a, "only a", 1, 1);
     hide(b, "only b", 1, 1);

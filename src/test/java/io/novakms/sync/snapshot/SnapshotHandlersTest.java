@@ -72,9 +72,7 @@ class SnapshotHandlersTest {
   @Test
   void wholeSnapshotOfALargeStoreHasEveryRecord() {
     TestCluster roomy = new TestCluster(1);
-    for (int i = 0; i < 2500; i++) {
-      roomy.get(0).put(APP, "key-" + i, "v");
-    }
+    roomy.get(0).fill(APP, 2500);
 
     assertThat(
             keys(
@@ -114,7 +112,7 @@ class SnapshotHandlersTest {
 
   @Test
   void wholeSnapshotTakesRoomForAllThatIsSent() {
-    write(20);
+    replica.fill(APP, 20);
     AtomicLong taken = new AtomicLong();
     replica.responseMemory = taken::addAndGet;
 
@@ -126,7 +124,7 @@ class SnapshotHandlersTest {
 
   @Test
   void wholeSnapshotThatFindsNoRoomIsRefused() {
-    write(20);
+    replica.fill(APP, 20);
     replica.responseMemory =
         bytes -> {
           throw new KmsException(Kind.UNAVAILABLE, "no room");
@@ -138,7 +136,7 @@ class SnapshotHandlersTest {
 
   @Test
   void pagesTogetherHaveEveryRecordOnceWhereNothingChanges() {
-    write(95);
+    replica.fill(APP, 95);
     Set<String> seen = new HashSet<>();
     JsonNode cursor = JsonNodeFactory.instance.nullNode();
     int pages = 0;
@@ -156,7 +154,7 @@ class SnapshotHandlersTest {
 
   @Test
   void pagesMissNothingWhileRecordsChange() {
-    write(100);
+    replica.fill(APP, 100);
     Set<String> seen = new HashSet<>();
     JsonNode cursor = JsonNodeFactory.instance.nullNode();
     int pages = 0;
@@ -189,7 +187,7 @@ class SnapshotHandlersTest {
 
   @Test
   void pageIsNoLargerThanThisNodesBatches() {
-    write(30);
+    replica.fill(APP, 30);
 
     assertThat(keys(page(JsonNodeFactory.instance.nullNode(), 1000))).hasSize(10);
     assertThat(keys(ask("{'type': 'snapshot_page'}"))).hasSize(10);
@@ -198,10 +196,10 @@ class SnapshotHandlersTest {
 
   @Test
   void cursorOfAnEarlierIncarnationStandsForTheStart() {
-    write(30);
+    replica.fill(APP, 30);
     ObjectNode first = page(JsonNodeFactory.instance.nullNode(), 10);
     replica.restart();
-    write(15);
+    replica.fill(APP, 15);
 
     ObjectNode next = page(first.path("next_cursor"), 10);
 
@@ -234,7 +232,7 @@ class SnapshotHandlersTest {
 
   @Test
   void positionThatWasNeverGivenIsABadRequest() {
-    write(30);
+    replica.fill(APP, 30);
     String epoch = replica.store.feed().epoch().toString();
 
     assertBadRequest(json("{'cursor': '" + epoch + ":31'}"));
@@ -270,12 +268,6 @@ class SnapshotHandlersTest {
 
   private ObjectNode ask(String body) {
     return replica.answer(Members.wallet(9), json(body), SECRET.syncMac());
-  }
-
-  private void write(int records) {
-    for (int i = 0; i < records; i++) {
-      replica.put(APP, "key-" + i, "v");
-    }
   }
 
   private static Set<String> keys(ObjectNode answer) {

@@ -33,7 +33,7 @@ class SnapshotOnDemandTest {
 
   @Test
   void everythingThatThePeerHasIsMerged() throws Exception {
-    write(95);
+    b.fill(APP, 95);
     cluster.time.advance(Duration.ofSeconds(1));
     a.put(APP, "key-3", "written here, later");
     a.put(APP, "own", "1");
@@ -50,7 +50,7 @@ class SnapshotOnDemandTest {
 
   @Test
   void secondPullChangesNothing() throws Exception {
-    write(25);
+    b.fill(APP, 25);
     pull();
 
     PullReport again = pull();
@@ -61,7 +61,7 @@ class SnapshotOnDemandTest {
   @Test
   void peerThatGivesNoPagesIsAskedForAllAtOnce() throws Exception {
     b.ofThisKind = false;
-    write(25);
+    b.fill(APP, 25);
 
     assertThat(pull().records()).isEqualTo(25);
     assertThat(cluster.network.sent).hasSize(1);
@@ -72,7 +72,7 @@ class SnapshotOnDemandTest {
       value = Weather.class,
       names = {"DROP", "LOSE_ANSWER", "CORRUPT", "CLOSED", "FORBID", "BAD_REQUEST"})
   void peerThatDoesNotGiveItIsToldOf(Weather weather) throws Exception {
-    write(5);
+    b.fill(APP, 5);
     cluster.network.set(a, b, weather);
 
     PullReport report = pull();
@@ -84,7 +84,7 @@ class SnapshotOnDemandTest {
 
   @Test
   void recordsAreCheckedAsAlways() throws Exception {
-    write(3);
+    b.fill(APP, 3);
     b.store.put(APP, "foreign", new byte[60], 0);
 
     PullReport report = pull();
@@ -124,11 +124,5 @@ class SnapshotOnDemandTest {
 
   private Peer peer() {
     return cluster.peersOf(a).peer(b.wallet).orElseThrow();
-  }
-
-  private void write(int records) {
-    for (int i = 0; i < records; i++) {
-      b.put(APP, "key-" + i, "v" + i);
-    }
   }
 }

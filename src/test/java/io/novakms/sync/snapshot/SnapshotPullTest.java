@@ -58,8 +58,8 @@ class SnapshotPullTest {
   SnapshotPullTest() {
     joining.restartWithoutSnapshot(Origin.SYNCED);
     joining.serving = false;
-    write(b, 95);
-    write(c, 95);
+    b.fill(APP, 95);
+    c.fill(APP, 95);
   }
 
   @Test
@@ -325,7 +325,7 @@ class SnapshotPullTest {
     assertThat(missing()).isPresent();
 
     c.verified = true;
-    write(c, 95);
+    c.fill(APP, 95);
     assertThat(missing()).isEmpty();
     assertThat(joining.contents()).hasSize(95);
   }
@@ -679,11 +679,5 @@ class SnapshotPullTest {
 
   private Optional<String> missing(SnapshotPull pull) {
     return pull.missing(SECRET, cluster.peersOf(joining)).map(NotReady::detail);
-  }
-
-  private static void write(Replica replica, int records) {
-    for (int i = 0; i < records; i++) {
-      replica.put(APP, "key-" + i, "v" + i);
-    }
   }
 }
