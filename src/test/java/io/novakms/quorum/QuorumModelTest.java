@@ -66,11 +66,9 @@ class QuorumModelTest {
   @Test
   void anAcknowledgementOfAFormerIncarnationDoesNotCount() {
     Incarnations known = Incarnations.NONE.with(WALLETS.get(1), 2);
-    IncarnationView former =
-        new IncarnationView(WALLETS.get(1), 1, Incarnations.NONE.with(WALLETS.get(1), 1));
+    IncarnationView former = view(1, 1);
     IncarnationView later = new IncarnationView(WALLETS.get(2), 1, known.with(WALLETS.get(2), 1));
-    IncarnationView self =
-        new IncarnationView(WALLETS.get(0), 1, Incarnations.NONE.with(WALLETS.get(0), 1));
+    IncarnationView self = view(0, 1);
 
     assertThat(CrashConsistentQuorum.holders(self, List.of(former, later)))
         .containsExactlyInAnyOrder(WALLETS.get(0), WALLETS.get(2));
@@ -79,8 +77,7 @@ class QuorumModelTest {
 
   @Test
   void aSnapshotOfAMemberThatHasNotCaughtUpCountsForThatMemberOnly() {
-    IncarnationView self =
-        new IncarnationView(WALLETS.get(0), 2, Incarnations.NONE.with(WALLETS.get(0), 2));
+    IncarnationView self = view(0, 2);
     List<Wallet> others = WALLETS.subList(1, 5);
     MemoryRecovery recovery = new MemoryRecovery();
 
@@ -99,8 +96,7 @@ class QuorumModelTest {
   void aSnapshotOfAnIncarnationThatIsOverDoesNotCount() {
     Wallet second = WALLETS.get(1);
     Wallet third = WALLETS.get(2);
-    IncarnationView self =
-        new IncarnationView(WALLETS.get(0), 2, Incarnations.NONE.with(WALLETS.get(0), 2));
+    IncarnationView self = view(0, 2);
     MemoryRecovery recovery = new MemoryRecovery();
 
     recovery.merged(new IncarnationView(second, 1, Incarnations.NONE.with(second, 1)), true);
@@ -112,8 +108,7 @@ class QuorumModelTest {
 
   @Test
   void aMemberThatAnOperatorGaveUpIsAccountedFor() {
-    IncarnationView self =
-        new IncarnationView(WALLETS.get(0), 2, Incarnations.NONE.with(WALLETS.get(0), 2));
+    IncarnationView self = view(0, 2);
     List<Wallet> others = WALLETS.subList(1, 3);
     MemoryRecovery recovery = new MemoryRecovery();
 
@@ -126,8 +121,7 @@ class QuorumModelTest {
 
   @Test
   void aNodeThatIsKnownToHaveForgottenHoldsNothing() {
-    IncarnationView self =
-        new IncarnationView(WALLETS.get(0), 1, Incarnations.NONE.with(WALLETS.get(0), 1));
+    IncarnationView self = view(0, 1);
     Incarnations known = Incarnations.NONE.with(WALLETS.get(0), 2).with(WALLETS.get(1), 1);
 
     assertThat(
@@ -138,13 +132,18 @@ class QuorumModelTest {
 
   @Test
   void aMemberOfAnotherKindCountsByItsWord() {
-    IncarnationView self =
-        new IncarnationView(WALLETS.get(0), 5, Incarnations.NONE.with(WALLETS.get(0), 5));
+    IncarnationView self = view(0, 5);
 
     assertThat(
             CrashConsistentQuorum.holders(
                 self, List.of(IncarnationView.ofLegacyMember(WALLETS.get(1)))))
         .hasSize(2);
+  }
+
+  /** Of a member that knows no incarnation but its own. */
+  private static IncarnationView view(int member, long incarnation) {
+    Wallet wallet = WALLETS.get(member);
+    return new IncarnationView(wallet, incarnation, Incarnations.NONE.with(wallet, incarnation));
   }
 
   private static Optional<String> firstViolation(

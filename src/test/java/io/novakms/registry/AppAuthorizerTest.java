@@ -43,6 +43,7 @@ class AppAuthorizerTest {
   private final AtomicInteger readings = new AtomicInteger();
   private volatile Supplier<AppCaller> registry = () -> caller(1);
   private final List<Runnable> queue = new ArrayList<>();
+  private AppAuthorizer authorizer = authorizer(Runnable::run);
 
   @AfterEach
   void stop() {
@@ -66,10 +67,6 @@ class AppAuthorizerTest {
     return new AppAuthorizer(this::find, TTL, PATIENCE, ticker, new ExecutorScheduler(executor));
   }
 
-  private AppAuthorizer direct() {
-    return authorizer(Runnable::run);
-  }
-
   /** One that gives up at once what {@link #queue} has not done. */
   private AppAuthorizer impatient() {
     return new AppAuthorizer(
@@ -87,13 +84,12 @@ class AppAuthorizerTest {
     return registry.get();
   }
 
-  private static void assertRefused(AppAuthorizer authorizer, Kind kind) {
+  private void assertRefused(Kind kind) {
     assertRefusedAs(kind, () -> authorizer.authorize(wallet(1)));
   }
 
   @Test
   void permissionIsReadOnceAndKept() {
-    AppAuthorizer authorizer = direct();
 
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
     ticker.advance(TTL.dividedBy(2));
@@ -111,17 +107,16 @@ class AppAuthorizerTest {
 
   @Test
   void threadThatIsInterruptedGetsNoPermissionAndStaysInterrupted() {
-    AppAuthorizer authorizer = authorizer(queue::add);
+    authorizer = authorizer(queue::add);
     Thread.currentThread().interrupt();
 
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    assertRefused(Kind.UNAVAILABLE);
 
     assertThat(Thread.interrupted()).isTrue();
   }
 
   @Test
   void eachWalletHasItsOwnPermission() {
-    AppAuthorizer authorizer = direct();
     authorizer.authorize(wallet(1));
     registry = () -> caller(2);
 
@@ -131,7 +126,7 @@ class AppAuthorizerTest {
 
   @Test
   void oldPermissionIsServedWhileARefreshRuns() {
-    AppAuthorizer authorizer = authorizer(queue::add);
+    authorizer = authorizer(queue::add);
     Future<AppCaller> first =
         CompletableFuture.supplyAsync(() -> authorizer.authorize(wallet(1)), threads);
     await().until(() -> queue.size() == 1);
@@ -152,7 +147,6 @@ class AppAuthorizerTest {
 
   @Test
   void permissionThatIsRefreshedInTimeNeverMakesACallWait() {
-    AppAuthorizer authorizer = direct();
     authorizer.authorize(wallet(1));
 
     for (int i = 0; i < 10; i++) {
@@ -164,26 +158,24 @@ class AppAuthorizerTest {
 
   @Test
   void revocationIsEffectiveOneTtlLaterAtMost() {
-    AppAuthorizer authorizer = direct();
     authorizer.authorize(wallet(1));
     registry = failing(forbidden());
     ticker.advance(TTL.minus(MOMENT));
     // The last call that is served starts the refresh, which ends it.
     authorizer.authorize(wallet(1));
 
-    assertRefused(authorizer, Kind.FORBIDDEN);
+    assertRefused(Kind.FORBIDDEN);
   }
 
   @Test
   void expiredPermissionIsNeverServed() {
-    AppAuthorizer authorizer = direct();
     authorizer.authorize(wallet(1));
     registry = failing(away());
     ticker.advance(TTL.minus(MOMENT));
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
     ticker.advance(MOMENT);
 
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    assertRefused(Kind.UNAVAILABLE);
   }
 
   @Test
@@ -194,17 +186,15 @@ class AppAuthorizerTest {
           ticker.advance(TTL.dividedBy(2));
           return caller(1);
         };
-    AppAuthorizer authorizer = direct();
     authorizer.authorize(wallet(1));
     registry = failing(away());
     ticker.advance(TTL.dividedBy(2));
 
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    assertRefused(Kind.UNAVAILABLE);
   }
 
   @Test
   void failedRefreshIsTriedAgainAfterAPause() {
-    AppAuthorizer authorizer = direct();
     authorizer.authorize(wallet(1));
     registry = failing(away());
     ticker.advance(TTL.multipliedBy(3).dividedBy(4));
@@ -224,11 +214,10 @@ class AppAuthorizerTest {
   @Test
   void refusalIsKeptForTenSecondsAtMost() {
     registry = failing(forbidden());
-    AppAuthorizer authorizer = direct();
-    assertRefused(authorizer, Kind.FORBIDDEN);
+    assertRefused(Kind.FORBIDDEN);
     registry = () -> caller(1);
     ticker.advance(Duration.ofSeconds(10).minus(MOMENT));
-    assertRefused(authorizer, Kind.FORBIDDEN);
+    assertRefused(Kind.FORBIDDEN);
     assertThat(readings).hasValue(1);
 
     ticker.advance(MOMENT);
@@ -238,7 +227,7 @@ class AppAuthorizerTest {
 
   @Test
   void refusalIsKeptNoLongerThanAPermission() {
-    AppAuthorizer authorizer =
+    authorizer =
         new AppAuthorizer(
             this::find,
             Duration.ofSeconds(2),
@@ -246,7 +235,7 @@ class AppAuthorizerTest {
             ticker,
             new ExecutorScheduler(Runnable::run));
     registry = failing(forbidden());
-    assertRefused(authorizer, Kind.FORBIDDEN);
+    assertRefused(Kind.FORBIDDEN);
     registry = () -> caller(1);
 
     ticker.advance(Duration.ofSeconds(2));
@@ -256,9 +245,8 @@ class AppAuthorizerTest {
 
   @Test
   void failureIsNotKept() {
-    AppAuthorizer authorizer = direct();
     registry = failing(away());
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    assertRefused(Kind.UNAVAILABLE);
     registry = () -> caller(1);
 
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
@@ -266,7 +254,6 @@ class AppAuthorizerTest {
 
   @Test
   void failureDoesNotTellCallersWhereTheChainIs() {
-    AppAuthorizer authorizer = direct();
     registry = failing(away());
 
     assertThatExceptionOfType(KmsException.class)
@@ -276,13 +263,8 @@ class AppAuthorizerTest {
 
   @Test
   void callsThatMissAtOnceShareOneReading() {
-    CountDownLatch answer = new CountDownLatch(1);
-    registry =
-        () -> {
-          awaitLatch(answer);
-          return caller(1);
-        };
-    AppAuthorizer authorizer = authorizer(threads);
+    CountDownLatch answer = registryWaits();
+    authorizer = authorizer(threads);
     List<Future<AppCaller>> calls = new ArrayList<>();
     for (int i = 0; i < AppAuthorizer.WAITING_AT_ONCE; i++) {
       calls.add(threads.submit(() -> authorizer.authorize(wallet(1))));
@@ -296,13 +278,8 @@ class AppAuthorizerTest {
 
   @Test
   void oneAppThatCallsWhileTheRegistryIsSilentHoldsUpFewThreads() {
-    CountDownLatch answer = new CountDownLatch(1);
-    registry =
-        () -> {
-          awaitLatch(answer);
-          return caller(1);
-        };
-    AppAuthorizer authorizer = authorizer(threads);
+    CountDownLatch answer = registryWaits();
+    authorizer = authorizer(threads);
     List<Future<AppCaller>> calls = new ArrayList<>();
     for (int i = 0; i < 2 * AppAuthorizer.WAITING_AT_ONCE; i++) {
       calls.add(threads.submit(() -> authorizer.authorize(wallet(1))));
@@ -332,17 +309,12 @@ class AppAuthorizerTest {
 
   @Test
   void registryThatHangsIsNotWaitedForAnyLonger() {
-    CountDownLatch answer = new CountDownLatch(1);
-    registry =
-        () -> {
-          awaitLatch(answer);
-          return caller(1);
-        };
-    AppAuthorizer authorizer =
+    CountDownLatch answer = registryWaits();
+    authorizer =
         new AppAuthorizer(
             this::find, TTL, Duration.ofMillis(100), ticker, new ExecutorScheduler(threads));
 
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    assertRefused(Kind.UNAVAILABLE);
 
     answer.countDown();
     await().untilAsserted(() -> assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1)));
@@ -350,14 +322,10 @@ class AppAuthorizerTest {
 
   @Test
   void tooManyReadingsAtOnceAreRefusedButKeptPermissionsAreServed() {
-    AppAuthorizer authorizer = impatient();
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    authorizer = impatient();
+    assertRefused(Kind.UNAVAILABLE);
     queue.remove(0).run();
-    for (int i = 2; i < 1_000; i++) {
-      Wallet stranger = wallet(i);
-      assertThatExceptionOfType(KmsException.class)
-          .isThrownBy(() -> authorizer.authorize(stranger));
-    }
+    strangersAreRefused(1_000);
 
     assertThat(queue).hasSize(AppAuthorizer.LOOKUPS_AT_ONCE);
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
@@ -365,14 +333,10 @@ class AppAuthorizerTest {
 
   @Test
   void strangersWhoTakeAllTurnsDelayNoRefresh() {
-    AppAuthorizer authorizer = impatient();
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    authorizer = impatient();
+    assertRefused(Kind.UNAVAILABLE);
     queue.remove(0).run();
-    for (int i = 2; i < 100; i++) {
-      Wallet stranger = wallet(i);
-      assertThatExceptionOfType(KmsException.class)
-          .isThrownBy(() -> authorizer.authorize(stranger));
-    }
+    strangersAreRefused(100);
     ticker.advance(TTL.multipliedBy(3).dividedBy(4));
 
     authorizer.authorize(wallet(1));
@@ -382,7 +346,7 @@ class AppAuthorizerTest {
 
   @Test
   void refreshesTakeFewThreadsToo() {
-    AppAuthorizer authorizer = impatient();
+    authorizer = impatient();
     for (int i = 1; i <= 20; i++) {
       Wallet wallet = wallet(i);
       assertThatExceptionOfType(KmsException.class).isThrownBy(() -> authorizer.authorize(wallet));
@@ -409,7 +373,7 @@ class AppAuthorizerTest {
           underWay.decrementAndGet();
           return caller(1);
         };
-    AppAuthorizer authorizer = authorizer(threads);
+    authorizer = authorizer(threads);
     List<Future<AppCaller>> calls = new ArrayList<>();
     for (int i = 1; i <= AppAuthorizer.WAITING_AT_ONCE; i++) {
       Wallet wallet = wallet(i);
@@ -424,38 +388,30 @@ class AppAuthorizerTest {
 
   @Test
   void strangersPushNoPermissionOut() {
-    AppAuthorizer authorizer = direct();
     authorizer.authorize(wallet(1));
     registry = failing(forbidden());
 
-    for (int i = 2; i < 30_000; i++) {
-      Wallet stranger = wallet(i);
-      assertThatExceptionOfType(KmsException.class)
-          .isThrownBy(() -> authorizer.authorize(stranger));
-    }
+    strangersAreRefused(30_000);
 
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
   }
 
   @Test
   void executorThatTakesNothingIsReported() {
-    AppAuthorizer authorizer =
+    authorizer =
         authorizer(
             task -> {
               throw new RejectedExecutionException();
             });
 
-    assertRefused(authorizer, Kind.UNAVAILABLE);
-    assertRefused(authorizer, Kind.UNAVAILABLE);
+    assertRefused(Kind.UNAVAILABLE);
+    assertRefused(Kind.UNAVAILABLE);
   }
 
   @Test
   void faultLeavesNoCallerWaiting() {
-    registry =
-        () -> {
-          throw new IllegalArgumentException("a fault of this node");
-        };
-    AppAuthorizer authorizer = authorizer(threads);
+    registry = failing(new IllegalArgumentException("a fault of this node"));
+    authorizer = authorizer(threads);
 
     assertThatExceptionOfType(IllegalStateException.class)
         .isThrownBy(() -> authorizer.authorize(wallet(1)));
@@ -464,6 +420,26 @@ class AppAuthorizerTest {
     await()
         .dontCatchUncaughtExceptions()
         .untilAsserted(() -> assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1)));
+  }
+
+  /** Calls with the wallets from 2 to before {@code end}. */
+  private void strangersAreRefused(int end) {
+    for (int i = 2; i < end; i++) {
+      Wallet stranger = wallet(i);
+      assertThatExceptionOfType(KmsException.class)
+          .isThrownBy(() -> authorizer.authorize(stranger));
+    }
+  }
+
+  /** Has the registry answer only once the latch is counted down. */
+  private CountDownLatch registryWaits() {
+    CountDownLatch answer = new CountDownLatch(1);
+    registry =
+        () -> {
+          awaitLatch(answer);
+          return caller(1);
+        };
+    return answer;
   }
 
   private static void awaitLatch(CountDownLatch latch) {

@@ -202,7 +202,7 @@ class AppDirectoryAnvilTest {
 
   @Test
   void chainThatIsAwayIsNoRefusal() {
-    node.misbehave((exchange, batch) -> RpcDouble.send(exchange, 503, ""));
+    node.reply(503, "");
 
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.find(APP));
   }

@@ -47,6 +47,15 @@ class Web3ChainLegacyTest {
     registry.answer(registry.apps.getInstance(BigInteger.valueOf(peer)), fields.encoded());
   }
 
+  private void change(int peer, Wallet wallet, BigInteger status) {
+    change(
+        peer,
+        fields -> {
+          fields.wallet = wallet;
+          fields.status = status;
+        });
+  }
+
   private static List<Wallet> wallets(ChainSnapshot snapshot) {
     return snapshot.members().stream().map(member -> member.instance().wallet()).toList();
   }
@@ -128,12 +137,7 @@ class Web3ChainLegacyTest {
   @Test
   void oldBadRecordOfAWalletDoesNotHideItsGoodOne() {
     withPeers(2);
-    change(
-        1,
-        fields -> {
-          fields.wallet = wallet(2);
-          fields.status = BigInteger.TEN;
-        });
+    change(1, wallet(2), BigInteger.TEN);
 
     ChainSnapshot snapshot = chain.read();
 
@@ -144,12 +148,7 @@ class Web3ChainLegacyTest {
   @Test
   void walletWhoseNewestInstanceStoppedIsNoMemberByAnOlderOne() {
     withPeers(3);
-    change(
-        3,
-        fields -> {
-          fields.wallet = wallet(1);
-          fields.status = BigInteger.ONE;
-        });
+    change(3, wallet(1), BigInteger.ONE);
 
     ChainSnapshot snapshot = chain.read();
 
@@ -160,12 +159,7 @@ class Web3ChainLegacyTest {
   @Test
   void walletWhoseNewestInstanceCannotBeReadIsNoMemberByAnOlderOne() {
     withPeers(3);
-    change(
-        3,
-        fields -> {
-          fields.wallet = wallet(1);
-          fields.status = BigInteger.TEN;
-        });
+    change(3, wallet(1), BigInteger.TEN);
 
     ChainSnapshot snapshot = chain.read();
 

@@ -528,7 +528,7 @@ class Web3ChainReadTest {
   void failedReadingLeavesTheLastOneAsItWas() {
     registry.withPeers(3);
     ChainSnapshot before = chain.read();
-    node.misbehave((exchange, batch) -> RpcDouble.send(exchange, 500, ""));
+    node.reply(500, "");
     assertFails();
     node.behave();
 
@@ -556,8 +556,7 @@ class Web3ChainReadTest {
 
   @Test
   void chainIdIsAskedForOnce() {
-    node.misbehave(
-        (exchange, batch) -> RpcDouble.send(exchange, 200, "[{\"id\":1,\"result\":\"0x7a69\"}]"));
+    node.reply(200, "[{\"id\":1,\"result\":\"0x7a69\"}]");
 
     assertThat(chain.chainId()).isEqualTo(31337);
     assertThat(chain.chainId()).isEqualTo(31337);
@@ -566,8 +565,7 @@ class Web3ChainReadTest {
 
   @Test
   void chainIdThatIsNoNumberIsReported() {
-    node.misbehave(
-        (exchange, batch) -> RpcDouble.send(exchange, 200, "[{\"id\":1,\"result\":\"seven\"}]"));
+    node.reply(200, "[{\"id\":1,\"result\":\"seven\"}]");
 
     assertThatExceptionOfType(ChainException.class).isThrownBy(chain::chainId);
   }

@@ -6,6 +6,7 @@ import io.novakms.model.Hex;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** What {@code ReadBundle.sol} does, for chains that run no code. */
 public final class Bundles {
@@ -13,6 +14,7 @@ public final class Bundles {
   private static final int ADDRESS = 20;
   private static final int REVERTED = 3;
   private static final int UNKNOWN = 2;
+  private static final Pattern HEX = Pattern.compile("0x\\p{XDigit}*");
 
   private Bundles() {}
 
@@ -32,8 +34,9 @@ public final class Bundles {
       byte[] call = new byte[Short.toUnsignedInt(reads.getShort())];
       reads.get(call);
       ObjectNode answer = chain.apply(Hex.encodePrefixed(call));
-      byte[] reported = reported(answer);
-      answers.write(outcome(answer));
+      int outcome = outcome(answer);
+      byte[] reported = reported(answer, outcome);
+      answers.write(outcome);
       answers.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(reported.length).array());
       answers.writeBytes(reported);
     }
@@ -47,8 +50,8 @@ public final class Bundles {
     return isHex(answer.path("result")) ? 1 : UNKNOWN;
   }
 
-  private static byte[] reported(ObjectNode answer) {
-    return switch (outcome(answer)) {
+  private static byte[] reported(ObjectNode answer, int outcome) {
+    return switch (outcome) {
       case 0 -> Hex.decode(answer.at("/error/data").asText());
       case 1 -> Hex.decode(answer.path("result").asText());
       default -> new byte[0];
@@ -57,6 +60,7 @@ public final class Bundles {
 
   /** Whether a contract could answer so; what else a test lets a node say is asked for alone. */
   private static boolean isHex(JsonNode result) {
-    return result.asText().matches("0x([0-9a-fA-F]{2})*");
+    String text = result.asText();
+    return text.length() % 2 == 0 && HEX.matcher(text).matches();
   }
 }

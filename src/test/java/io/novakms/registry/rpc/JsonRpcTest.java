@@ -43,7 +43,8 @@ class JsonRpcTest {
 
   private final RpcDouble node = RpcDouble.answering(call -> echo(call));
   private final CountDownLatch end = new CountDownLatch(1);
-  private JsonRpc rpc = client(ChainSettings.at(node.url()));
+  private final ChainSettings settings = ChainSettings.at(node.url());
+  private JsonRpc rpc = client(settings);
 
   @AfterEach
   void close() {
@@ -203,16 +204,14 @@ class JsonRpcTest {
         "[{\"id\":1",
       })
   void answerThatIsNoneIsSaidWithoutRepeatingIt(String body) {
-    node.misbehave((exchange, batch) -> RpcDouble.send(exchange, 200, body));
+    node.reply(200, body);
 
     assertFails();
   }
 
   @Test
   void refusalOfTheWholeBatchNamesTheSetting() {
-    node.misbehave(
-        (exchange, batch) ->
-            RpcDouble.send(exchange, 200, RpcDouble.error(-32600, FOREIGN, FOREIGN).toString()));
+    node.reply(200, RpcDouble.error(-32600, FOREIGN, FOREIGN).toString());
 
     assertThat(assertFails())
         .hasMessageContaining("CHAIN_MAX_BATCH_CALLS")
@@ -234,7 +233,6 @@ class JsonRpcTest {
 
   @Test
   void hangingNodeIsGivenUpInTime() {
-    ChainSettings settings = ChainSettings.at(node.url());
     settings.timeout = SHORT;
     use(settings);
     node.misbehave((exchange, batch) -> await(end));
@@ -247,7 +245,6 @@ class JsonRpcTest {
 
   @Test
   void nodeThatAnswersByteByByteIsGivenUpInTime() {
-    ChainSettings settings = ChainSettings.at(node.url());
     settings.timeout = SHORT;
     use(settings);
     node.misbehave((exchange, batch) -> drip(exchange));
@@ -330,7 +327,6 @@ class JsonRpcTest {
 
   @Test
   void moreCallsThanABatchTakesGoOutInParallel() throws InterruptedException {
-    ChainSettings settings = ChainSettings.at(node.url());
     settings.maxBatch = 10;
     use(settings);
     CountDownLatch all = new CountDownLatch(3);
@@ -352,7 +348,6 @@ class JsonRpcTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
   void onePartThatFailsFailsTheWhole(int part) {
-    ChainSettings settings = ChainSettings.at(node.url());
     settings.maxBatch = 1;
     use(settings);
     node.misbehave(
@@ -366,7 +361,6 @@ class JsonRpcTest {
 
   @Test
   void executorThatIsFullIsReported() {
-    ChainSettings settings = ChainSettings.at(node.url());
     settings.maxBatch = 1;
     JsonRpc busy =
         client(
@@ -384,7 +378,6 @@ class JsonRpcTest {
 
   @Test
   void executorThatNeverStartsAnythingIsGivenUpInTime() {
-    ChainSettings settings = ChainSettings.at(node.url());
     settings.maxBatch = 1;
     settings.timeout = SHORT;
     JsonRpc stuck = client(settings, task -> {}, System::nanoTime);
@@ -426,12 +419,7 @@ class JsonRpcTest {
   @ParameterizedTest
   @ValueSource(ints = {400, 500})
   void errorsForEachCallInARefusalAreTheirAnswers(int status) {
-    node.misbehave(
-        (exchange, batch) ->
-            RpcDouble.send(
-                exchange,
-                status,
-                "[{\"id\":1,\"error\":{\"code\":-32005,\"message\":\"" + FOREIGN + "\"}}]"));
+    node.reply(status, "[{\"id\":1,\"error\":{\"code\":-32005,\"message\":\"" + FOREIGN + "\"}}]");
 
     assertThat(rpc.call(calls(2)).answers())
         .containsExactly(new Failure(-32005, FOREIGN, ""), Failure.MISSING);

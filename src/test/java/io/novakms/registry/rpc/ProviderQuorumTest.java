@@ -180,15 +180,15 @@ class ProviderQuorumTest {
   @Test
   void hashThatNoTwoAgreeOnIsUnknown() {
     registries.get(0).answer(registries.get(0).kms.masterSecretHash(), HASH);
-    nodes.get(1).misbehave((exchange, batch) -> RpcDouble.send(exchange, 503, ""));
+    nodes.get(1).reply(503, "");
 
     assertThat(failure()).contains("no 2 of 3 providers agree");
   }
 
   @Test
   void providersThatFailAreNamed() {
-    nodes.get(0).misbehave((exchange, batch) -> RpcDouble.send(exchange, 401, ""));
-    nodes.get(2).misbehave((exchange, batch) -> RpcDouble.send(exchange, 200, "<html>"));
+    nodes.get(0).reply(401, "");
+    nodes.get(2).reply(200, "<html>");
 
     assertThat(failure())
         .contains("no 2 of the 3 providers agree")
@@ -221,7 +221,7 @@ class ProviderQuorumTest {
   void callerIsJudgedByAMajority() {
     registries.get(0).revert(registries.get(0).apps.getInstanceByWallet(wallet(1)));
     assertThat(chain.find(wallet(1)).wallet()).isEqualTo(wallet(1));
-    nodes.get(1).misbehave((exchange, batch) -> RpcDouble.send(exchange, 503, ""));
+    nodes.get(1).reply(503, "");
 
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.find(wallet(1)));
     registries.get(2).revert(registries.get(2).apps.getInstanceByWallet(wallet(1)));
@@ -232,9 +232,7 @@ class ProviderQuorumTest {
   void chainIdIsThatOfAMajority() {
     for (RpcDouble node : nodes) {
       String id = node == nodes.get(0) ? "0x5" : "0x1";
-      node.misbehave(
-          (exchange, batch) ->
-              RpcDouble.send(exchange, 200, "[{\"id\":1,\"result\":\"" + id + "\"}]"));
+      node.reply(200, "[{\"id\":1,\"result\":\"" + id + "\"}]");
     }
 
     assertThat(chain.chainId()).isEqualTo(1);

@@ -111,6 +111,11 @@ public final class RpcDouble implements AutoCloseable {
             send(exchange, 200, change.apply((ArrayNode) node.apply(batch)).toString());
   }
 
+  /** Answers every request alike. */
+  public void reply(int status, String body) {
+    misbehaviour = (exchange, batch) -> send(exchange, status, body);
+  }
+
   /** Answers as told, until {@link #behave}. */
   public void misbehave(Misbehaviour how) {
     misbehaviour = how;
