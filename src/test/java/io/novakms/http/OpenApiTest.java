@@ -176,6 +176,14 @@ class OpenApiTest {
   }
 
   @Test
+  void stateThatTestsShowInABrowserIsOneThatANodeCouldGive() throws IOException {
+    try (ScriptedConsole console = new ScriptedConsole()) {
+      JsonNode schema = at("#/components/schemas/ConsoleResponse");
+      ApiSchemas.strict(document).check(schema, console.state(), "the scripted state");
+    }
+  }
+
+  @Test
   void limitsAreThoseOfTheCode() {
     assertThat(at("#/components/schemas/DeriveRequest/properties/length/maximum").intValue())
         .isEqualTo(1024);

@@ -1,33 +1,17 @@
 package io.novakms.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.novakms.http.api.StatusResponse.AttestationView;
-import io.novakms.http.api.StatusResponse.ChainView;
-import io.novakms.http.api.StatusResponse.SecretView;
-import io.novakms.http.api.StatusResponse.StepView;
-import io.novakms.http.api.StatusResponse.TickView;
-import io.novakms.http.console.ConsoleCluster;
-import io.novakms.http.console.ConsoleCluster.RejectedView;
+import io.novakms.crypto.StrictJson;
+import io.novakms.http.api.Facts;
 import io.novakms.http.console.ConsoleFiles;
-import io.novakms.http.console.ConsoleMember;
-import io.novakms.http.console.ConsoleMember.ProbeView;
-import io.novakms.http.console.ConsoleMember.PushView;
 import io.novakms.http.console.ConsoleResource;
-import io.novakms.http.console.ConsoleResponse;
-import io.novakms.http.console.ConsoleResponse.GateView;
-import io.novakms.http.console.ConsoleResponse.JournalView;
-import io.novakms.http.console.ConsoleResponse.NodeView;
-import io.novakms.http.console.ConsoleResponse.PastTick;
-import io.novakms.http.console.ConsoleResponse.ReplicationView;
-import io.novakms.http.console.ConsoleResponse.SignaturesView;
-import io.novakms.http.console.ConsoleResponse.StoreView;
-import io.novakms.http.console.ConsoleResponse.TicksView;
 import io.novakms.http.message.Json;
 import io.novakms.testing.Members;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -44,12 +28,38 @@ import java.util.stream.LongStream;
 
 /** The console's files as they are, under its headers, with a state that the test makes up. */
 final class ScriptedConsole implements AutoCloseable {
-  private static final AttestationView IMAGE =
-      new AttestationView("require", "a0".repeat(48), null, List.of(), "b0".repeat(48));
 
   static final String HOSTILE = "<img src=x onerror=document.title='hacked'><script>x</script>";
 
   private static final long LEASE_MS = 6000;
+
+  private static final String USUAL =
+      """
+      {"node": {"version": "1.0.0", "boot_epoch": "0f0b4f1c-5b8e-4c1c-8d2a-6f3e9b7c5a10",
+         "is_operator": true, "in_enclave": true,
+         "attestation": {"policy": "require", "measurement": "%s", "problem": null,
+           "allowed_measurements": [], "allowed_signer": "%s"}},
+       "master_secret": {"state": "synced", "synced_from": "https://node-1.example",
+         "synced_from_wallet": "%s"},
+       "ticks": {"interval_ms": 2000},
+       "chain": {"age_ms": 10},
+       "data_store": {"namespaces": 2, "tombstones": 3, "bytes": 381233, "max_bytes": 536870912,
+         "max_app_bytes": 10485760, "set_aside_secrets": 0, "set_aside_bytes": 0, "changes": 14},
+       "journal": {"bytes": 33554432, "queued_records": 0},
+       "signatures": {"messages": 1204, "digests": 0, "typed_data": 1, "transactions": 2},
+       "cluster": {"kms_app_id": 1, "registry_address": "%s", "kms_registry_address": "%s",
+         "push_interval_ms": 2000, "total_rejected": 1, "total_unusable": 1,
+         "rejected": [{"wallet": "%s", "why": "its version is REVOKED"}],
+         "unusable": [{"wallet": "%s", "why": "its URL in the registry can't be used"}]}}
+      """
+          .formatted(
+              "a0".repeat(48),
+              "b0".repeat(48),
+              wallet(1),
+              wallet(500),
+              wallet(501),
+              wallet(502),
+              wallet(503));
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -113,126 +123,136 @@ final class ScriptedConsole implements AutoCloseable {
     }
   }
 
-  private ConsoleResponse state() {
+  /** {@link #USUAL}, with what the test has set and what moves with time. */
+  JsonNode state() {
     Instant now = Instant.now();
-    return new ConsoleResponse(
-        now.toString(),
-        new NodeView(wallet(0), url(0), "1.0.0", "0f0b4f1c-5b8e-4c1c", true, true, IMAGE),
-        new GateView(
-            open,
-            reason,
-            detail,
-            now.minusSeconds(42).toString(),
-            open ? LEASE_MS - now.toEpochMilli() % 2000 : null,
-            LEASE_MS),
-        new SecretView("synced", "https://node-1.example", wallet(1)),
-        new TicksView(2000, last(now), history(now)),
-        new ChainView(1000 + tick, now.minusSeconds(2).toString(), now.toString(), 10L),
-        new StoreView(2, 1200 + tick, 3, 381_233, 536_870_912, 10_485_760, 0, 0, 14),
-        new JournalView(
-            journalProblem == null ? "open" : "full",
-            journalProblem,
-            33_554_432L,
-            0L,
-            now.minusSeconds(3).toString()),
-        replication(),
-        new SignaturesView(1204, 0, 1, 2),
-        new ConsoleCluster(
-            BigInteger.ONE,
-            wallet(500),
-            wallet(501),
-            2000,
-            nodes,
-            IntStream.range(0, nodes).mapToObj(i -> member(i, now)).toList(),
-            1,
-            List.of(new RejectedView(wallet(502), "its version is REVOKED")),
-            1,
-            List.of(new RejectedView(wallet(503), "its URL in the registry can't be used"))));
-  }
-
-  private ReplicationView replication() {
-    boolean waits = lastNodeIsUnreachable;
-    return new ReplicationView(
-        waits ? List.of(wallet(nodes - 1)) : List.of(),
-        waits ? 1 : 0,
-        waits ? 3 : 0,
-        waits ? 12 : 0,
-        waits ? 1 : 0,
-        waits ? 4 : 0,
-        0,
-        waits ? 1 : 0,
-        28,
-        waits ? List.of(wallet(nodes - 1)) : List.of());
-  }
-
-  private TickView last(Instant now) {
-    List<StepView> steps = new ArrayList<>();
-    steps.add(new StepView("discover", "ok", 9, nodes - 1 + " peers at block " + (1000 + tick)));
-    steps.add(new StepView("verify_self", "ok", 0, ""));
-    if (open) {
-      steps.add(new StepView("check_secret", "ok", 1, "the secret's hash is the chain's"));
-      steps.add(new StepView("open_gate", "ok", 0, ""));
-      steps.add(new StepView("push", "ok", 2, "2 peers, 0 behind, 0 being pushed to, 0 failing"));
-    } else {
-      steps.add(new StepView("check_secret", "stopped", 4, reason + ": " + detail));
-    }
-    return new TickView(tick, now.minusMillis(700).toString(), 13, 1, steps);
-  }
-
-  /** Number 95 hung, 90 failed, and every eleventh stopped. */
-  private List<PastTick> history(Instant now) {
-    return LongStream.rangeClosed(tick - 59, tick)
+    ObjectNode state = StrictJson.object(USUAL).put("now", now.toString());
+    state.withObject("/node").put("tee_wallet", wallet(0)).put("url", url(0));
+    state
+        .withObject("/gate")
+        .put("open", open)
+        .put("reason", reason)
+        .put("detail", detail)
+        .put("since", now.minusSeconds(42).toString())
+        .put("lease_left_ms", open ? LEASE_MS - now.toEpochMilli() % 2000 : null)
+        .put("lease_ms", LEASE_MS);
+    state.withObject("/ticks").set("last", last(now));
+    // Number 95 hung.
+    LongStream.rangeClosed(tick - 59, tick)
         .filter(number -> number != 95)
-        .mapToObj(
-            number -> {
-              String outcome = number == 90 ? "failed" : number % 11 == 0 ? "stopped" : "ok";
-              return new PastTick(
-                  number,
-                  now.minusSeconds(2 * (tick - number)).toString(),
-                  number == 90 ? 5003 : 10 + number % 7,
-                  outcome.equals("ok") ? "push" : "check_secret",
-                  outcome,
-                  outcome.equals("ok") ? null : "what was seen");
-            })
-        .toList();
+        .forEach(number -> state.withArray("/ticks/history").add(pastTick(number, now)));
+    state
+        .withObject("/chain")
+        .put("block", 1000 + tick)
+        .put("block_time", now.minusSeconds(2).toString())
+        .put("read_at", now.toString());
+    state.withObject("/data_store").put("keys", 1200 + tick);
+    state
+        .withObject("/journal")
+        .put("state", journalProblem == null ? "open" : "full")
+        .put("problem", journalProblem)
+        .put("last_sync", now.minusSeconds(3).toString());
+    state.set("replication", replication());
+    state.withObject("/cluster").put("total", nodes);
+    IntStream.range(0, nodes).forEach(i -> state.withArray("/cluster/members").add(member(i, now)));
+    return state;
   }
 
-  private ConsoleMember member(int i, Instant now) {
+  private JsonNode replication() {
+    boolean waits = lastNodeIsUnreachable;
+    List<String> awaited = waits ? List.of(wallet(nodes - 1)) : List.of();
+    return new Facts()
+        .with("awaited", awaited)
+        .with("total_awaited", awaited.size())
+        .with("waiting_writes", waits ? 3 : 0)
+        .with("not_replicated_writes", waits ? 12 : 0)
+        .with("waiting_reads", waits ? 1 : 0)
+        .with("undecided_reads", waits ? 4 : 0)
+        .with("differing_peers", 0)
+        .with("uncompared_peers", awaited.size())
+        .with("repaired_records", 28)
+        .with("unprotected_by", awaited)
+        .json();
+  }
+
+  private JsonNode last(Instant now) {
+    List<Facts> steps = new ArrayList<>();
+    steps.add(step("discover", "ok", 9, nodes - 1 + " peers at block " + (1000 + tick)));
+    steps.add(step("verify_self", "ok", 0, ""));
+    if (open) {
+      steps.add(step("check_secret", "ok", 1, "the secret's hash is the chain's"));
+      steps.add(step("open_gate", "ok", 0, ""));
+      steps.add(step("push", "ok", 2, "2 peers, 0 behind, 0 being pushed to, 0 failing"));
+    } else {
+      steps.add(step("check_secret", "stopped", 4, reason + ": " + detail));
+    }
+    return new Facts()
+        .with("number", tick)
+        .with("started_at", now.minusMillis(700))
+        .with("duration_ms", 13)
+        .with("chain_round_trips", 1)
+        .with("steps", steps)
+        .json();
+  }
+
+  private static Facts step(String step, String outcome, int millis, String detail) {
+    return new Facts()
+        .with("step", step)
+        .with("outcome", outcome)
+        .with("duration_ms", millis)
+        .with("detail", detail);
+  }
+
+  /** Number 90 failed, and every eleventh stopped. */
+  private JsonNode pastTick(long number, Instant now) {
+    String outcome = number == 90 ? "failed" : number % 11 == 0 ? "stopped" : "ok";
+    return new Facts()
+        .with("number", number)
+        .with("started_at", now.minusSeconds(2 * (tick - number)))
+        .with("duration_ms", number == 90 ? 5003 : 10 + number % 7)
+        .with("step", outcome.equals("ok") ? "push" : "check_secret")
+        .with("outcome", outcome)
+        .with("detail", outcome.equals("ok") ? null : "what was seen")
+        .json();
+  }
+
+  private JsonNode member(int i, Instant now) {
     boolean lost = lastNodeIsUnreachable && i == nodes - 1;
     List<Integer> sees =
         IntStream.range(0, nodes)
             .filter(j -> j != i && !(lastNodeIsUnreachable && j == nodes - 1))
             .boxed()
             .toList();
-    return new ConsoleMember(
-        wallet(i),
-        url(i),
-        i == 0,
-        lost ? "unreachable" : i == 0 && !open ? "closed" : "open",
-        i == 0 && !open ? reason : null,
-        lost ? null : "synced",
-        lost ? null : "1.0.0",
-        lost ? null : 1000 + tick,
-        lost ? null : sees,
-        lost ? null : i > 0 || !lastNodeIsUnreachable,
-        i == 1 ? "allowed" : null,
-        i == 0
-            ? null
-            : new ProbeView(
-                now.minusSeconds(i % 4).toString(),
-                8 + tick % 20,
-                lost ? null : 200,
-                lost ? "timed_out" : null),
-        i == 0
-            ? null
-            : new PushView(
-                lost ? 17 : 0,
-                false,
-                now.toString(),
-                lost ? "timed_out" : null,
-                lost ? "no answer in time" : null,
-                null,
-                0));
+    Facts probe =
+        new Facts()
+            .with("checked_at", now.minusSeconds(i % 4))
+            .with("took_ms", 8 + tick % 20)
+            .with("http_code", lost ? null : 200)
+            .with("fault", lost ? "timed_out" : null);
+    Facts push =
+        new Facts()
+            .with("lag", lost ? 17 : 0)
+            .with("under_way", false)
+            .with("last_success", now)
+            .with("failure", lost ? "timed_out" : null)
+            .with("failure_detail", lost ? "no answer in time" : null)
+            .with("back_off_until", null)
+            .with("rejected", 0);
+    return new Facts()
+        .with("wallet", wallet(i))
+        .with("url", url(i))
+        .with("self", i == 0)
+        .with("state", lost ? "unreachable" : i == 0 && !open ? "closed" : "open")
+        .with("reason", i == 0 && !open ? reason : null)
+        .with("secret", lost ? null : "synced")
+        .with("version", lost ? null : "1.0.0")
+        .with("block", lost ? null : 1000 + tick)
+        .with("sees", lost ? null : sees)
+        .with("vouches", lost ? null : i > 0 || !lastNodeIsUnreachable)
+        .with("attestation", i == 1 ? "allowed" : null)
+        .with("probe", i == 0 ? null : probe)
+        .with("push", i == 0 ? null : push)
+        .json();
   }
 
   private String url(int i) {

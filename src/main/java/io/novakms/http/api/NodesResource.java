@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeSnapshot;
@@ -40,9 +41,9 @@ public class NodesResource {
    * order of their wallets.
    */
   @GET
-  public NodesResponse nodes() {
+  public JsonNode nodes() {
     NodeSnapshot now = observer.snapshot();
     health.refresh(now.members());
-    return NodesResponse.of(now);
+    return NodesResponse.of(now).json();
   }
 }

@@ -5,87 +5,59 @@ import io.novakms.node.PeerSnapshot;
 import io.novakms.peer.Probe;
 import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
-import io.novakms.registry.Member;
-import java.math.BigInteger;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** {@code GET /nodes} (protocol, section 6). */
-public record NodesResponse(List<Operator> operators, int count) {
-  static NodesResponse of(NodeSnapshot now) {
-    List<Operator> operators = new ArrayList<>();
-    now.members().self().ifPresent(self -> operators.add(Operator.of(self, Optional.empty())));
+final class NodesResponse {
+  private NodesResponse() {}
+
+  static Facts of(NodeSnapshot now) {
+    List<Facts> members = new ArrayList<>();
+    now.members().self().ifPresent(self -> members.add(member(self.instance(), Optional.empty())));
     for (PeerSnapshot peer : now.cluster().peers()) {
-      operators.add(Operator.of(peer.peer().member(), peer.probe()));
+      members.add(member(peer.peer().member().instance(), peer.probe()));
     }
-    return new NodesResponse(operators, operators.size());
+    return new Facts().with("operators", members).with("count", members.size());
   }
 
-  /** One member. */
-  public record Operator(String operator, InstanceView instance, Connection connection) {
-    static Operator of(Member member, Optional<Probe> probe) {
-      Instance instance = member.instance();
-      return new Operator(
-          instance.wallet().address(), InstanceView.of(instance), Connection.of(member, probe));
-    }
+  private static Facts member(Instance instance, Optional<Probe> probe) {
+    return new Facts()
+        .with("operator", instance.wallet())
+        .with("instance", instance(instance))
+        .with("connection", connection(instance, probe));
   }
 
-  /** An instance as the registry has it. */
-  public record InstanceView(
-      BigInteger instanceId,
-      BigInteger appId,
-      BigInteger versionId,
-      String operator,
-      String instanceUrl,
-      String teeWallet,
-      boolean zkVerified,
-      StatusView instanceStatus,
-      long registeredAt) {
-    static InstanceView of(Instance instance) {
-      return new InstanceView(
-          instance.id(),
-          instance.appId().value(),
-          instance.versionId(),
-          instance.operator().address(),
-          instance.url(),
-          instance.wallet().address(),
-          instance.zkVerified(),
-          StatusView.of(instance.status()),
-          instance.registeredAt().getEpochSecond());
-    }
+  private static Facts instance(Instance instance) {
+    return new Facts()
+        .with("instance_id", instance.id())
+        .with("app_id", instance.appId().value())
+        .with("version_id", instance.versionId())
+        .with("operator", instance.operator())
+        .with("instance_url", instance.url())
+        .with("tee_wallet", instance.wallet())
+        .with("zk_verified", instance.zkVerified())
+        .with("instance_status", status(instance.status()))
+        .with("registered_at", instance.registeredAt().getEpochSecond());
   }
 
-  /** A status as number and word. */
-  public record StatusView(int value, String name) {
-    static StatusView of(InstanceStatus status) {
-      return new StatusView(status.ordinal(), status.name());
-    }
+  private static Facts status(InstanceStatus status) {
+    return new Facts().with("value", status.ordinal()).with("name", status.name());
   }
 
-  /**
-   * What is known of a member, and how it was last reached. The fields of its status are null where
-   * it was not probed yet, as this node itself never is.
-   */
-  public record Connection(
-      boolean inPeerCache,
-      String cachedStatus,
-      Boolean statusEndpointReachable,
-      Integer statusEndpointHttpCode,
-      Long statusProbeMs,
-      Long statusCheckedAtMs) {
-    static Connection of(Member member, Optional<Probe> probe) {
-      boolean active = member.instance().status() == InstanceStatus.ACTIVE;
-      return new Connection(
-          true,
-          active ? "ACTIVE" : "NON_ACTIVE",
-          probe.map(Probe::reachable).orElse(null),
-          probe
-              .filter(p -> p.httpCode().isPresent())
-              .map(p -> p.httpCode().getAsInt())
-              .orElse(null),
-          probe.map(p -> p.took().toMillis()).orElse(null),
-          probe.map(p -> p.checkedAt().toEpochMilli()).orElse(null));
-    }
+  /** How a member was last reached; this node itself is never probed. */
+  private static Facts connection(Instance instance, Optional<Probe> probe) {
+    Optional<Integer> httpCode =
+        probe.map(Probe::httpCode).filter(OptionalInt::isPresent).map(OptionalInt::getAsInt);
+    return new Facts()
+        .with("in_peer_cache", true)
+        .with("cached_status", instance.status() == InstanceStatus.ACTIVE ? "ACTIVE" : "NON_ACTIVE")
+        .with("status_endpoint_reachable", probe.map(Probe::reachable))
+        .with("status_endpoint_http_code", httpCode)
+        .with("status_probe_ms", probe.map(Probe::took))
+        .with("status_checked_at_ms", probe.map(Probe::checkedAt).map(Instant::toEpochMilli));
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.node.NodeObserver;
@@ -33,7 +34,7 @@ public class StatusResource {
 
   /** The status now. No peer, chain or TEE is asked for it. */
   @GET
-  public StatusResponse status() {
-    return StatusResponse.of(observer.snapshot(), config.chain());
+  public JsonNode status() {
+    return StatusResponse.of(observer.snapshot(), config.chain()).json();
   }
 }

@@ -19,221 +19,151 @@ import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.SecretStatus;
 import io.novakms.sync.SyncExtensions;
-import java.math.BigInteger;
+import io.novakms.tee.TeeIdentity;
 import java.net.URI;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 
-/**
- * {@code GET /status} (protocol, section 6). What is not known is null. Times are ISO 8601 in UTC.
- */
-public record StatusResponse(
-    NodeView node,
-    ClusterView cluster,
-    ChainView chain,
-    TickView lastTick,
-    DataStoreView dataStore) {
-  static StatusResponse of(NodeSnapshot now, KmsConfig.Chain chain) {
-    return new StatusResponse(
-        NodeView.of(now),
-        ClusterView.of(now, chain),
-        ChainView.of(now),
-        now.lastTick().map(TickView::of).orElse(null),
-        DataStoreView.of(now.store()));
+/** {@code GET /status} (protocol, section 6), and the parts of it that the console shows, too. */
+public final class StatusResponse {
+  private StatusResponse() {}
+
+  static Facts of(NodeSnapshot now, KmsConfig.Chain chain) {
+    return new Facts()
+        .with("node", node(now))
+        .with("cluster", cluster(now, chain))
+        .with("chain", chain(now))
+        .with("last_tick", now.lastTick().map(StatusResponse::tick))
+        .with("data_store", store(now.store()));
   }
 
-  /** This node. */
-  public record NodeView(
-      String teeWallet,
-      String teePubkey,
-      String nodeUrl,
-      boolean isOperator,
-      boolean serviceAvailable,
-      boolean takesWrites,
-      String reason,
-      String reasonDetail,
-      String since,
-      Long leaseLeftMs,
-      SecretView masterSecret,
-      boolean masterSecretInitialized,
-      AttestationView attestation,
-      String version,
-      String bootEpoch,
-      long life,
-      boolean vouches,
-      List<String> awaitedMembers,
-      List<String> protocol) {
-    static NodeView of(NodeSnapshot now) {
-      GateSnapshot gate = now.gate();
-      return new NodeView(
-          now.identity().map(known -> known.wallet().address()).orElse(null),
-          now.identity().map(known -> known.publicKey().hex()).orElse(null),
-          now.url().orElse(null),
-          now.isOperator(),
-          gate.isOpen(),
-          now.takesWrites(),
-          gate.closed().map(closed -> closed.reason().code()).orElse(null),
-          gate.closed().map(Unavailable::detail).orElse(null),
-          gate.since().toString(),
-          gate.isOpen() ? gate.leaseLeft().toMillis() : null,
-          SecretView.of(now.secret()),
-          now.secret().isInitialized(),
-          AttestationView.of(now.handover()),
-          BuildVersion.VERSION,
-          now.bootEpoch(),
-          now.incarnation(),
-          now.replication().catchUp().isCaughtUp(),
-          now.replication().catchUp().waitingFor().stream().map(Wallet::address).toList(),
-          SyncExtensions.NAMES);
-    }
+  private static Facts node(NodeSnapshot now) {
+    GateSnapshot gate = now.gate();
+    return new Facts()
+        .with("tee_wallet", now.identity().map(TeeIdentity::wallet))
+        .with("tee_pubkey", now.identity().map(known -> known.publicKey().hex()))
+        .with("node_url", now.url())
+        .with("is_operator", now.isOperator())
+        .with("service_available", gate.isOpen())
+        .with("takes_writes", now.takesWrites())
+        .with("reason", gate.closed().map(closed -> closed.reason().code()))
+        .with("reason_detail", gate.closed().map(Unavailable::detail))
+        .with("since", gate.since())
+        .with("lease_left_ms", gate.isOpen() ? gate.leaseLeft() : null)
+        .with("master_secret", secret(now.secret()))
+        .with("master_secret_initialized", now.secret().isInitialized())
+        .with("attestation", attestation(now.handover()))
+        .with("version", BuildVersion.VERSION)
+        .with("boot_epoch", now.bootEpoch())
+        .with("life", now.incarnation())
+        .with("vouches", now.replication().catchUp().isCaughtUp())
+        .with("awaited_members", now.replication().catchUp().waitingFor())
+        .with("protocol", SyncExtensions.NAMES);
   }
 
-  /** The master secret. */
-  public record SecretView(String state, String syncedFrom, String syncedFromWallet) {
-    public static SecretView of(SecretStatus secret) {
-      return new SecretView(
-          secret.origin().word(),
-          secret.syncedFromUrl().map(URI::toString).orElse(null),
-          secret.syncedFrom().map(Wallet::address).orElse(null));
-    }
+  /** Where the master secret came from. */
+  public static Facts secret(SecretStatus secret) {
+    return new Facts()
+        .with("state", secret.origin().word())
+        .with("synced_from", secret.syncedFromUrl().map(URI::toString))
+        .with("synced_from_wallet", secret.syncedFrom());
   }
 
   /** What a node runs and allows. */
-  public record AttestationView(
-      String policy,
-      String measurement,
-      String problem,
-      List<String> allowedMeasurements,
-      String allowedSigner) {
-    public static AttestationView of(HandoverSnapshot now) {
-      return new AttestationView(
-          now.policy().required() ? "require" : "observe",
-          now.image().map(Measurement::toString).orElse(null),
-          now.problem().orElse(null),
-          now.policy().images().stream().map(Measurement::toString).toList(),
-          now.policy().signer().map(Pcr::hex).orElse(null));
-    }
+  public static Facts attestation(HandoverSnapshot now) {
+    List<String> allowed = now.policy().images().stream().map(Measurement::toString).toList();
+    return new Facts()
+        .with("policy", now.policy().required() ? "require" : "observe")
+        .with("measurement", now.image().map(Measurement::toString))
+        .with("problem", now.problem())
+        .with("allowed_measurements", allowed)
+        .with("allowed_signer", now.policy().signer().map(Pcr::hex));
   }
 
-  /** The cluster. */
-  public record ClusterView(
-      BigInteger kmsAppId,
-      String registryAddress,
-      String appRegistryAddress,
-      int totalInstances,
-      int rejectedInstances,
-      Map<String, String> unusableMembers,
-      List<String> peersSeen,
-      Map<String, Long> lives,
-      Map<String, ProofView> attestations) {
-    static ClusterView of(NodeSnapshot now, KmsConfig.Chain chain) {
-      PeerSet members = now.members();
-      return new ClusterView(
-          chain.kmsAppId().value(),
-          chain.kmsRegistry().address(),
-          chain.appRegistry().address(),
-          members.peers().size() + members.unknown().size() + (now.isOperator() ? 1 : 0),
-          members.rejected().size(),
-          unusable(members),
-          members.peers().size() > PeerDetails.MAX_SEEN ? null : seen(now.cluster()),
-          lives(now),
-          attestations(now));
-    }
-
-    private static Map<String, ProofView> attestations(NodeSnapshot now) {
-      Map<String, ProofView> byAddress = new TreeMap<>();
-      for (PeerSnapshot peer : now.cluster().peers()) {
-        Wallet wallet = peer.peer().wallet();
-        if (byAddress.size() < PeerDetails.MAX_SEEN) {
-          now.handover()
-              .of(wallet)
-              .ifPresent(finding -> byAddress.put(wallet.address(), ProofView.of(finding)));
-        }
-      }
-      return byAddress;
-    }
-
-    private static Map<String, String> unusable(PeerSet members) {
-      Map<String, String> byAddress = new TreeMap<>();
-      members.unusable().entrySet().stream()
-          .limit(PeerDetails.MAX_SEEN)
-          .forEach(member -> byAddress.put(member.getKey().address(), member.getValue()));
-      return byAddress;
-    }
-
-    private static Map<String, Long> lives(NodeSnapshot now) {
-      Map<Wallet, Long> lives = now.incarnations().byWallet();
-      if (lives.size() > PeerDetails.MAX_SEEN) {
-        return null;
-      }
-      Map<String, Long> byAddress = new TreeMap<>();
-      lives.forEach((wallet, life) -> byAddress.put(wallet.address(), life));
-      return byAddress;
-    }
-
-    private static List<String> seen(ClusterSnapshot cluster) {
-      return cluster.peers().stream()
-          .filter(PeerSnapshot::isSeen)
-          .map(peer -> peer.peer().wallet().address())
-          .toList();
-    }
+  private static Facts cluster(NodeSnapshot now, KmsConfig.Chain chain) {
+    PeerSet members = now.members();
+    int peers = members.peers().size();
+    Map<Wallet, Long> incarnations = now.incarnations().byWallet();
+    return new Facts()
+        .with("kms_app_id", chain.kmsAppId().value())
+        .with("registry_address", chain.kmsRegistry())
+        .with("app_registry_address", chain.appRegistry())
+        .with("total_instances", peers + members.unknown().size() + (now.isOperator() ? 1 : 0))
+        .with("rejected_instances", members.rejected().size())
+        .with("unusable_members", byAddress(members.unusable()))
+        .with("peers_seen", peers > PeerDetails.MAX_SEEN ? null : seen(now.cluster()))
+        .with("lives", incarnations.size() > PeerDetails.MAX_SEEN ? null : byAddress(incarnations))
+        .with("attestations", byAddress(proofs(now)));
   }
 
-  /** What a member proved of the program that it runs. */
-  public record ProofView(String result, String detail, String measurement, long checkedAtMs) {
-    static ProofView of(ProvenImage finding) {
-      return new ProofView(
-          finding.verdict().word(),
-          finding.detail().isEmpty() ? null : finding.detail(),
-          finding.image().map(Measurement::toString).orElse(null),
-          finding.at().toEpochMilli());
-    }
+  /** The first of {@code all}, as many as a peer reads, in the order of their addresses. */
+  private static Facts byAddress(Map<Wallet, ?> all) {
+    Facts facts = new Facts();
+    all.keySet().stream()
+        .limit(PeerDetails.MAX_SEEN)
+        .sorted(Comparator.comparing(Wallet::address))
+        .forEach(wallet -> facts.with(wallet.address(), all.get(wallet)));
+    return facts;
   }
 
-  /** The chain. */
-  public record ChainView(Long block, String blockTime, String readAt, Long ageMs) {
-    public static ChainView of(NodeSnapshot now) {
-      PeerSet members = now.members();
-      return new ChainView(
-          members.block().map(ChainBlock::number).orElse(null),
-          members.block().map(ChainBlock::timestamp).map(Instant::toString).orElse(null),
-          members.refreshedAt().map(Instant::toString).orElse(null),
-          now.chainAge().map(Duration::toMillis).orElse(null));
-    }
+  private static List<Wallet> seen(ClusterSnapshot cluster) {
+    return cluster.peers().stream()
+        .filter(PeerSnapshot::isSeen)
+        .map(peer -> peer.peer().wallet())
+        .toList();
   }
 
-  /** A tick. */
-  public record TickView(
-      long number, String startedAt, long durationMs, int chainRoundTrips, List<StepView> steps) {
-    public static TickView of(TickReport report) {
-      return new TickView(
-          report.number(),
-          report.startedAt().toString(),
-          report.duration().toMillis(),
-          report.chainRoundTrips(),
-          report.steps().stream().map(StepView::of).toList());
+  /** What members proved of the programs that they run. */
+  private static Map<Wallet, Facts> proofs(NodeSnapshot now) {
+    Map<Wallet, Facts> proofs = new LinkedHashMap<>();
+    for (PeerSnapshot peer : now.cluster().peers()) {
+      Wallet wallet = peer.peer().wallet();
+      now.handover().of(wallet).ifPresent(finding -> proofs.put(wallet, proof(finding)));
     }
+    return proofs;
   }
 
-  /** A step of a tick. */
-  public record StepView(String step, String outcome, long durationMs, String detail) {
-    public static StepView of(TickReport.StepReport report) {
-      return new StepView(
-          report.step().code(),
-          report.outcome().name().toLowerCase(Locale.ROOT),
-          report.duration().toMillis(),
-          report.detail());
-    }
+  private static Facts proof(ProvenImage finding) {
+    return new Facts()
+        .with("result", finding.verdict().word())
+        .with("detail", finding.detail().isEmpty() ? null : finding.detail())
+        .with("measurement", finding.image().map(Measurement::toString))
+        .with("checked_at_ms", finding.at().toEpochMilli());
   }
 
-  /** What is stored. */
-  public record DataStoreView(long namespaces, long totalKeys, long totalBytes) {
-    static DataStoreView of(StoreSnapshot store) {
-      return new DataStoreView(store.namespaces(), store.values(), store.bytes());
-    }
+  /** The latest block that was read. */
+  public static Facts chain(NodeSnapshot now) {
+    return new Facts()
+        .with("block", now.members().block().map(ChainBlock::number))
+        .with("block_time", now.members().block().map(ChainBlock::timestamp))
+        .with("read_at", now.members().refreshedAt())
+        .with("age_ms", now.chainAge());
+  }
+
+  /** A tick with its steps. */
+  public static Facts tick(TickReport tick) {
+    return new Facts()
+        .with("number", tick.number())
+        .with("started_at", tick.startedAt())
+        .with("duration_ms", tick.duration())
+        .with("chain_round_trips", tick.chainRoundTrips())
+        .with("steps", tick.steps().stream().map(StatusResponse::step).toList());
+  }
+
+  private static Facts step(TickReport.StepReport step) {
+    return new Facts()
+        .with("step", step.step().code())
+        .with("outcome", step.outcome())
+        .with("duration_ms", step.duration())
+        .with("detail", step.detail());
+  }
+
+  private static Facts store(StoreSnapshot store) {
+    return new Facts()
+        .with("namespaces", store.namespaces())
+        .with("total_keys", store.values())
+        .with("total_bytes", store.bytes());
   }
 }

@@ -1,12 +1,10 @@
 package io.novakms.http.console;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.http.console.ConsoleMember.ProbeView;
-import io.novakms.http.console.ConsoleMember.PushView;
-import io.novakms.http.console.ConsoleResponse.NodeView;
+import io.novakms.diagnostics.BuildVersion;
+import io.novakms.http.api.Facts;
 import io.novakms.http.message.DisplayText;
 import io.novakms.model.Wallet;
-import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.NodeSnapshot;
 import io.novakms.node.PeerSnapshot;
 import io.novakms.node.PeerSnapshot.State;
@@ -16,7 +14,7 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.sync.push.PeerProgress;
-import java.math.BigInteger;
+import io.novakms.tee.TeeIdentity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -27,69 +25,52 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** The nodes of the cluster for the console: what this node sees of each, and what each says. */
-public record ConsoleCluster(
-    BigInteger kmsAppId,
-    String registryAddress,
-    String kmsRegistryAddress,
-    long pushIntervalMs,
-    int total,
-    List<ConsoleMember> members,
-    int totalRejected,
-    List<RejectedView> rejected,
-    int totalUnusable,
-    List<RejectedView> unusable) {
+public final class ConsoleCluster {
   /** How many peers are shown at most; a longer page is of no use to a reader. */
   public static final int MAX_PEERS = 199;
 
   private static final int MAX_REJECTED = 20;
 
-  /** An instance whose record has to be looked at. */
-  public record RejectedView(String wallet, String why) {}
+  private ConsoleCluster() {}
 
-  static ConsoleCluster of(NodeSnapshot now, NodeView self, KmsConfig config) {
+  static Facts of(NodeSnapshot now, KmsConfig config) {
     PeerSet known = now.members();
-    return new ConsoleCluster(
-        config.chain().kmsAppId().value(),
-        config.chain().appRegistry().address(),
-        config.chain().kmsRegistry().address(),
-        config.sync().interval().toMillis(),
-        known.peers().size() + known.unknown().size() + 1,
-        members(now, self),
-        known.rejected().size(),
-        first(known.rejected()),
-        known.unusable().size(),
-        first(known.unusable()));
+    return new Facts()
+        .with("kms_app_id", config.chain().kmsAppId().value())
+        .with("registry_address", config.chain().appRegistry())
+        .with("kms_registry_address", config.chain().kmsRegistry())
+        .with("push_interval_ms", config.sync().interval())
+        .with("total", known.peers().size() + known.unknown().size() + 1)
+        .with("members", members(now))
+        .with("total_rejected", known.rejected().size())
+        .with("rejected", firstReasons(known.rejected()))
+        .with("total_unusable", known.unusable().size())
+        .with("unusable", firstReasons(known.unusable()));
   }
 
-  private static List<ConsoleMember> members(NodeSnapshot now, NodeView self) {
+  private static List<Facts> members(NodeSnapshot now) {
     List<PeerSnapshot> peers = shown(now.cluster().peers());
     Map<Wallet, Integer> places = new HashMap<>();
-    if (self.teeWallet() != null) {
-      places.put(new Wallet(self.teeWallet()), 0);
-    }
+    now.identity().ifPresent(self -> places.put(self.wallet(), 0));
     for (int i = 0; i < peers.size(); i++) {
       places.put(peers.get(i).peer().wallet(), i + 1);
     }
-    List<ConsoleMember> members = new ArrayList<>();
-    members.add(self(now, self, seenHere(peers, places)));
-    for (PeerSnapshot peer : peers) {
-      Wallet wallet = peer.peer().wallet();
-      members.add(peer(peer, places, now.cluster().push(wallet), program(now, peer)));
-    }
+    List<Facts> members = new ArrayList<>();
+    members.add(self(now, seenHere(peers, places)));
+    peers.forEach(peer -> members.add(peer(now, peer, places)));
     return members;
   }
 
-  private static Optional<String> program(NodeSnapshot now, PeerSnapshot peer) {
-    return now.handover().words(peer.peer().wallet(), peer.image());
+  private static List<Facts> firstReasons(Map<Wallet, String> reasons) {
+    return reasons.keySet().stream()
+        .sorted()
+        .limit(MAX_REJECTED)
+        .map(wallet -> reason(wallet, reasons.get(wallet)))
+        .toList();
   }
 
-  private static List<RejectedView> first(Map<Wallet, String> reasons) {
-    return reasons.entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .limit(MAX_REJECTED)
-        .map(
-            entry -> new RejectedView(entry.getKey().address(), DisplayText.text(entry.getValue())))
-        .toList();
+  private static Facts reason(Wallet wallet, String why) {
+    return new Facts().with("wallet", wallet).with("why", DisplayText.text(why));
   }
 
   /** All of them; of too many, those in trouble before the others. */
@@ -103,49 +84,61 @@ public record ConsoleCluster(
         .toList();
   }
 
-  private static ConsoleMember self(NodeSnapshot now, NodeView self, List<Integer> sees) {
-    Optional<Unavailable> closed = now.gate().closed();
-    return new ConsoleMember(
-        self.teeWallet(),
-        self.url(),
-        true,
-        now.gate().isOpen() ? "open" : "closed",
-        closed.map(why -> why.reason().code()).orElse(null),
-        now.secret().origin().word(),
-        self.version(),
-        now.members().block().map(ChainBlock::number).orElse(null),
-        sees,
-        now.replication().catchUp().isCaughtUp(),
-        null,
-        null,
-        null);
+  private static Facts self(NodeSnapshot now, List<Integer> sees) {
+    return new Facts()
+        .with("wallet", now.identity().map(TeeIdentity::wallet))
+        .with("url", now.url().map(DisplayText::text))
+        .with("self", true)
+        .with("state", now.gate().isOpen() ? "open" : "closed")
+        .with("reason", now.gate().closed().map(why -> why.reason().code()))
+        .with("secret", now.secret().origin().word())
+        .with("version", BuildVersion.VERSION)
+        .with("block", now.members().block().map(ChainBlock::number))
+        .with("sees", sees)
+        .with("vouches", now.replication().catchUp().isCaughtUp())
+        .with("attestation", null)
+        .with("probe", null)
+        .with("push", null);
   }
 
-  private static ConsoleMember peer(
-      PeerSnapshot peer,
-      Map<Wallet, Integer> places,
-      Optional<PeerProgress> progress,
-      Optional<String> program) {
+  /** What a peer reports of itself carries no signature. */
+  private static Facts peer(NodeSnapshot now, PeerSnapshot peer, Map<Wallet, Integer> places) {
+    Wallet wallet = peer.peer().wallet();
     Optional<PeerStatus> reported = peer.probe().flatMap(Probe::status);
     PeerDetails details = reported.map(PeerStatus::details).orElse(PeerDetails.NONE);
-    return new ConsoleMember(
-        peer.peer().wallet().address(),
-        DisplayText.text(peer.peer().shownUrl()),
-        false,
-        state(peer.state()),
-        details.reason().orElse(null),
-        reported.map(status -> DisplayText.lower(status.secret().name())).orElse(null),
-        details.version().orElse(null),
-        details.block().isPresent() ? details.block().getAsLong() : null,
-        details.seen().map(seen -> places(seen, places)).orElse(null),
-        details.isCaughtUp().orElse(null),
-        program.map(DisplayText::text).orElse(null),
-        peer.probe().map(ProbeView::of).orElse(null),
-        progress.map(PushView::of).orElse(null));
+    return new Facts()
+        .with("wallet", wallet)
+        .with("url", DisplayText.text(peer.peer().shownUrl()))
+        .with("self", false)
+        .with("state", peer.state() == State.SERVING ? "open" : peer.state())
+        .with("reason", details.reason())
+        .with("secret", reported.map(PeerStatus::secret))
+        .with("version", details.version())
+        .with("block", details.block().isPresent() ? details.block().getAsLong() : null)
+        .with("sees", details.seen().map(seen -> places(seen, places)))
+        .with("vouches", details.isCaughtUp())
+        .with("attestation", now.handover().words(wallet, peer.image()).map(DisplayText::text))
+        .with("probe", peer.probe().map(ConsoleCluster::probe))
+        .with("push", now.cluster().push(wallet).map(ConsoleCluster::push));
   }
 
-  private static String state(State state) {
-    return state == State.SERVING ? "open" : DisplayText.lower(state.name());
+  private static Facts probe(Probe probe) {
+    return new Facts()
+        .with("checked_at", probe.checkedAt())
+        .with("took_ms", probe.took())
+        .with("http_code", probe.httpCode().isPresent() ? probe.httpCode().getAsInt() : null)
+        .with("fault", probe.fault());
+  }
+
+  private static Facts push(PeerProgress progress) {
+    return new Facts()
+        .with("lag", progress.lag())
+        .with("under_way", progress.underWay())
+        .with("last_success", progress.lastSuccess())
+        .with("failure", progress.failure().map(DisplayText::text))
+        .with("failure_detail", progress.failureDetail().map(DisplayText::text))
+        .with("back_off_until", progress.backOffUntil())
+        .with("rejected", progress.recordsRejected());
   }
 
   private static List<Integer> seenHere(List<PeerSnapshot> peers, Map<Wallet, Integer> places) {

@@ -1,5 +1,6 @@
 package io.novakms.http.console;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.console.ConsoleFiles.ConsoleFile;
 import io.novakms.http.guard.PubliclyLimited;
@@ -93,9 +94,9 @@ public class ConsoleResource {
   @Path("state")
   @PubliclyLimited
   @Produces(MediaType.APPLICATION_JSON)
-  public ConsoleResponse state() {
+  public JsonNode state() {
     requireOn();
-    return ConsoleResponse.of(observer.snapshot(), config, metrics.signatures());
+    return ConsoleResponse.of(observer.snapshot(), config, metrics.signatures()).json();
   }
 
   /** One of its files. */

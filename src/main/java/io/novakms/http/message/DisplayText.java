@@ -1,6 +1,5 @@
 package io.novakms.http.message;
 
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
@@ -20,10 +19,5 @@ public final class DisplayText {
     }
     String bounded = text.length() <= MAX_LENGTH ? text : text.substring(0, MAX_LENGTH) + "…";
     return UNSEEN.matcher(bounded).replaceAll("\uFFFD");
-  }
-
-  /** A constant's name as a word of an answer. */
-  public static String lower(String name) {
-    return name.toLowerCase(Locale.ROOT);
   }
 }
