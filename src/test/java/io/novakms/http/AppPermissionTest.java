@@ -13,7 +13,6 @@ import io.novakms.model.AppId;
 import io.novakms.node.GateState;
 import io.novakms.registry.AppCaller;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
@@ -28,52 +27,31 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Whom the registry lets in, and how soon its word counts. */
-class AppPermissionTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
+class AppPermissionTest extends ServedApp {
   private static final Duration TTL = Duration.ofSeconds(60);
-
-  private final ManualTime time = new ManualTime();
-  private final TestNode node = node(Map.of());
-  private RawHttp http;
-  private TestApp app;
-
-  private TestNode node(Map<String, String> settings) {
-    return new TestNode(TestSettings.with(settings), time, time, Runnable::run);
-  }
-
-  @BeforeEach
-  void start() {
-    node.heart.open();
-    http = server.serve(node);
-    app = new TestApp(node, http, APP);
-  }
 
   @Test
   void whoIsNotRegisteredIsForbidden() {
     TestApp stranger = new TestApp(new TestCaller(CallerKind.APP, node), http);
     Exchange refused = stranger.get(DATA);
 
-    assertRefused(refused.answer(), 403, "forbidden");
+    assertRefused(refused, 403, "forbidden");
     assertThat(refused.answer().headers())
         .doesNotContainKeys("x-kms-next-nonce", "x-kms-response-signature");
   }
 
   @Test
   void revocationIsEffectiveWithinOneTtl() {
-    there();
+    storeThere();
     assertThat(app.get(DATA).answer().status()).isEqualTo(200);
     node.registry.remove(app.wallet());
     later(TTL);
 
     for (AppRoute route : AppRoute.all().toList()) {
-      assertRefused(route.send(app).answer(), 403, "forbidden");
+      assertRefused(route.send(app), 403, "forbidden");
     }
     assertThat(node.store.get(APP, "there")).isPresent();
     assertThat(node.store.get(APP, "k")).isEmpty();
@@ -88,7 +66,7 @@ class AppPermissionTest {
     JsonNode list = app.read(DATA);
     assertThat(list.path("app_id").intValue()).isEqualTo(50);
     assertThat(list.path("count").intValue()).isZero();
-    assertRefused(app.get(DATA + "/k").answer(), 404, "not_found");
+    assertRefused(app.get(DATA + "/k"), 404, "not_found");
   }
 
   @Test
@@ -101,7 +79,7 @@ class AppPermissionTest {
     Exchange old = app.send("POST", DERIVE, "{\"path\": \"p\"}");
     Exchange read = app.get(DATA);
 
-    assertRefused(old.answer(), 403, "forbidden");
+    assertRefused(old, 403, "forbidden");
     // The answer is for the new key, so the old one does not open it.
     assertThat(read.answer().status()).isEqualTo(200);
     assertThat(renewed.open(read.answer().body()).path("count").intValue()).isEqualTo(1);
@@ -171,11 +149,6 @@ class AppPermissionTest {
     assertThat(fault.body()).doesNotContain("nobody");
   }
 
-  private void there() {
-    byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), new byte[1]);
-    node.store.put(APP, "there", stored, 0);
-  }
-
   private static AppCaller hang(CountDownLatch answers, Supplier<AppCaller> record) {
     try {
       answers.await();
@@ -184,10 +157,5 @@ class AppPermissionTest {
       Thread.currentThread().interrupt();
       throw new ChainException("interrupted", e);
     }
-  }
-
-  private void later(Duration span) {
-    time.advance(span);
-    node.heart.open();
   }
 }

@@ -12,50 +12,29 @@ import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
-import io.novakms.testing.ManualTime;
+import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whose proof lets a request of an app in: its own, fresh, and once. */
-class AppProofTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
-
-  private final ManualTime time = new ManualTime();
-  private final TestNode node = node(Map.of());
-  private RawHttp http;
-  private TestApp app;
-
-  private TestNode node(Map<String, String> settings) {
-    return new TestNode(TestSettings.with(settings), time, time, Runnable::run);
-  }
-
-  @BeforeEach
-  void start() {
-    node.heart.open();
-    http = server.serve(node);
-    app = new TestApp(node, http, APP);
-  }
-
+class AppProofTest extends ServedApp {
   static Stream<Arguments> proofsThatProveNothing() {
     return Stream.of(
         proof("without a signature", p -> without(p, "x-app-signature")),
@@ -82,7 +61,7 @@ class AppProofTest {
     Exchange refused =
         app.send("PUT", DATA, breaking.apply(app.proof()), sealed(value("k", "1").toString()));
 
-    assertRefused(refused.answer(), 403, "unauthorized");
+    assertRefused(refused, 403, "unauthorized");
     assertThat(refused.answer().headers())
         .doesNotContainKeys("x-kms-next-nonce", "x-kms-response-signature");
     assertThat(node.readings).hasValue(0);
@@ -98,35 +77,13 @@ class AppProofTest {
   @ParameterizedTest
   @ValueSource(longs = {-121, 121, -100_000, 100_000})
   void staleAndFutureTimesAreRefused(long seconds) {
-    String nonce = app.freshNonce();
-    time.advance(Duration.ofSeconds(200_000));
-    ManualTime theirs = new ManualTime();
-    theirs.advance(Duration.ofSeconds(200_000 + seconds));
-    node.heart.open();
-    TestCaller skewed =
-        new TestCaller(CallerKind.APP, node.tee.wallet(), node.tee.publicKey(), theirs);
-    node.registry.put(skewed.wallet(), () -> skewed.instanceOf(APP));
-    TestApp caller = new TestApp(skewed, http);
-
-    Exchange refused = caller.get(DATA);
-
-    assertThat(nonce).isNotEqualTo(refused.proof().get("x-app-nonce"));
-    assertRefused(refused.answer(), 403, "unauthorized");
-    assertThat(refused.answer().body()).contains("clock");
+    assertRefused(appWithClockAhead(seconds).get(DATA), 403, "unauthorized", "clock");
   }
 
   @ParameterizedTest
   @ValueSource(longs = {-120, 120})
   void timesWithinTheTimeoutAreTaken(long seconds) {
-    time.advance(Duration.ofSeconds(1000));
-    node.heart.open();
-    ManualTime theirs = new ManualTime();
-    theirs.advance(Duration.ofSeconds(1000 + seconds));
-    TestCaller skewed =
-        new TestCaller(CallerKind.APP, node.tee.wallet(), node.tee.publicKey(), theirs);
-    node.registry.put(skewed.wallet(), () -> skewed.instanceOf(APP));
-
-    assertThat(new TestApp(skewed, http).get(DATA).answer().status()).isEqualTo(200);
+    assertThat(appWithClockAhead(seconds).get(DATA).answer().status()).isEqualTo(200);
   }
 
   @Test
@@ -136,68 +93,59 @@ class AppProofTest {
         .isEqualTo(200);
     time.advance(Duration.ofSeconds(1));
 
-    assertRefused(
-        app.send("GET", DATA, app.caller().proof(nonce), "").answer(), 403, "unauthorized");
+    assertRefused(app.send("GET", DATA, app.caller().proof(nonce), ""), 403, "unauthorized");
   }
 
   @Test
   void nonceExpires() {
     String nonce = app.freshNonce();
-    time.advance(node.config.auth().popTimeout().plusNanos(1));
-    node.heart.open();
+    later(node.config.auth().popTimeout().plusNanos(1));
 
-    assertRefused(
-        app.send("GET", DATA, app.caller().proof(nonce), "").answer(), 403, "unauthorized");
+    assertRefused(app.send("GET", DATA, app.caller().proof(nonce), ""), 403, "unauthorized");
   }
 
   @Test
   void signatureForAnotherNodeProvesNothingHere() {
-    TestNode elsewhere = node(Map.of());
-    TestCaller there =
-        new TestCaller(CallerKind.APP, elsewhere.tee.wallet(), node.tee.publicKey(), time);
-    node.registry.put(there.wallet(), () -> there.instanceOf(APP));
+    TestNode elsewhere = newNode(Map.of());
+    TestApp there = appThatCalls(elsewhere.tee.wallet(), node.tee.publicKey(), time);
 
-    assertRefused(new TestApp(there, http).get(DATA).answer(), 403, "unauthorized");
+    assertRefused(there.get(DATA), 403, "unauthorized");
     assertThat(node.readings).hasValue(0);
   }
 
   @Test
   void envelopeForAnotherNodeOpensNothingHere() {
-    TestNode elsewhere = node(Map.of());
-    TestCaller there =
-        new TestCaller(CallerKind.APP, node.tee.wallet(), elsewhere.tee.publicKey(), time);
-    node.registry.put(there.wallet(), () -> there.instanceOf(APP));
-    Exchange refused = new TestApp(there, http).send("POST", DERIVE, "{\"path\": \"p\"}");
+    TestNode elsewhere = newNode(Map.of());
+    TestApp there = appThatCalls(node.tee.wallet(), elsewhere.tee.publicKey(), time);
+    Exchange refused = there.send("POST", DERIVE, "{\"path\": \"p\"}");
 
-    assertRefused(refused.answer(), 400, "bad_request");
+    assertRefused(refused, 400, "bad_request");
   }
 
   @ParameterizedTest
   @MethodSource("io.novakms.http.AppRoute#all")
   void wholeRequestIsAnsweredOnce(AppRoute route) {
-    there();
+    storeThere();
     Map<String, String> proof = app.proof();
     String body = route.body().isEmpty() ? "" : sealed(route.body());
 
     assertThat(app.send(route.method(), route.target(), proof, body).answer().status())
         .isEqualTo(200);
-    assertRefused(
-        app.send(route.method(), route.target(), proof, body).answer(), 403, "unauthorized");
+    assertRefused(app.send(route.method(), route.target(), proof, body), 403, "unauthorized");
   }
 
   @ParameterizedTest
   @MethodSource("io.novakms.http.AppRoute#withABody")
   void envelopeIsOpenedOnceWhateverProofComesWithIt(AppRoute route) {
-    there();
+    storeThere();
     String body = sealed(route.body());
     assertThat(app.send(route.method(), route.target(), app.proof(), body).answer().status())
         .isEqualTo(200);
-    there();
+    storeThere();
     long position = node.store.feed().head();
     Exchange refused = app.send(route.method(), route.target(), app.proof(), body);
 
-    assertRefused(refused.answer(), 403, "unauthorized");
-    assertSigned(refused);
+    assertSignedRefusal(refused, 403, "unauthorized");
     assertThat(node.store.feed().head()).isEqualTo(position);
   }
 
@@ -210,8 +158,8 @@ class AppProofTest {
     Exchange first = app.send("PUT", DATA, app.proof(), theirs);
     Exchange second = other.send("PUT", DATA, other.proof(), mine);
 
-    assertRefused(first.answer(), 403, "forbidden");
-    assertRefused(second.answer(), 403, "forbidden");
+    assertRefused(first, 403, "forbidden");
+    assertRefused(second, 403, "forbidden");
     assertThat(first.answer().body()).contains("sender_tee_pubkey");
     assertThat(node.store.totals().namespaces()).isZero();
   }
@@ -228,7 +176,7 @@ class AppProofTest {
         Exchange answered = app.send(to.method(), to.target(), from.body().replace("there", "k"));
         // A public key is no secret, and to ask for one changes nothing.
         if (!to.target().equals(PUBLIC_KEY)) {
-          assertRefused(answered.answer(), 400, "bad_request");
+          assertRefused(answered, 400, "bad_request");
         }
       }
     }
@@ -257,7 +205,7 @@ class AppProofTest {
     answer.put("sender_tee_pubkey", app.caller().publicKey().hex());
     Exchange refused = app.send(as, DATA, app.proof(), answer.toString());
 
-    assertRefused(refused.answer(), 403, "unauthorized");
+    assertRefused(refused, 403, "unauthorized");
     assertThat(node.store.feed().head()).isEqualTo(position);
   }
 
@@ -266,7 +214,7 @@ class AppProofTest {
     String[] word = {"x-tee-wallet: " + app.wallet()};
     assertRefused(http.send("GET", DATA, word), 403, "unauthorized");
 
-    TestNode developers = node(Map.of("KMS_DEV_IDENTITY", "true"));
+    TestNode developers = newNode(Map.of("KMS_DEV_IDENTITY", "true"));
     developers.heart.open();
     TestCaller caller = new TestCaller(CallerKind.APP, developers);
     developers.registry.put(caller.wallet(), () -> caller.instanceOf(APP));
@@ -285,19 +233,16 @@ class AppProofTest {
     assertRefused(theirs.send("GET", DATA, "x-tee-wallet: " + app.wallet()), 403, "forbidden");
   }
 
-  private void there() {
-    byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), new byte[1]);
-    node.store.put(APP, "there", stored, 0);
+  private TestApp appWithClockAhead(long seconds) {
+    return appThatCalls(
+        node.tee.wallet(), node.tee.publicKey(), Clock.offset(time, Duration.ofSeconds(seconds)));
   }
 
-  private String sealed(String inner) {
-    return app.caller().sealText(inner).toString();
-  }
-
-  private void assertSigned(Exchange exchange) {
-    assertThat(app.caller().signerOfAnswer(exchange.proof(), exchange.answer()))
-        .isEqualTo(node.tee.wallet());
-    assertThat(exchange.answer().header("X-KMS-Next-Nonce")).isNotBlank();
+  /** A registered instance that takes the node for one with this wallet and key. */
+  private TestApp appThatCalls(Wallet wallet, TeePublicKey key, Clock clock) {
+    TestCaller caller = new TestCaller(CallerKind.APP, wallet, key, clock);
+    node.registry.put(caller.wallet(), () -> caller.instanceOf(APP));
+    return new TestApp(caller, http);
   }
 
   private static Arguments proof(String how, UnaryOperator<Map<String, String>> breaking) {

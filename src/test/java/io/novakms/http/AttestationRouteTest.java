@@ -6,47 +6,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.CapsuleAttestation;
 import io.novakms.devnet.EnclaveImage;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a node proves to anyone what it runs. */
-class AttestationRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class AttestationRouteTest extends ServedNode {
   private static final String PATH = "/.well-known/attestation";
   private static final byte[] NONCE = "sixteen bytes...".getBytes(StandardCharsets.US_ASCII);
   private static final EnclaveImage IMAGE = EnclaveImage.named("image");
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(
-          TestSettings.with(Map.of("PUBLIC_RATE_LIMIT_PER_MINUTE", "3")),
-          time,
-          time,
-          Runnable::run);
-  private final RawHttp http = server.serve(node);
+  AttestationRouteTest() {
+    super(Map.of("PUBLIC_RATE_LIMIT_PER_MINUTE", "3"));
+  }
 
   @Test
   void documentBindsTheImageToTheNonceAndTheNodesKeys() throws Exception {
-    AttestationAuthority authority = runInAnEnclave();
+    AttestationAuthority authority = nodeRuns(IMAGE);
 
     HttpResponse<byte[]> answer =
         HttpClient.newHttpClient()
@@ -74,14 +61,14 @@ class AttestationRouteTest {
   @ValueSource(
       strings = {"", "[]", "{}", "{\"nonce\": 1}", "{\"nonce\": \"\"}", "{\"nonce\": \"AAA\"}"})
   void whatHasNoNonceIsRefused(String body) {
-    runInAnEnclave();
+    nodeRuns(IMAGE);
 
     assertRefused(ask(body), 400, "bad_request");
   }
 
   @Test
   void nonceHas16To64Bytes() {
-    runInAnEnclave();
+    nodeRuns(IMAGE);
 
     assertRefused(ask(request(new byte[15])), 400, "bad_request");
     assertRefused(ask(request(new byte[65])), 400, "bad_request");
@@ -95,7 +82,7 @@ class AttestationRouteTest {
 
   @Test
   void clientIsLimited() {
-    runInAnEnclave();
+    nodeRuns(IMAGE);
     for (int i = 0; i < 3; i++) {
       assertThat(ask(request(NONCE)).status()).isEqualTo(200);
     }
@@ -105,7 +92,7 @@ class AttestationRouteTest {
 
   @Test
   void teeThatFailsIsNoEnclaveThatIsMissing() {
-    runInAnEnclave();
+    nodeRuns(IMAGE);
     node.tee.failsToSign = true;
 
     assertRefused(ask(request(NONCE)), 503, "service_unavailable");
@@ -113,13 +100,6 @@ class AttestationRouteTest {
 
   private RawHttp.Answer ask(String body) {
     return http.send("POST", PATH, List.of(), body.getBytes(StandardCharsets.UTF_8));
-  }
-
-  private AttestationAuthority runInAnEnclave() {
-    AttestationAuthority authority = AttestationAuthority.create();
-    node.tee.attestation =
-        new CapsuleAttestation(authority, IMAGE, node.tee.identityNow(), Clock.systemUTC());
-    return authority;
   }
 
   private static String request(byte[] nonce) {

@@ -8,19 +8,12 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
-import io.novakms.crypto.StrictJson;
 import io.novakms.http.message.RequestId;
-import io.novakms.model.AppId;
 import io.novakms.testing.AuditLines;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,36 +22,24 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the audit log says of requests: each once, and nothing secret. */
-class AuditEventsTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
+class AuditEventsTest extends ServedApp {
   private static final String VALUE = "recognisable-secret-value";
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(
-          TestSettings.with(
-              Map.of(
-                  "MAX_KV_VALUE_SIZE_BYTES", "1500",
-                  "MAX_APP_STORAGE_BYTES", "2000",
-                  "RATE_LIMIT_PER_MINUTE", "10")),
-          time,
-          time,
-          Runnable::run);
-  private final RawHttp http = server.serve(node);
-  private final TestApp app = new TestApp(node, http, APP);
   private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
   private final AuditLines log = new AuditLines();
 
   AuditEventsTest() {
+    super(
+        Map.of(
+            "MAX_KV_VALUE_SIZE_BYTES", "1500",
+            "MAX_APP_STORAGE_BYTES", "2000",
+            "KMS_WRITE_TIMEOUT_MS", "100",
+            "RATE_LIMIT_PER_MINUTE", "10"));
     node.members(peer.member());
-    node.heart.open();
   }
 
   @AfterEach
@@ -165,7 +146,7 @@ class AuditEventsTest {
 
   @Test
   void faultOfTheNodeIsAnEventThatSaysNoMore() {
-    post(object().put("type", "fault"));
+    sync(peer, object().put("type", "fault"));
 
     assertLast("sync", "failed", "internal_error", "");
     assertThat(log.lines().get(0)).doesNotContain("what nobody may read");
@@ -175,7 +156,7 @@ class AuditEventsTest {
   void writeWhoseAnswerCantBeSignedIsNoRefusal() {
     Map<String, String> proof = app.proof();
     node.tee.failsToSign = true;
-    Answer answer = app.send("PUT", DATA, proof, sealed(value("k", VALUE))).answer();
+    Answer answer = app.send("PUT", DATA, proof, sealed(value("k", VALUE).toString())).answer();
 
     assertRefused(answer, 503, "service_unavailable");
     assertThat(node.store.get(APP, "k")).isPresent();
@@ -202,7 +183,7 @@ class AuditEventsTest {
   void whatWasRefusedStaysRefusedWhereTheRefusalCantBeSigned() {
     Map<String, String> proof = app.proof();
     node.tee.failsToSign = true;
-    app.send("DELETE", DATA, proof, sealed(object().put("key", "absent")));
+    app.send("DELETE", DATA, proof, sealed("{\"key\": \"absent\"}"));
 
     assertLast("data.delete", "refused", "service_unavailable", "absent");
   }
@@ -210,7 +191,7 @@ class AuditEventsTest {
   @Test
   void changesOfAPeerThatWereTakenAreAnEventWhereTheAnswerCantBeSealed() {
     node.tee.failsToEncrypt = true;
-    post(object().put("type", "echo").put("text", ""));
+    sync(peer, object().put("type", "echo").put("text", ""));
 
     assertThat(words(log.last(), "event", "outcome", "detail"))
         .isEqualTo("sync failed answer_not_sent");
@@ -218,25 +199,25 @@ class AuditEventsTest {
 
   @Test
   void requestsOfPeersAreEventsByWhatTheyAskFor() {
-    post(object().put("type", "master_secret_request"));
+    sync(peer, object().put("type", "master_secret_request"));
     assertThat(words(log.last(), "event", "outcome", "by", "wallet"))
         .isEqualTo("sync.master_secret_request refused peer " + peer.wallet());
-    post(object().put("type", "no-such-type"));
+    sync(peer, object().put("type", "no-such-type"));
     assertThat(words(log.last(), "event", "outcome")).isEqualTo("sync refused");
-    post(object().put("type", "delta"));
+    sync(peer, object().put("type", "delta"));
     assertThat(words(log.last(), "event", "outcome")).isEqualTo("sync.delta refused");
-    post(object().put("type", "echo").put("text", ""));
+    sync(peer, object().put("type", "echo").put("text", ""));
     assertThat(words(log.last(), "event", "outcome")).isEqualTo("sync ok");
     assertThat(log.events()).hasSize(4);
   }
 
   @Test
   void lookupsOfPeersAreEventsOnlyWhereTheyFail() {
-    post(object().put("type", "lookup"));
+    sync(peer, object().put("type", "lookup"));
     assertThat(log.events()).isEmpty();
 
     node.tee.failsToEncrypt = true;
-    post(object().put("type", "lookup"));
+    sync(peer, object().put("type", "lookup"));
     assertThat(words(log.last(), "event", "outcome", "detail"))
         .isEqualTo("sync.lookup failed answer_not_sent");
   }
@@ -264,18 +245,6 @@ class AuditEventsTest {
     assertThat(log.lines()).hasSize(5);
     assertThat(log.lines())
         .allSatisfy(line -> assertThat(line).doesNotContain(secrets.toArray(String[]::new)));
-  }
-
-  private void post(ObjectNode inner) {
-    String nonce = StrictJson.object(http.send("GET", "/nonce").body()).get("nonce").textValue();
-    ObjectNode envelope = peer.seal(inner);
-    List<String> headers = new ArrayList<>(TestApp.headers(peer.proof(nonce)));
-    headers.add("x-sync-signature: " + node.secret.syncMac().sign(envelope));
-    http.send("POST", "/sync", headers, envelope.toString().getBytes(StandardCharsets.UTF_8));
-  }
-
-  private String sealed(ObjectNode inner) {
-    return app.caller().seal(inner).toString();
   }
 
   private String did(String action) {

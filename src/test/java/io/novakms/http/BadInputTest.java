@@ -3,28 +3,15 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.node.GateState.Serving;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The contract in the tests' own process. */
-class BadInputTest implements BadInputContract {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private RawHttp http;
-
+class BadInputTest extends ServedNode implements BadInputContract {
   @BeforeEach
   void openGate() {
     node.members();
     node.heart.open();
-    http = server.serve(node);
   }
 
   @Override

@@ -11,41 +11,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.crypto.StrictJson;
-import io.novakms.model.AppId;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a request says that it is for, and what its answer says that it answers. */
-class BoundRequestTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
-
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private TestApp app;
-
-  @BeforeEach
-  void start() {
-    node.heart.open();
-    RawHttp http = server.serve(node);
-    app = new TestApp(node, http, APP);
-  }
-
+class BoundRequestTest extends ServedApp {
   @ParameterizedTest
   @MethodSource("io.novakms.http.AppRoute#all")
   void answerSaysWhatItAnswers(AppRoute route) {
@@ -69,7 +46,7 @@ class BoundRequestTest {
       String method, String target, String body, int status, String code) {
     Exchange exchange = body.isEmpty() ? app.get(target) : app.send(method, target, body);
 
-    assertRefused(exchange.answer(), status, code);
+    assertRefused(exchange, status, code);
     ObjectNode plain = StrictJson.object(exchange.answer().body());
     JsonNode sealed = app.caller().open(plain.path("sealed").toString());
     assertThat(sealed.path("code")).isEqualTo(plain.path("code"));
@@ -91,7 +68,7 @@ class BoundRequestTest {
   void refusalOfAStrangerIsNotSealed() {
     Exchange exchange = app.send("GET", DATA, Map.of(), "");
 
-    assertRefused(exchange.answer(), 403, "unauthorized");
+    assertRefused(exchange, 403, "unauthorized");
     assertThat(StrictJson.object(exchange.answer().body()).has("sealed")).isFalse();
   }
 
@@ -130,12 +107,11 @@ class BoundRequestTest {
   @Test
   void writeThatWasHeldBackIsRefusedAfterTheProofTimeout() {
     String held = app.caller().seal(bound(value("k", "old"), "PUT", DATA)).toString();
-    time.advance(node.config.auth().popTimeout().plusMillis(1));
-    node.heart.open();
+    later(node.config.auth().popTimeout().plusMillis(1));
     app.call("PUT", DATA, bound(value("k", "new"), "PUT", DATA));
 
     // Under the proof of a later request, which was dropped.
-    assertRefused(app.send("PUT", DATA, app.proof(), held).answer(), 403, "unauthorized");
+    assertRefused(app.send("PUT", DATA, app.proof(), held), 403, "unauthorized");
     assertThat(TestApp.text(app.read(DATA + "?key=k"))).isEqualTo("new");
   }
 
@@ -152,8 +128,7 @@ class BoundRequestTest {
   @ParameterizedTest
   @ValueSource(longs = {-120_000, 120_000})
   void timeWithinTheProofTimeoutIsTaken(long off) {
-    time.advance(Duration.ofSeconds(1000));
-    node.heart.open();
+    later(Duration.ofSeconds(1000));
     ObjectNode body = bound(value("k", "1"), "PUT", DATA);
     ((ObjectNode) body.path("bound")).put("at_ms", time.millis() + off);
 
@@ -175,17 +150,14 @@ class BoundRequestTest {
       })
   void malformedBindingIsNamed(String bound) {
     String body = "{\"path\": \"p\", \"bound\": " + bound + "}";
-    String sealed = app.caller().sealText(body).toString();
-    Exchange refused = app.send("POST", DERIVE, app.proof(), sealed);
+    Exchange refused = app.send("POST", DERIVE, app.proof(), sealed(body));
 
-    assertRefused(refused.answer(), 400, "bad_request");
-    assertThat(refused.answer().body()).contains("'bound'");
+    assertRefused(refused, 400, "bad_request", "'bound'");
   }
 
   private void assertNotTaken(String method, String target, ObjectNode body) {
     Exchange refused = app.send(method, target, app.proof(), app.caller().seal(body).toString());
-    assertRefused(refused.answer(), 403, "unauthorized");
-    assertThat(refused.answer().body()).contains("bound.");
+    assertRefused(refused, 403, "unauthorized", "bound.");
   }
 
   private ObjectNode bound(ObjectNode body, String method, String route) {

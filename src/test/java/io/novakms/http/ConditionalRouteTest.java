@@ -10,32 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
-import io.novakms.model.AppId;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp.Answer;
-import io.novakms.testing.TestApp;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes and deletions that start from what is there, as an app sees them. */
-class ConditionalRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private final TestApp app = new TestApp(node, server.serve(node), AppId.of(49));
-
-  ConditionalRouteTest() {
-    node.heart.open();
-  }
-
+class ConditionalRouteTest extends ServedApp {
   @Test
   void valueIsCreatedOnce() {
     JsonNode created = app.call("PUT", DATA, value("k", "1").put("if_absent", true));
@@ -73,7 +55,7 @@ class ConditionalRouteTest {
     Answer refused = app.send("PUT", DATA, value("k", "1").put("if_version", "x")).answer();
 
     assertConflict(refused, object());
-    assertRefused(app.get(DATA + "/k").answer(), 404, "not_found");
+    assertRefused(app.get(DATA + "/k"), 404, "not_found");
     assertConflict(
         app.send("DELETE", DATA, object().put("key", "k").put("if_version", "x")).answer(),
         object());
@@ -89,15 +71,13 @@ class ConditionalRouteTest {
         app.send("DELETE", DATA, deletion.deepCopy().put("if_version", first)).answer(), second);
     app.call("DELETE", DATA, deletion.put("if_version", version(second)));
 
-    assertRefused(app.get(DATA + "/k").answer(), 404, "not_found");
+    assertRefused(app.get(DATA + "/k"), 404, "not_found");
   }
 
   @Test
   void deletionWithAnIdOfWhatIsNotThereIsNotFound() {
     assertRefused(
-        app.send("DELETE", DATA, object().put("key", "k").put("id", "1")).answer(),
-        404,
-        "not_found");
+        app.send("DELETE", DATA, object().put("key", "k").put("id", "1")), 404, "not_found");
   }
 
   @Test
@@ -109,7 +89,7 @@ class ConditionalRouteTest {
       assertThat(text(read)).isEqualTo("1");
       assertThat(version(read)).isEqualTo(version(written));
     }
-    assertRefused(app.get(DATA + "/none?consistent=true").answer(), 404, "not_found");
+    assertRefused(app.get(DATA + "/none?consistent=true"), 404, "not_found");
     assertThat(text(app.read(DATA + "/a/b?consistent=false"))).isEqualTo("1");
   }
 
@@ -124,8 +104,7 @@ class ConditionalRouteTest {
   void consistencyThatIsNeitherTrueNorFalseIsRefusedByName(String target) {
     Answer refused = app.get(DATA + target).answer();
 
-    assertRefused(refused, 400, "bad_request");
-    assertThat(refused.body()).contains("consistent");
+    assertRefused(refused, 400, "bad_request", "consistent");
   }
 
   @ParameterizedTest
@@ -156,8 +135,7 @@ class ConditionalRouteTest {
           app.send("PUT", DATA, "{\"key\":\"k\",\"value\":\"\"" + condition).answer(),
           app.send("DELETE", DATA, "{\"key\":\"k\"" + condition).answer()
         }) {
-      assertRefused(refused, 400, "bad_request");
-      assertThat(refused.body()).contains("'" + field + "'");
+      assertRefused(refused, 400, "bad_request", "'" + field + "'");
     }
     assertThat(text(app.read(DATA + "/k"))).isEqualTo("1");
   }
@@ -168,9 +146,7 @@ class ConditionalRouteTest {
     app.call("PUT", DATA, value("k", "1").put("id", longest));
 
     assertRefused(
-        app.send("PUT", DATA, value("k", "1").put("if_version", longest)).answer(),
-        409,
-        "conflict");
+        app.send("PUT", DATA, value("k", "1").put("if_version", longest)), 409, "conflict");
   }
 
   @Test
@@ -179,8 +155,7 @@ class ConditionalRouteTest {
         app.send("PUT", DATA, value("k", "1").put("if_absent", true).put("if_version", "x"))
             .answer();
 
-    assertRefused(refused, 400, "bad_request");
-    assertThat(refused.body()).contains("'if_absent'", "'if_version'");
+    assertRefused(refused, 400, "bad_request", "'if_absent'", "'if_version'");
   }
 
   /**

@@ -1,25 +1,19 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
-import static io.novakms.http.ErrorShape.assertSafeHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
-import io.novakms.crypto.StrictJson;
 import io.novakms.http.console.ConsoleCluster;
 import io.novakms.http.console.ConsoleFiles;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.registry.Member;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,28 +28,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code /console/} without a browser: what is served, how, and what the state tells. */
-class ConsoleRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class ConsoleRouteTest extends ServedNode {
   private static final Path FOLDER = Path.of("src", "main", "webapp", "console");
   private static final String RPC_KEY = "0123456789abcdef-rpc-key";
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node = node(Map.of("NODE_URL", "https://rpc.example/v3/" + RPC_KEY));
   private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
-  private RawHttp http;
 
-  @BeforeEach
-  void serve() {
-    http = server.serve(node);
+  ConsoleRouteTest() {
+    super(Map.of("NODE_URL", "https://rpc.example/v3/" + RPC_KEY));
   }
 
   static Stream<String> files() {
@@ -190,7 +176,7 @@ class ConsoleRouteTest {
         "/x/../console/state"
       })
   void switchedOffItIsNotThere(String path) {
-    http = server.serve(node(Map.of("KMS_CONSOLE", "false")));
+    serve(Map.of("KMS_CONSOLE", "false"));
 
     assertThat(Stream.of("GET", "POST", "OPTIONS"))
         .allSatisfy(method -> assertRefused(http.send(method, path), 404, "not_found"));
@@ -199,7 +185,7 @@ class ConsoleRouteTest {
   @ParameterizedTest
   @ValueSource(strings = {"/%2Fconsole/state", "/console%2Fstate", "/console%00/state"})
   void switchedOffNoPathThatTheServerCantReadLeadsThere(String path) {
-    http = server.serve(node(Map.of("KMS_CONSOLE", "false")));
+    serve(Map.of("KMS_CONSOLE", "false"));
     Answer answer = http.send("GET", path);
 
     assertThat(answer.status()).as(answer.toString()).isIn(400, 404);
@@ -210,7 +196,7 @@ class ConsoleRouteTest {
   void overviewNamesItWhereItIs() {
     assertThat(http.send("GET", "/").body()).contains("\"/console/\"");
 
-    http = server.serve(node(Map.of("KMS_CONSOLE", "false")));
+    serve(Map.of("KMS_CONSOLE", "false"));
     assertThat(http.send("GET", "/").body()).doesNotContain("console");
   }
 
@@ -362,15 +348,7 @@ class ConsoleRouteTest {
         .doesNotContainIgnoringCase("password", "private");
   }
 
-  private TestNode node(Map<String, String> settings) {
-    return new TestNode(TestSettings.with(settings), time, time, Runnable::run);
-  }
-
   private JsonNode state() {
-    Answer answer = http.send("GET", "/console/state");
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/json");
-    assertSafeHeaders(answer);
-    return StrictJson.object(answer.body());
+    return get("/console/state");
   }
 }

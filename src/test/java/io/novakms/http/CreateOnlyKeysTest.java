@@ -9,27 +9,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
-import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.quorum.Members;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp.Answer;
-import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys under which a plain write creates, and the wallets that the Capsule runtime keeps there. */
-class CreateOnlyKeysTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class CreateOnlyKeysTest extends ServedApp {
   private static final String KEY = "wallet/eth/app/main/private_key";
   private static final String ADDRESS = "wallet/eth/app/main/address";
 
@@ -40,15 +32,12 @@ class CreateOnlyKeysTest {
   private static final String KNOWN_ADDRESS = "0xf39fd6e51aad88f6f4ce6ab8827279cfffb92266";
   private static final String OTHER_ADDRESS = "0x70997970c51812dc3a010c7d01b50e0d17dc79c8";
 
-  private final ManualTime time = new ManualTime();
-  private final TestApp app = app(Map.of());
-
   @Test
   void firstValueStaysAndTheSameAgainIsAnsweredAsWritten() {
     JsonNode first = app.call("PUT", DATA, value(KEY, "1"));
 
     assertThat(app.call("PUT", DATA, value(KEY, "1"))).isEqualTo(first);
-    assertRefused(app.send("PUT", DATA, value(KEY, "2")).answer(), 409, "conflict");
+    assertRefused(app.send("PUT", DATA, value(KEY, "2")), 409, "conflict");
     assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("1");
   }
 
@@ -82,15 +71,15 @@ class CreateOnlyKeysTest {
 
   @Test
   void settingNamesOtherKeysOrNone() {
-    TestApp others = app(Map.of("KMS_CREATE_ONLY_KEYS", "once/"));
-    others.call("PUT", DATA, value("once/k", "1"));
-    assertRefused(others.send("PUT", DATA, value("once/k", "2")).answer(), 409, "conflict");
+    restart(Map.of("KMS_CREATE_ONLY_KEYS", "once/"));
+    app.call("PUT", DATA, value("once/k", "1"));
+    assertRefused(app.send("PUT", DATA, value("once/k", "2")), 409, "conflict");
 
-    TestApp off = app(Map.of("KMS_CREATE_ONLY_KEYS", "none"));
-    off.call("PUT", DATA, value(KEY, Hex.decode(KNOWN_KEY)));
-    assertRefused(off.get(DATA + "/" + ADDRESS).answer(), 404, "not_found");
-    off.call("PUT", DATA, value(KEY, "2"));
-    assertThat(text(off.read(DATA + "/" + KEY))).isEqualTo("2");
+    restart(Map.of("KMS_CREATE_ONLY_KEYS", "none"));
+    app.call("PUT", DATA, value(KEY, Hex.decode(KNOWN_KEY)));
+    assertRefused(app.get(DATA + "/" + ADDRESS), 404, "not_found");
+    app.call("PUT", DATA, value(KEY, "2"));
+    assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("2");
   }
 
   @Test
@@ -106,21 +95,20 @@ class CreateOnlyKeysTest {
   }
 
   private void assertAddressFollows(byte[] key) {
-    TestApp fresh = app(Map.of());
-    fresh.call("PUT", DATA, value(KEY, key));
-    assertThat(text(fresh.read(DATA + "/" + ADDRESS))).isEqualTo(KNOWN_ADDRESS);
-    assertThat(text(fresh.read(DATA + "/" + ADDRESS + "?consistent=true")))
-        .isEqualTo(KNOWN_ADDRESS);
+    restart(Map.of());
+    app.call("PUT", DATA, value(KEY, key));
+    assertThat(text(app.read(DATA + "/" + ADDRESS))).isEqualTo(KNOWN_ADDRESS);
+    assertThat(text(app.read(DATA + "/" + ADDRESS + "?consistent=true"))).isEqualTo(KNOWN_ADDRESS);
 
-    Answer other = fresh.send("PUT", DATA, value(ADDRESS, OTHER_ADDRESS)).answer();
+    Answer other = app.send("PUT", DATA, value(ADDRESS, OTHER_ADDRESS)).answer();
     assertRefused(other, 409, "conflict");
     assertRefused(
-        fresh.send("PUT", DATA, value(ADDRESS, OTHER_ADDRESS).put("if_absent", true)).answer(),
+        app.send("PUT", DATA, value(ADDRESS, OTHER_ADDRESS).put("if_absent", true)),
         409,
         "conflict");
 
-    fresh.call("PUT", DATA, value(ADDRESS, KNOWN_ADDRESS));
-    assertThat(text(fresh.read(DATA + "/" + ADDRESS))).isEqualTo(KNOWN_ADDRESS);
+    app.call("PUT", DATA, value(ADDRESS, KNOWN_ADDRESS));
+    assertThat(text(app.read(DATA + "/" + ADDRESS))).isEqualTo(KNOWN_ADDRESS);
   }
 
   @ParameterizedTest
@@ -135,37 +123,25 @@ class CreateOnlyKeysTest {
   void noAddressFollowsFromWhatIsNoPrivateKey(String value) {
     app.call("PUT", DATA, value(KEY, value));
 
-    assertRefused(app.get(DATA + "/" + ADDRESS).answer(), 404, "not_found");
+    assertRefused(app.get(DATA + "/" + ADDRESS), 404, "not_found");
     app.call("PUT", DATA, value(ADDRESS, OTHER_ADDRESS));
     assertThat(text(app.read(DATA + "/" + ADDRESS))).isEqualTo(OTHER_ADDRESS);
   }
 
   @Test
   void plainWritesReplaceBesideAMemberThatKnowsNoConditions() {
-    TestNode node = node(Map.of("KMS_WRITE_CONCERN", "local", "KMS_WRITE_TIMEOUT_MS", "100"));
+    restart(Map.of("KMS_WRITE_CONCERN", "local", "KMS_WRITE_TIMEOUT_MS", "100"));
     TestCaller peer = new TestCaller(CallerKind.PEER, node);
     node.members(peer.member());
     node.peersSay("{\"node\": {\"protocol\": [\"lookup\"]}}");
     node.catchUp.know(new Members(Set.of(peer.wallet()), Set.of()));
-    TestApp beside = new TestApp(node, server.serve(node), AppId.of(49));
 
-    beside.call("PUT", DATA, value(KEY, "1"));
-    beside.call("PUT", DATA, value(KEY, "2"));
+    app.call("PUT", DATA, value(KEY, "1"));
+    app.call("PUT", DATA, value(KEY, "2"));
 
-    assertThat(text(beside.read(DATA + "/" + KEY))).isEqualTo("2");
-    Answer conditional = beside.send("PUT", DATA, value("k", "1").put("if_absent", true)).answer();
+    assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("2");
+    Answer conditional = app.send("PUT", DATA, value("k", "1").put("if_absent", true)).answer();
     assertRefused(conditional, 503, "undecided");
     assertThat(Integer.parseInt(conditional.header("Retry-After"))).isPositive();
-  }
-
-  private TestApp app(Map<String, String> settings) {
-    TestNode node = node(settings);
-    return new TestApp(node, server.serve(node), AppId.of(49));
-  }
-
-  private TestNode node(Map<String, String> settings) {
-    TestNode node = new TestNode(TestSettings.with(settings), time, time, Runnable::run);
-    node.heart.open();
-    return node;
   }
 }

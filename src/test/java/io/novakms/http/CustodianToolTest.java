@@ -15,8 +15,6 @@ import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ManualTime;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestTerminal;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -43,13 +41,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The custodian's tool, against a node over HTTP and a chain over JSON-RPC. */
-class CustodianToolTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class CustodianToolTest extends ServedNode {
   private static final String PASSWORD = "correct horse battery";
 
   private static final EnclaveImage IMAGE = EnclaveImage.named("image");
@@ -59,7 +54,6 @@ class CustodianToolTest {
   private static String anna;
   private static String ben;
 
-  private final ManualTime time = new ManualTime();
   private final ScriptedRegistry registry = new ScriptedRegistry();
   private String chainId = "0x7a69";
   private final RpcDouble rpc =
@@ -69,7 +63,6 @@ class CustodianToolTest {
                   ? RpcDouble.result(chainId)
                   : registry.apply(call));
   private final TestTerminal terminal = new TestTerminal(PASSWORD);
-  private TestNode node;
   private String url;
   private Path file;
 
@@ -81,12 +74,14 @@ class CustodianToolTest {
     anna = terminal.printed();
     assertThat(tool.run("new-key", "ben", path("ben.pem"))).isZero();
     ben = terminal.printed();
-    weaken(Path.of(path("anna.pem")));
+    Files.copy(keyOf("ben"), keyOf("ben-as-made"));
+    weaken(keyOf("anna"));
+    weaken(keyOf("ben"));
   }
 
   /**
    * Encrypts the key with a thousandth of the work, as another tool might have: else to open it for
-   * each test takes half a minute in all. Ben's stays as it was made.
+   * each test takes half a minute in all.
    */
   private static void weaken(Path file) throws IOException {
     char[] password = PASSWORD.toCharArray();
@@ -127,9 +122,9 @@ class CustodianToolTest {
             registry.apps.address().address(),
             "KMS_REGISTRY_ADDRESS",
             registry.kms.address().address());
-    node = new TestNode(TestSettings.with(settings), time, time, Runnable::run);
+    serve(settings);
     node.members();
-    url = server.serve(node).base().toString();
+    url = http.base().toString();
     node.custody.verified(node.secret);
     file = directory.resolve("custody.json");
     Files.write(file, node.custody.requireFile().bytes());
@@ -201,7 +196,7 @@ class CustodianToolTest {
 
   @Test
   void checkOpensTheOwnShare() {
-    assertThat(run("check", file.toString(), "--key", path("ben.pem"))).isZero();
+    assertThat(run("check", file.toString(), "--key", path("ben-as-made.pem"))).isZero();
 
     assertThat(terminal.printed()).contains("share 2    of ben opens, and is right");
   }
@@ -398,13 +393,6 @@ class CustodianToolTest {
 
     assertThat(run.printed()).isEqualTo("share 1    of anna opens, and is right");
     assertThat(run.exit()).isZero();
-  }
-
-  private AttestationAuthority nodeRuns(EnclaveImage image) {
-    AttestationAuthority authority = AttestationAuthority.create();
-    node.tee.attestation =
-        new CapsuleAttestation(authority, image, node.tee.identityNow(), Clock.systemUTC());
-    return authority;
   }
 
   private void assertNothingIsSent(String why, String... more) {

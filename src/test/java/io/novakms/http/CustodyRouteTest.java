@@ -14,35 +14,31 @@ import io.novakms.secret.custody.Lies;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
 import io.novakms.testing.AuditLines;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCustodians;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** {@code GET /custody} and {@code POST /custody/shares}. */
-class CustodyRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class CustodyRouteTest extends ServedNode {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
+  private static final TestCustodians CUSTODIANS = new TestCustodians();
 
-  private final ManualTime time = new ManualTime();
-  private final TestCustodians custodians = new TestCustodians();
-  private TestNode node =
-      new TestNode(TestSettings.with(custodians.asSettings()), time, time, Runnable::run);
-  private RawHttp http;
+  private final AuditLines lines = new AuditLines();
 
-  @BeforeEach
-  void serve() {
-    http = server.serve(node);
+  CustodyRouteTest() {
+    super(CUSTODIANS.asSettings());
+  }
+
+  @AfterEach
+  void close() {
+    lines.close();
   }
 
   @Test
@@ -81,12 +77,11 @@ class CustodyRouteTest {
 
   @Test
   void nodeWithoutAFileSaysWhy() {
-    assertRefused(http.send("GET", "/custody"), 503, "service_unavailable");
-    assertThat(http.send("GET", "/custody").body()).contains("not verified its master secret");
+    assertRefused(
+        http.send("GET", "/custody"), 503, "service_unavailable", "not verified its master secret");
 
-    http = server.serve(new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run));
-    assertRefused(http.send("GET", "/custody"), 404, "not_found");
-    assertThat(http.send("GET", "/custody").body()).contains("KMS_CUSTODIANS");
+    serve(Map.of());
+    assertRefused(http.send("GET", "/custody"), 404, "not_found", "KMS_CUSTODIANS");
   }
 
   @Test
@@ -104,79 +99,54 @@ class CustodyRouteTest {
 
   @Test
   void everyShareIsAuditedUnderTheNameOfItsCustodian() {
-    AuditLines lines = new AuditLines();
-    try {
-      CustodyFile file = fileOfAServingNode();
-      give(1, Purpose.REHEARSE, file);
-      give(2, Purpose.REHEARSE, file);
-      post(
-          custodians.seal(
-              3,
-              node.tee.publicKey(),
-              custodians.offer(3, Purpose.RECOVER, file, time.instant()).toJson()));
+    CustodyFile file = fileOfAServingNode();
+    give(1, Purpose.REHEARSE, file);
+    give(2, Purpose.REHEARSE, file);
+    post(sealedBy(3, offer(3, Purpose.RECOVER, file)));
 
-      assertThat(lines.events())
-          .extracting(
-              line ->
-                  line.path("event").textValue()
-                      + " "
-                      + line.path("outcome").textValue()
-                      + " "
-                      + line.path("by").textValue()
-                      + " "
-                      + line.path("user").textValue()
-                      + " "
-                      + line.path("detail").textValue())
-          .containsExactly(
-              "custody.share ok custodian anna null",
-              "custody.rehearse ok custodian ben null",
-              "custody.share refused custodian carla share_not_wanted");
-    } finally {
-      lines.close();
-    }
+    assertThat(lines.events())
+        .extracting(
+            line ->
+                Stream.of("event", "outcome", "by", "user", "detail")
+                    .map(name -> line.path(name).textValue())
+                    .collect(Collectors.joining(" ")))
+        .containsExactly(
+            "custody.share ok custodian anna null",
+            "custody.rehearse ok custodian ben null",
+            "custody.share refused custodian carla share_not_wanted");
   }
 
   @Test
   void sharesThatMakeAnotherSecretAreARefusalInTheAuditLog() {
     node.custody.verified(node.secret);
-    CustodyFile lie = Lies.fileOfAnotherSecret(custodians, node.secret.hash());
-    AuditLines lines = new AuditLines();
-    try {
-      give(1, Purpose.REHEARSE, lie);
+    CustodyFile lie = Lies.fileOfAnotherSecret(CUSTODIANS, node.secret.hash());
+    give(1, Purpose.REHEARSE, lie);
 
-      assertThat(give(2, Purpose.REHEARSE, lie).path("result").textValue())
-          .isEqualTo("of_another_secret");
-      assertThat(lines.last().path("event").textValue()).isEqualTo("custody.rehearse");
-      assertThat(lines.last().path("outcome").textValue()).isEqualTo("refused");
-      assertThat(lines.last().path("detail").textValue()).isEqualTo("of_another_secret");
-    } finally {
-      lines.close();
-    }
+    assertThat(give(2, Purpose.REHEARSE, lie).path("result").textValue())
+        .isEqualTo("of_another_secret");
+    assertThat(lines.last().path("event").textValue()).isEqualTo("custody.rehearse");
+    assertThat(lines.last().path("outcome").textValue()).isEqualTo("refused");
+    assertThat(lines.last().path("detail").textValue()).isEqualTo("of_another_secret");
   }
 
   @Test
   void shareThatWasTakenIsAuditedAsSuchThoughTheAnswerCanNotBeSealed() {
     CustodyFile file = fileOfAServingNode();
-    ShareOffer offer = custodians.offer(1, Purpose.REHEARSE, file, time.instant());
+    ShareOffer offer = CUSTODIANS.offer(1, Purpose.REHEARSE, file, time.instant());
     node.tee.failsToEncrypt = true;
-    AuditLines lines = new AuditLines();
-    try {
-      Answer answer = post(custodians.seal(1, node.tee.publicKey(), offer.toJson()));
+    Answer answer = post(sealedBy(1, offer.toJson()));
 
-      assertRefused(answer, 503, "service_unavailable");
-      assertThat(lines.last().path("outcome").textValue()).isEqualTo("failed");
-      assertThat(lines.last().path("detail").textValue()).isEqualTo("answer_not_sent");
-      assertThat(node.custody.shares(Purpose.REHEARSE)).isEqualTo(1);
-    } finally {
-      lines.close();
-    }
+    assertRefused(answer, 503, "service_unavailable");
+    assertThat(lines.last().path("outcome").textValue()).isEqualTo("failed");
+    assertThat(lines.last().path("detail").textValue()).isEqualTo("answer_not_sent");
+    assertThat(node.custody.shares(Purpose.REHEARSE)).isEqualTo(1);
   }
 
   @Test
   void shareOfAStrangerIsRefusedBeforeItIsOpened() {
     CustodyFile file = fileOfAServingNode();
     P384KeyPair stranger = new P384(CRYPTO).generate();
-    ShareOffer offer = custodians.offer(1, Purpose.REHEARSE, file, time.instant());
+    ShareOffer offer = CUSTODIANS.offer(1, Purpose.REHEARSE, file, time.instant());
 
     Answer answer = post(TestCustodians.seal(stranger, node.tee.publicKey(), offer.toJson()));
 
@@ -189,11 +159,8 @@ class CustodyRouteTest {
     CustodyFile file = fileOfAServingNode();
     P384KeyPair stranger = new P384(CRYPTO).generate();
     ObjectNode envelope =
-        TestCustodians.seal(
-            stranger,
-            node.tee.publicKey(),
-            custodians.offer(1, Purpose.REHEARSE, file, time.instant()).toJson());
-    envelope.put("sender_tee_pubkey", custodians.key(1).publicKey().hex());
+        TestCustodians.seal(stranger, node.tee.publicKey(), offer(1, Purpose.REHEARSE, file));
+    envelope.put("sender_tee_pubkey", CUSTODIANS.key(1).publicKey().hex());
 
     assertRefused(post(envelope), 400, "bad_request");
   }
@@ -201,11 +168,7 @@ class CustodyRouteTest {
   @Test
   void shareThatIsSentAgainIsRefused() {
     CustodyFile file = fileOfAServingNode();
-    ObjectNode envelope =
-        custodians.seal(
-            1,
-            node.tee.publicKey(),
-            custodians.offer(1, Purpose.REHEARSE, file, time.instant()).toJson());
+    ObjectNode envelope = sealedBy(1, offer(1, Purpose.REHEARSE, file));
     assertThat(post(envelope).status()).isEqualTo(200);
 
     assertRefused(post(envelope), 403, "unauthorized");
@@ -214,7 +177,7 @@ class CustodyRouteTest {
   @Test
   void whatIsNoShareIsRefusedWithItsReason() {
     CustodyFile file = fileOfAServingNode();
-    ObjectNode offer = custodians.offer(1, Purpose.REHEARSE, file, time.instant()).toJson();
+    ObjectNode offer = offer(1, Purpose.REHEARSE, file);
     assertOfferRefused(offer.deepCopy().put("type", "share"), "bad_request", "type");
     assertOfferRefused(offer.deepCopy().put("purpose", "keep"), "bad_request", "purpose");
     assertOfferRefused(offer.deepCopy().put("index", 0), "bad_request", "index");
@@ -242,9 +205,9 @@ class CustodyRouteTest {
 
   @Test
   void clientThatSendsTooManyIsRefused() {
-    Map<String, String> settings = new HashMap<>(custodians.asSettings());
+    Map<String, String> settings = new HashMap<>(CUSTODIANS.asSettings());
     settings.put("RATE_LIMIT_PER_MINUTE", "1");
-    http = server.serve(new TestNode(TestSettings.with(settings), time, time, Runnable::run));
+    serve(settings);
 
     assertRefused(post("{}"), 400, "bad_request");
     assertRefused(post("{}"), 429, "rate_limited");
@@ -252,14 +215,13 @@ class CustodyRouteTest {
 
   @Test
   void strangersAtTheAddressOfACustodianShutNobodyOut() {
-    Map<String, String> settings = new HashMap<>(custodians.asSettings());
+    Map<String, String> settings = new HashMap<>(CUSTODIANS.asSettings());
     settings.put("RATE_LIMIT_PER_MINUTE", "2");
     settings.put("IN_ENCLAVE", "true");
-    node = new TestNode(TestSettings.with(settings), time, time, Runnable::run);
-    http = server.serve(node);
+    serve(settings);
     CustodyFile file = fileOfAServingNode();
     P384KeyPair stranger = new P384(CRYPTO).generate();
-    ObjectNode offer = custodians.offer(1, Purpose.REHEARSE, file, time.instant()).toJson();
+    ObjectNode offer = offer(1, Purpose.REHEARSE, file);
     for (int i = 0; i < 5; i++) {
       assertRefused(
           post(TestCustodians.seal(stranger, node.tee.publicKey(), offer)), 403, "forbidden");
@@ -268,12 +230,12 @@ class CustodyRouteTest {
     give(1, Purpose.REHEARSE, file);
     give(2, Purpose.REHEARSE, file);
     give(1, Purpose.REHEARSE, file);
-    ObjectNode third = custodians.seal(1, node.tee.publicKey(), offer);
+    ObjectNode third = sealedBy(1, offer);
     assertRefused(post(third), 429, "rate_limited");
   }
 
   private void assertOfferRefused(ObjectNode offer, String code, String words) {
-    Answer answer = post(custodians.seal(1, node.tee.publicKey(), offer));
+    Answer answer = post(sealedBy(1, offer));
     assertRefused(answer, 400, code);
     assertThat(answer.body()).contains(words);
   }
@@ -284,13 +246,21 @@ class CustodyRouteTest {
   }
 
   private ObjectNode give(int custodian, Purpose purpose, CustodyFile file) {
-    ObjectNode offer = custodians.offer(custodian, purpose, file, time.instant()).toJson();
-    Answer answer = post(custodians.seal(custodian, node.tee.publicKey(), offer));
+    ObjectNode offer = offer(custodian, purpose, file);
+    Answer answer = post(sealedBy(custodian, offer));
     assertThat(answer.status()).as(answer.body()).isEqualTo(200);
     ObjectNode opened =
-        custodians.open(custodian, node.tee.publicKey(), StrictJson.object(answer.body()));
-    new LiveAnswers().opened("POST", "/custody/shares", offer.toString(), opened);
+        CUSTODIANS.open(custodian, node.tee.publicKey(), StrictJson.object(answer.body()));
+    LiveAnswers.OF_THIS_BUILD.opened("POST", "/custody/shares", offer.toString(), opened);
     return opened;
+  }
+
+  private ObjectNode offer(int custodian, Purpose purpose, CustodyFile file) {
+    return CUSTODIANS.offer(custodian, purpose, file, time.instant()).toJson();
+  }
+
+  private ObjectNode sealedBy(int custodian, ObjectNode offer) {
+    return CUSTODIANS.seal(custodian, node.tee.publicKey(), offer);
   }
 
   private Answer post(ObjectNode envelope) {

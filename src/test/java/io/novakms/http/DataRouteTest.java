@@ -10,21 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.crypto.KeyDerivation;
-import io.novakms.crypto.MasterSecret;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import io.novakms.store.StoreStats;
 import io.novakms.store.VectorClock;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
 import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -32,16 +28,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an app writes, reads, lists and deletes, and what is refused. */
-class DataRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
+class DataRouteTest extends ServedApp {
   private static final int MAX_VALUE = 1000;
   private static final int MAX_STORAGE = 5000;
   private static final int MAX_BODY = 20_000;
@@ -52,13 +44,8 @@ class DataRouteTest {
           "MAX_APP_STORAGE_BYTES", Integer.toString(MAX_STORAGE),
           "MAX_REQUEST_BODY_BYTES", Integer.toString(MAX_BODY));
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node = new TestNode(TestSettings.with(LIMITS), time, time, Runnable::run);
-  private final RawHttp http = server.serve(node);
-  private final TestApp app = new TestApp(node, http, APP);
-
   DataRouteTest() {
-    node.heart.open();
+    super(LIMITS);
   }
 
   @Test
@@ -82,8 +69,8 @@ class DataRouteTest {
         .isEqualTo("{\"app_id\":49,\"keys\":[\"k\"],\"count\":1,\"complete\":true}");
     assertThat(deleted.toString())
         .isEqualTo("{\"app_id\":49,\"key\":\"k\",\"deleted\":true,\"replicas\":1}");
-    assertRefused(app.get(DATA + "/k").answer(), 404, "not_found");
-    assertRefused(app.send("DELETE", DATA, object().put("key", "k")).answer(), 404, "not_found");
+    assertRefused(app.get(DATA + "/k"), 404, "not_found");
+    assertRefused(app.send("DELETE", DATA, object().put("key", "k")), 404, "not_found");
     assertThat(app.read(DATA).toString())
         .isEqualTo("{\"app_id\":49,\"keys\":[],\"count\":0,\"complete\":true}");
   }
@@ -117,20 +104,10 @@ class DataRouteTest {
   @ParameterizedTest
   @MethodSource("knownStoredValues")
   void knownStoredValueIsReadByItsApp(JsonNode vector) {
-    byte[] secret = Hex.decode(vector.path("master_secret").textValue());
-    TestNode holder =
-        new TestNode(
-            TestSettings.with(Map.of()),
-            time,
-            time,
-            Runnable::run,
-            TestSecrets.verified(MasterSecret.of(secret)));
-    holder.heart.open();
-    AppId id = AppId.parse(vector.path("app_id").asText());
-    TestApp owner = new TestApp(holder, server.serve(holder), id);
-    holder.store.put(id, "k", Hex.decode(vector.path("stored").textValue()), 0);
+    AppId id = restartAsIn(vector);
+    node.store.put(id, "k", Hex.decode(vector.path("stored").textValue()), 0);
 
-    byte[] value = Base64.getDecoder().decode(owner.read(DATA + "/k").path("value").textValue());
+    byte[] value = Base64.getDecoder().decode(app.read(DATA + "/k").path("value").textValue());
 
     assertThat(Hex.encode(value)).isEqualTo(vector.path("plaintext").textValue());
   }
@@ -163,6 +140,7 @@ class DataRouteTest {
     app.call("PUT", DATA, value("most", "3").put("ttl_ms", Long.MAX_VALUE));
     app.call("PUT", DATA, value("null", "4").putNull("ttl_ms"));
     later(Duration.ofDays(10_000));
+    app.forgetNonce();
 
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(4);
     assertThat(text(app.read(DATA + "/most"))).isEqualTo("3");
@@ -176,22 +154,20 @@ class DataRouteTest {
 
     time.advance(Duration.ofMillis(1));
 
-    assertRefused(app.get(DATA + "/k").answer(), 404, "not_found");
+    assertRefused(app.get(DATA + "/k"), 404, "not_found");
     assertThat(app.read(DATA).path("count").intValue()).isZero();
-    assertRefused(app.send("DELETE", DATA, object().put("key", "k")).answer(), 404, "not_found");
+    assertRefused(app.send("DELETE", DATA, object().put("key", "k")), 404, "not_found");
   }
 
   @Test
   void tenThousandKeysAreListed() {
-    TestNode large = new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-    large.heart.open();
-    TestApp owner = new TestApp(large, server.serve(large), APP);
+    restart(Map.of());
     List<String> keys =
         IntStream.range(0, 10_000).mapToObj(i -> String.format("key/%05d", i)).toList();
-    keys.forEach(key -> large.store.put(APP, key, new byte[28], 0));
-    large.store.put(AppId.of(50), "another's", new byte[28], 0);
+    keys.forEach(key -> node.store.put(APP, key, new byte[28], 0));
+    node.store.put(AppId.of(50), "another's", new byte[28], 0);
 
-    JsonNode list = owner.read(DATA);
+    JsonNode list = app.read(DATA);
 
     assertThat(list.path("count").intValue()).isEqualTo(10_000);
     assertThat(list.path("keys").valueStream().map(JsonNode::textValue))
@@ -204,11 +180,10 @@ class DataRouteTest {
     node.store.switchTo(node.secret.hash());
     node.store.switchTo(TestSecrets.secret(99).hash());
 
-    assertRefused(app.send("PUT", DATA, value("k", "v")).answer(), 503, "service_unavailable");
-    assertRefused(app.get(DATA + "/k").answer(), 503, "service_unavailable");
-    assertRefused(app.get(DATA).answer(), 503, "service_unavailable");
-    assertRefused(
-        app.send("DELETE", DATA, object().put("key", "k")).answer(), 503, "service_unavailable");
+    assertRefused(app.send("PUT", DATA, value("k", "v")), 503, "service_unavailable");
+    assertRefused(app.get(DATA + "/k"), 503, "service_unavailable");
+    assertRefused(app.get(DATA), 503, "service_unavailable");
+    assertRefused(app.send("DELETE", DATA, object().put("key", "k")), 503, "service_unavailable");
     assertThat(StoreStats.of(node.store)).isEqualTo(StoreStats.EMPTY);
   }
 
@@ -220,9 +195,8 @@ class DataRouteTest {
         .forEach(i -> app.call("PUT", DATA, value(Integer.toString(i), new byte[each])));
     long position = node.store.feed().head();
 
-    assertRefused(app.send("PUT", DATA, value("5", "")).answer(), 507, "storage_full");
-    assertRefused(
-        app.send("PUT", DATA, value("0", new byte[each + 1])).answer(), 507, "storage_full");
+    assertRefused(app.send("PUT", DATA, value("5", "")), 507, "storage_full");
+    assertRefused(app.send("PUT", DATA, value("0", new byte[each + 1])), 507, "storage_full");
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(5);
     assertThat(app.read(DATA + "/0").path("value").textValue())
         .isEqualTo(Base64.getEncoder().encodeToString(new byte[each]));
@@ -241,10 +215,8 @@ class DataRouteTest {
     app.call("PUT", DATA, value("k", new byte[MAX_VALUE]));
     Exchange refused = app.send("PUT", DATA, value("k", new byte[MAX_VALUE + 1]));
 
-    assertRefused(refused.answer(), 413, "too_large");
-    assertThat(refused.answer().body())
-        .contains("'value'", "MAX_KV_VALUE_SIZE_BYTES, " + MAX_VALUE);
-    assertSigned(refused);
+    assertSignedRefusal(
+        refused, 413, "too_large", "'value'", "MAX_KV_VALUE_SIZE_BYTES, " + MAX_VALUE);
     assertThat(node.store.get(APP, "k").orElseThrow().ciphertextBytes()).isEqualTo(MAX_VALUE + 28);
   }
 
@@ -254,32 +226,25 @@ class DataRouteTest {
     String body = app.caller().seal(value("k", new byte[MAX_BODY])).toString();
 
     Exchange refused = app.send("PUT", DATA, proof, body);
-    assertRefused(refused.answer(), 413, "too_large");
-    assertSigned(refused);
+    assertSignedRefusal(refused, 413, "too_large");
     Answer chunked = http.sendChunked("PUT", DATA, TestApp.headers(app.proof()), body.getBytes());
-    assertRefused(chunked, 413, "too_large");
-    assertThat(chunked.body()).contains("MAX_REQUEST_BODY_BYTES, " + MAX_BODY);
+    assertRefused(chunked, 413, "too_large", "MAX_REQUEST_BODY_BYTES, " + MAX_BODY);
     assertNothingStored();
   }
 
   @Test
   void largestValueThatABodyHoldsFitsUnderTheLongestKeyAndIsTheOneThatIsNamed() {
-    TestNode small =
-        new TestNode(
-            TestSettings.with(Map.of("MAX_REQUEST_BODY_BYTES", "65536")),
-            time,
-            time,
-            Runnable::run);
-    small.heart.open();
-    TestApp caller = new TestApp(small, server.serve(small), APP);
-    int largest = small.config.http().largestValueBytes();
+    restart(Map.of("MAX_REQUEST_BODY_BYTES", "65536"));
+    int largest = node.config.http().largestValueBytes();
     String longest = "k".repeat(DataRecord.MAX_KEY_BYTES);
-    caller.call("PUT", DATA, value(longest, new byte[largest]).put("ttl_ms", Long.MAX_VALUE));
-    Exchange refused = caller.send("PUT", DATA, value(longest, new byte[largest + 200]));
+    app.call("PUT", DATA, value(longest, new byte[largest]).put("ttl_ms", Long.MAX_VALUE));
+    Exchange refused = app.send("PUT", DATA, value(longest, new byte[largest + 200]));
 
-    assertRefused(refused.answer(), 413, "too_large");
-    assertThat(refused.answer().body())
-        .contains("MAX_REQUEST_BODY_BYTES, 65536; values of up to " + largest + " bytes");
+    assertRefused(
+        refused,
+        413,
+        "too_large",
+        "MAX_REQUEST_BODY_BYTES, 65536; values of up to " + largest + " bytes");
   }
 
   @ParameterizedTest
@@ -329,7 +294,8 @@ class DataRouteTest {
         ""
       })
   void badWriteIsRefused(String body) {
-    assertRefusedAndNothingStored(app.send("PUT", DATA, body), 400);
+    assertSignedRefusal(app.send("PUT", DATA, body), 400, "bad_request");
+    assertNothingStored();
   }
 
   @ParameterizedTest
@@ -352,8 +318,7 @@ class DataRouteTest {
     app.call("PUT", DATA, value("k", "1"));
     Exchange refused = app.send("DELETE", DATA, body);
 
-    assertRefused(refused.answer(), 400, "bad_request");
-    assertSigned(refused);
+    assertSignedRefusal(refused, 400, "bad_request");
     assertThat(text(app.read(DATA + "/k"))).isEqualTo("1");
   }
 
@@ -379,15 +344,14 @@ class DataRouteTest {
     app.call("PUT", DATA, value("b", "2"));
     Exchange refused = app.get(target);
 
-    assertRefused(refused.answer(), 400, "bad_request");
-    assertSigned(refused);
+    assertSignedRefusal(refused, 400, "bad_request");
   }
 
   @Test
   void keyThatOnlyAnotherKindOfNodeCanHaveWrittenIsReadAsAParameter() {
     String tooLong = "k".repeat(DataRecord.MAX_KEY_BYTES + 1);
     for (String key : List.of("", tooLong)) {
-      assertRefused(app.get(DATA + "?key=" + key).answer(), 404, "not_found");
+      assertRefused(app.get(DATA + "?key=" + key), 404, "not_found");
       byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), key.getBytes());
       DataRecord record = new DataRecord(key, stored, VectorClock.EMPTY, 1, 0);
       node.store.merge(APP, record, Members.wallet(5));
@@ -413,8 +377,7 @@ class DataRouteTest {
         List.of(
             app.send("PUT", DATA, value(tooLong, "1")),
             app.send("DELETE", DATA, object().put("key", tooLong)))) {
-      assertRefused(refused.answer(), 400, "bad_request");
-      assertThat(refused.answer().body()).contains(Integer.toString(DataRecord.MAX_KEY_BYTES));
+      assertRefused(refused, 400, "bad_request", Integer.toString(DataRecord.MAX_KEY_BYTES));
     }
   }
 
@@ -463,8 +426,7 @@ class DataRouteTest {
     node.store.put(APP, "k", stored, 0);
     Exchange refused = app.get(DATA + "/k");
 
-    assertRefused(refused.answer(), 500, "internal_error");
-    assertSigned(refused);
+    assertSignedRefusal(refused, 500, "internal_error");
   }
 
   private String refusedMethod(String method, String target) {
@@ -473,25 +435,7 @@ class DataRouteTest {
     return answer.header("Allow");
   }
 
-  private void assertRefusedAndNothingStored(Exchange refused, int status) {
-    assertRefused(refused.answer(), status, "bad_request");
-    assertSigned(refused);
-    assertNothingStored();
-  }
-
   private void assertNothingStored() {
     assertThat(node.store.totals().namespaces()).isZero();
-  }
-
-  private void assertSigned(Exchange exchange) {
-    assertThat(app.caller().signerOfAnswer(exchange.proof(), exchange.answer()))
-        .isEqualTo(node.tee.wallet());
-    assertThat(app.read(DATA).path("app_id").intValue()).isEqualTo(49);
-  }
-
-  private void later(Duration span) {
-    time.advance(span);
-    app.forgetNonce();
-    node.heart.open();
   }
 }

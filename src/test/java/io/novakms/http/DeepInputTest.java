@@ -3,24 +3,12 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.LogLines;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
-import java.util.Map;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a stranger repeats as often as a request's head may be long overflows no stack. */
-class DeepInputTest {
+class DeepInputTest extends ServedNode {
   private static final int LENGTH = 7_000;
-
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private final ManualTime time = new ManualTime();
-  private final RawHttp http =
-      server.serve(new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run));
 
   @ParameterizedTest
   @ValueSource(

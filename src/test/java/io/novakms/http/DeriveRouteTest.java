@@ -8,33 +8,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.Vectors;
-import io.novakms.crypto.MasterSecret;
 import io.novakms.http.api.DeriveRequest;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
-import io.novakms.secret.TestSecrets;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
-import io.novakms.testing.TestNode;
 import java.util.Base64;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which keys an app gets, and which it can't have. */
-class DeriveRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
-
-  private final TestNode node = TestNode.serving(TestSecrets.verified(7));
-  private final RawHttp http = server.serve(node);
-  private final TestApp app = new TestApp(node, http, APP);
-
+class DeriveRouteTest extends ServedApp {
   static Stream<JsonNode> knownKeys() {
     return Vectors.cases("key_derivation")
         .filter(vector -> !vector.path("app_id").asText().equals("0"))
@@ -44,16 +31,13 @@ class DeriveRouteTest {
   @ParameterizedTest
   @MethodSource("knownKeys")
   void keysAreTheKnownOnes(JsonNode vector) {
-    byte[] secret = Hex.decode(vector.path("master_secret").textValue());
-    TestNode holder = TestNode.serving(TestSecrets.verified(MasterSecret.of(secret)));
-    AppId id = AppId.parse(vector.path("app_id").asText());
-    TestApp caller = new TestApp(holder, server.serve(holder), id);
+    AppId id = restartAsIn(vector);
     String path = vector.path("path").textValue();
 
     ObjectNode asked = object().put("path", path);
     asked.set("context", vector.path("context"));
     asked.set("length", vector.path("length"));
-    JsonNode answer = caller.call("POST", DERIVE, asked);
+    JsonNode answer = app.call("POST", DERIVE, asked);
 
     assertThat(answer.fieldNames()).toIterable().containsExactly("app_id", "path", "key", "length");
     assertThat(answer.path("app_id").isIntegralNumber()).isTrue();
@@ -131,7 +115,7 @@ class DeriveRouteTest {
         "{\"path\": \"data_key\", \"app_id\": 50}"
       })
   void dataKeyIsReserved(String body) {
-    assertSigned(refusedWith(body, 400, "reserved_path"));
+    assertSignedRefusal(app.send("POST", DERIVE, body), 400, "reserved_path");
   }
 
   @ParameterizedTest
@@ -175,7 +159,7 @@ class DeriveRouteTest {
         "{\"path\": \"p\", \"length\": [32]}"
       })
   void badInputIsRefused(String body) {
-    assertSigned(refusedWith(body, 400, "bad_request"));
+    assertSignedRefusal(app.send("POST", DERIVE, body), 400, "bad_request");
   }
 
   @Test
@@ -189,8 +173,7 @@ class DeriveRouteTest {
       for (String tooLong : new String[] {longest + "x", "x".repeat(most + 1)}) {
         ObjectNode body = object().put("path", "p").put(name, tooLong);
         TestApp.Exchange refused = app.send("POST", DERIVE, body);
-        assertRefused(refused.answer(), 400, "bad_request");
-        assertThat(refused.answer().body()).contains("'" + name + "'", Integer.toString(most));
+        assertRefused(refused, 400, "bad_request", "'" + name + "'", Integer.toString(most));
       }
     }
   }
@@ -220,18 +203,6 @@ class DeriveRouteTest {
 
   private JsonNode derive(String body) {
     return app.open(app.send("POST", DERIVE, body));
-  }
-
-  private TestApp.Exchange refusedWith(String body, int status, String code) {
-    TestApp.Exchange exchange = app.send("POST", DERIVE, body);
-    assertRefused(exchange.answer(), status, code);
-    return exchange;
-  }
-
-  private void assertSigned(TestApp.Exchange exchange) {
-    assertThat(app.caller().signerOfAnswer(exchange.proof(), exchange.answer()))
-        .isEqualTo(node.tee.wallet());
-    assertThat(derive("{\"path\": \"next\"}").path("length").intValue()).isEqualTo(32);
   }
 
   private static byte[] key(JsonNode answer) {

@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.testing.RawHttp.Answer;
+import io.novakms.testing.TestApp.Exchange;
 import java.util.List;
 
 /** What every refusal has in common. */
 public final class ErrorShape {
   private ErrorShape() {}
 
-  /** Checks that {@code answer} is an error of {@code status} and {@code code} in the shape. */
-  public static void assertRefused(Answer answer, int status, String code) {
+  /** As below, of the answer to an app. */
+  public static void assertRefused(Exchange exchange, int status, String code, String... words) {
+    assertRefused(exchange.answer(), status, code, words);
+  }
+
+  /** Checks that {@code answer} is an error in the shape, whose body has all of {@code words}. */
+  public static void assertRefused(Answer answer, int status, String code, String... words) {
     assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
     assertThat(answer.header("Content-Type")).startsWith("application/json");
     assertSafeHeaders(answer);
@@ -24,6 +30,7 @@ public final class ErrorShape {
     assertThat(body.get("message").textValue())
         .isNotBlank()
         .doesNotContain("Exception", "java.", "io.novakms", "\tat ");
+    List.of(words).forEach(word -> assertThat(answer.body()).contains(word));
   }
 
   /** Checks the headers that every answer has. */

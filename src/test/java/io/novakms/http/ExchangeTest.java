@@ -7,13 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.AddressBlock;
-import io.novakms.model.AppId;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -21,37 +16,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Requests and answers on their way, on a server that the exchange does not know. */
-class ExchangeTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class ExchangeTest extends ServedApp {
   private static final Duration SOON = Duration.ofSeconds(60);
-
-  private final ManualTime time = new ManualTime();
-  private TestNode node = new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private RawHttp http;
-
-  @BeforeEach
-  void start() {
-    node.heart.open();
-    http = server.serve(node);
-  }
 
   /** Starts a node that waits for a client one second only. */
   private void startImpatient() {
-    Map<String, String> settings =
-        Map.of("KMS_BODY_TIMEOUT_SECONDS", "1", "KMS_ANSWER_TIMEOUT_SECONDS", "1");
-    node = new TestNode(TestSettings.with(settings), time, time, Runnable::run);
-    start();
+    restart(Map.of("KMS_BODY_TIMEOUT_SECONDS", "1", "KMS_ANSWER_TIMEOUT_SECONDS", "1"));
   }
 
   @Test
   void bodyThatArrivesInPiecesIsReadAsAWhole() throws IOException {
-    TestApp app = new TestApp(node, http, AppId.of(49));
     String body = app.caller().sealText("{\"path\": \"a/b\"}").toString();
     try (Socket socket = connected()) {
       List<String> head = TestApp.headers(app.proof());

@@ -7,26 +7,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.StrictJson;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a node proves who it is to whoever registers it. */
-class IdentityRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class IdentityRouteTest extends ServedNode {
   private static final String NONCE = "00ff".repeat(8);
-
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private final RawHttp http = server.serve(node);
 
   @Test
   void walletSignsTheNonceAndTheTeePubkey() {

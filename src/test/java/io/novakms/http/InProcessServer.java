@@ -58,8 +58,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * it is about. Every answer is held against {@code /openapi.json}.
  */
 final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
-  private final Tomcat tomcat = new Tomcat();
   private final Optional<Class<? extends HttpServlet>> inPlaceOfRoutes;
+  private Tomcat tomcat;
   private volatile TestNode node;
   private volatile MemoryBudget memory;
   private volatile LockWatchdog locks;
@@ -86,7 +86,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
     this.locks = new LockWatchdog(node.graph, node.world);
     URI url = URI.create("http://127.0.0.1:" + tomcat.getConnector().getLocalPort() + "/");
     this.own = new OwnRequests(node.graph, node.world, () -> Optional.of(url));
-    return new RawHttp(url, new LiveAnswers());
+    return new RawHttp(url, LiveAnswers.OF_THIS_BUILD);
   }
 
   /** What the node sends itself. */
@@ -101,6 +101,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext test) throws LifecycleException {
+    tomcat = new Tomcat();
     tomcat.setBaseDir(new File("target/in-process-server").getAbsolutePath());
     // Not a part of the product: its own error pages would show where it refused a request.
     ((StandardHost) tomcat.getHost()).setErrorReportValveClass("");

@@ -18,14 +18,10 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.AppCaller;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -36,7 +32,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,17 +40,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What one app can't do to another, whatever it sends, and which check stops it. After each attempt
  * the victim still has what it had.
  */
-class IsolationTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class IsolationTest extends ServedNode {
   private static final AppId VICTIM = AppId.of(49);
   private static final AppId ATTACKER = AppId.of(50);
   private static final String SECRET = "of the victim";
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private RawHttp http;
   private TestApp victim;
   private TestApp attacker;
   private byte[] stored;
@@ -63,7 +52,6 @@ class IsolationTest {
   @BeforeEach
   void start() {
     node.heart.open();
-    http = server.serve(node);
     victim = new TestApp(node, http, VICTIM);
     attacker = new TestApp(node, http, ATTACKER);
     victim.call("PUT", DATA, value("k", SECRET));
@@ -93,7 +81,7 @@ class IsolationTest {
   @ParameterizedTest
   @MethodSource("claims")
   void valueOfAnotherIsNotFound(String target) {
-    assertRefused(attacker.get(target).answer(), 404, "not_found");
+    assertRefused(attacker.get(target), 404, "not_found");
     assertRefused(sendClaiming("GET", target, attacker.proof(), ""), 404, "not_found");
   }
 
@@ -122,9 +110,8 @@ class IsolationTest {
   void valueOfAnotherIsNotThereToDelete() {
     ObjectNode deletion = object().put("key", "k").put("app_id", 49);
 
-    assertRefused(attacker.send("DELETE", DATA, deletion).answer(), 404, "not_found");
-    assertRefused(
-        attacker.send("DELETE", DATA + "?app_id=49", deletion).answer(), 404, "not_found");
+    assertRefused(attacker.send("DELETE", DATA, deletion), 404, "not_found");
+    assertRefused(attacker.send("DELETE", DATA + "?app_id=49", deletion), 404, "not_found");
   }
 
   /**
@@ -163,7 +150,7 @@ class IsolationTest {
     proof.put("x-app-wallet", victim.wallet().address());
 
     for (String target : List.of(DATA, DATA + "/k")) {
-      assertRefused(attacker.send("GET", target, proof, "").answer(), 403, "unauthorized");
+      assertRefused(attacker.send("GET", target, proof, ""), 403, "unauthorized");
     }
   }
 
@@ -174,14 +161,12 @@ class IsolationTest {
     Map<String, String> caught = victim.proof();
     ObjectNode own = attacker.caller().sealText(route.body().replace("there", "k"));
     assertRefused(
-        attacker.send(route.method(), route.target(), caught, own.toString()).answer(),
-        403,
-        "forbidden");
+        attacker.send(route.method(), route.target(), caught, own.toString()), 403, "forbidden");
 
     // Authenticated encryption: under the victim's name it does not open.
     own.put("sender_tee_pubkey", victim.caller().publicKey().hex());
     assertRefused(
-        attacker.send(route.method(), route.target(), victim.proof(), own.toString()).answer(),
+        attacker.send(route.method(), route.target(), victim.proof(), own.toString()),
         400,
         "bad_request");
   }
@@ -205,9 +190,7 @@ class IsolationTest {
     String next = victim.get(DATA).answer().header("X-KMS-Next-Nonce");
 
     assertRefused(
-        attacker.send("GET", DATA, attacker.caller().proof(next), "").answer(),
-        403,
-        "unauthorized");
+        attacker.send("GET", DATA, attacker.caller().proof(next), ""), 403, "unauthorized");
     assertThat(victim.send("GET", DATA, victim.caller().proof(next), "").answer().status())
         .isEqualTo(200);
   }
@@ -221,7 +204,7 @@ class IsolationTest {
         thief.wallet(), () -> new AppCaller(ATTACKER, BigInteger.ONE, taken, thief.wallet()));
     TestApp app = new TestApp(thief, http);
 
-    assertRefused(app.send("PUT", DATA, value("k", "x")).answer(), 403, "forbidden");
+    assertRefused(app.send("PUT", DATA, value("k", "x")), 403, "forbidden");
     Exchange read = app.get(DATA);
     assertThatExceptionOfType(KmsException.class).isThrownBy(() -> app.open(read));
     assertThat(victim.open(read).path("app_id").intValue()).isEqualTo(50);
@@ -232,7 +215,7 @@ class IsolationTest {
   void valueOfAnotherDoesNotOpenUnderOnesOwnDataKey() {
     node.store.put(ATTACKER, "k", stored, 0);
 
-    assertRefused(attacker.get(DATA + "/k").answer(), 500, "internal_error");
+    assertRefused(attacker.get(DATA + "/k"), 500, "internal_error");
     assertThatExceptionOfType(DecryptionException.class)
         .isThrownBy(() -> node.values.open(node.secret.keys().dataKey(ATTACKER), stored));
   }
@@ -251,7 +234,7 @@ class IsolationTest {
   void appsWithSimilarNumbersHaveNothingInCommon(String id) {
     TestApp similar = new TestApp(node, http, AppId.parse(id));
 
-    assertRefused(similar.get(DATA + "/k").answer(), 404, "not_found");
+    assertRefused(similar.get(DATA + "/k"), 404, "not_found");
     assertThat(similar.read(DATA).path("count").intValue()).isZero();
     assertThat(similar.call("POST", DERIVE, object().put("path", "p")).path("key"))
         .isNotEqualTo(victim.call("POST", DERIVE, object().put("path", "p")).path("key"));

@@ -65,7 +65,12 @@ class JavaExampleTest {
               "NOVA_KMS_CLIENT_CAPSULE_URL", enclave.url().toString());
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       List<String> line =
-          List.of(java, "-cp", absolute(System.getProperty("java.class.path")), "Example.java");
+          List.of(
+              java,
+              "-XX:TieredStopAtLevel=1",
+              "-cp",
+              absolute(System.getProperty("java.class.path")),
+              "Example.java");
 
       List<String> printed =
           new Program(line, folder, settings).run(Duration.ofMinutes(2)).lines().toList();

@@ -30,14 +30,14 @@ public final class LiveAnswers implements Witness {
   private static final Map<Integer, String> UNROUTED =
       Map.of(400, "bad_request", 404, "not_found", 405, "method_not_allowed");
 
+  /** Against the document of this build, whose schemas are compiled once. */
+  static final LiveAnswers OF_THIS_BUILD =
+      new LiveAnswers(
+          StrictJson.object(new String(OpenApiResource.bytes(), StandardCharsets.UTF_8)));
+
   private final JsonNode document;
   private final ApiSchemas strict;
   private final ApiSchemas open;
-
-  /** Against the document of this build. */
-  LiveAnswers() {
-    this(StrictJson.object(new String(OpenApiResource.bytes(), StandardCharsets.UTF_8)));
-  }
 
   /** Against {@code document}. */
   public LiveAnswers(JsonNode document) {

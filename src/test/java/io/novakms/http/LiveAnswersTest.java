@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LiveAnswersTest {
   private static final String NONCE = "{\"nonce\": \"AAAAAAAAAAAAAAAAAAAAAA==\"}";
 
-  private final LiveAnswers answers = new LiveAnswers();
+  private final LiveAnswers answers = LiveAnswers.OF_THIS_BUILD;
   private final Map<String, String> headers =
       new TreeMap<>(
           Map.of(

@@ -7,17 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
-import io.novakms.crypto.StrictJson;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AddressBlock;
-import io.novakms.model.AppId;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -28,13 +22,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Whole snapshots on their way take no more of the memory than is allowed. */
-class LongAnswersTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
+class LongAnswersTest extends ServedNode {
   private static final int MAX_PAYLOAD = 20_000_000;
 
   /**
@@ -46,15 +36,11 @@ class LongAnswersTest {
   private static final int VALUES = 9;
   private static final int VALUE_BYTES = 500_000;
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(
-          TestSettings.with(Map.of("MAX_SYNC_PAYLOAD_BYTES", Integer.toString(MAX_PAYLOAD))),
-          time,
-          time,
-          Runnable::run);
   private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
-  private RawHttp http;
+
+  LongAnswersTest() {
+    super(Map.of("MAX_SYNC_PAYLOAD_BYTES", Integer.toString(MAX_PAYLOAD)));
+  }
 
   @BeforeEach
   void start() {
@@ -117,8 +103,7 @@ class LongAnswersTest {
   }
 
   private Answer ask() {
-    ObjectNode envelope = envelope();
-    return http.send("POST", "/sync", headers(envelope), bytes(envelope));
+    return sync(peer.proof(nonce()), envelope());
   }
 
   /**
@@ -145,7 +130,7 @@ class LongAnswersTest {
     socket.setReceiveBufferSize(4096);
     socket.connect(new InetSocketAddress(at.getHost(), at.getPort()));
     List<String> head = new ArrayList<>(List.of("POST /sync HTTP/1.1", "Host: node"));
-    head.addAll(headers(envelope));
+    head.addAll(syncHeaders(peer.proof(nonce()), envelope));
     head.add("Content-Length: " + body.length);
     String text = String.join("\r\n", head) + "\r\n\r\n";
     socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
@@ -155,17 +140,5 @@ class LongAnswersTest {
 
   private ObjectNode envelope() {
     return peer.seal(JsonNodeFactory.instance.objectNode().put("type", "snapshot_request"));
-  }
-
-  private List<String> headers(ObjectNode envelope) {
-    String nonce = StrictJson.object(http.send("GET", "/nonce").body()).get("nonce").textValue();
-    List<String> headers = new ArrayList<>(TestCaller.lines(peer.proof(nonce)));
-    headers.add("Content-Type: application/json");
-    headers.add("x-sync-signature: " + node.secret.keys().syncMac().sign(envelope));
-    return headers;
-  }
-
-  private static byte[] bytes(ObjectNode json) {
-    return json.toString().getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -6,13 +6,8 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,21 +19,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Several instances of an app that write one key at the same time. */
-class ManyWritersTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
+class ManyWritersTest extends ServedApp {
   private static final int WRITERS = 8;
   private static final int WRITES = 20;
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(
-          TestSettings.with(Map.of("RATE_LIMIT_PER_MINUTE", "100000")), time, time, Runnable::run);
   private final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
+
+  ManyWritersTest() {
+    super(Map.of("RATE_LIMIT_PER_MINUTE", "100000"));
+  }
 
   @AfterEach
   void stop() {
@@ -47,9 +38,7 @@ class ManyWritersTest {
 
   @Test
   void everyAnsweredWriteIsInTheKeysHistory() throws Exception {
-    node.heart.open();
-    RawHttp http = server.serve(node);
-    new TestApp(node, http, APP).call("PUT", DATA, value("k", "before"));
+    app.call("PUT", DATA, value("k", "before"));
     long before = counter();
     List<Future<Map<Long, String>>> running = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {

@@ -17,12 +17,8 @@ import io.novakms.node.Step;
 import io.novakms.node.TickReport;
 import io.novakms.peer.PeerException;
 import io.novakms.secret.SecretStatus;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.OpenApiDocument;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,16 +32,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.glassfish.jersey.server.model.Resource;
 import org.glassfish.jersey.server.model.ResourceMethod;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * {@code GET /openapi.json}: a document of its kind, of every route, and served as it should be.
  */
-class OpenApiTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class OpenApiTest extends ServedNode {
   /** The OpenAPI Initiative's schema; it leaves open what a schema in a document has to be. */
   private static final Path OFFICIAL =
       Path.of(
@@ -62,17 +54,7 @@ class OpenApiTest {
          "$ref": "https://json-schema.org/draft/2020-12/schema"}}}
       """;
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private RawHttp http;
-  private JsonNode document;
-
-  @BeforeEach
-  void fetch() {
-    http = server.serve(node);
-    document = StrictJson.object(http.send("GET", "/openapi.json").body());
-  }
+  private final JsonNode document = StrictJson.object(http.send("GET", "/openapi.json").body());
 
   @Test
   void isAnOpenApiDocument() throws IOException {
@@ -126,38 +108,25 @@ class OpenApiTest {
 
   @Test
   void everyRouteSaysWhatItDoesAndForWhom() {
-    document
-        .path("paths")
-        .forEach(
-            path ->
-                path.forEach(
-                    operation -> {
-                      assertThat(operation.path("summary").asText()).isNotBlank();
-                      assertThat(operation.path("tags").size()).isEqualTo(1);
-                      assertThat(operation.path("responses").has("200")).isTrue();
-                    }));
+    for (JsonNode path : document.path("paths")) {
+      for (JsonNode operation : path) {
+        assertThat(operation.path("summary").asText()).isNotBlank();
+        assertThat(operation.path("tags").size()).isEqualTo(1);
+        assertThat(operation.path("responses").has("200")).isTrue();
+      }
+    }
   }
 
   @Test
   void everyFieldOfEveryMessageIsDescribed() {
-    document
-        .at("/components/schemas")
-        .properties()
-        .forEach(
-            schema -> {
-              assertThat(schema.getValue().path("description").asText())
-                  .as(schema.getKey())
-                  .isNotBlank();
-              schema
-                  .getValue()
-                  .path("properties")
-                  .properties()
-                  .forEach(
-                      field ->
-                          assertThat(field.getValue().path("description").asText())
-                              .as(schema.getKey() + "." + field.getKey())
-                              .isNotBlank());
-            });
+    for (var schema : document.at("/components/schemas").properties()) {
+      assertThat(schema.getValue().path("description").asText()).as(schema.getKey()).isNotBlank();
+      for (var field : schema.getValue().path("properties").properties()) {
+        assertThat(field.getValue().path("description").asText())
+            .as(schema.getKey() + "." + field.getKey())
+            .isNotBlank();
+      }
+    }
   }
 
   @Test
@@ -246,19 +215,14 @@ class OpenApiTest {
             "1",
             "PUBLIC_RATE_LIMIT_PER_MINUTE",
             "1");
-    TestNode limited = new TestNode(TestSettings.with(once), time, time, Runnable::run);
-    limited.heart.open();
-    http = server.serve(limited);
+    serve(once);
+    node.heart.open();
+    JsonNode paths = OpenApiDocument.resolved(document).path("paths");
     Set<String> refused = new TreeSet<>();
     for (String route : described()) {
       String method = route.substring(0, route.indexOf(' '));
       String path = route.substring(route.indexOf(' ') + 1);
-      JsonNode answers =
-          OpenApiDocument.resolved(document)
-              .path("paths")
-              .path(path)
-              .path(method.toLowerCase())
-              .path("responses");
+      JsonNode answers = paths.path(path).path(method.toLowerCase()).path("responses");
       assertThat(answers.at("/429/headers").has("Retry-After")).as(route).isTrue();
       String target = path.replaceAll("[{]\\w+}", "x");
       http.send(method, target);
@@ -292,15 +256,11 @@ class OpenApiTest {
 
   private Set<String> described() {
     Set<String> described = new TreeSet<>();
-    document
-        .path("paths")
-        .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .fieldNames()
-                    .forEachRemaining(
-                        method -> described.add(method.toUpperCase() + " " + path.getKey())));
+    for (var path : document.path("paths").properties()) {
+      for (var method : path.getValue().properties()) {
+        described.add(method.getKey().toUpperCase() + " " + path.getKey());
+      }
+    }
     return described;
   }
 

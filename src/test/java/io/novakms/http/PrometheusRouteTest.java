@@ -6,18 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
-import io.novakms.crypto.StrictJson;
-import io.novakms.model.AppId;
 import io.novakms.store.StoreStats;
 import io.novakms.testing.Exposition;
 import io.novakms.testing.Exposition.Sample;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -29,25 +23,17 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets the metrics, in which form, and that each of them moves when its thing happens. */
-class PrometheusRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class PrometheusRouteTest extends ServedNode {
   private static final String ROUTE = "/prometheus";
   private static final String TEXT = "text/plain;version=0.0.4;charset=utf-8";
   private static final String OPEN = "application/openmetrics-text;version=1.0.0;charset=utf-8";
   private static final String COUNT = "nova_kms_http_request_duration_seconds_count";
   private static final String REFUSALS = "nova_kms_refusals_total";
-  private static final AppId APP = AppId.of(49);
   private static final String TOKEN = "s3cret-token-of-the-scraper";
-
-  private final ManualTime time = new ManualTime();
-  private TestNode node;
-  private RawHttp http;
 
   @BeforeEach
   void start() {
@@ -58,8 +44,7 @@ class PrometheusRouteTest {
     Map<String, String> all = new HashMap<>(Map.of("NONCE_RATE_LIMIT_PER_MINUTE", "100000"));
     all.put("RATE_LIMIT_PER_MINUTE", "1000000");
     all.putAll(settings);
-    node = new TestNode(TestSettings.with(all), time, time, Runnable::run);
-    http = server.serve(node);
+    serve(all);
   }
 
   private Exposition scrape() {
@@ -298,19 +283,19 @@ class PrometheusRouteTest {
     node.members(peer.member());
     node.heart.open();
     http.send("POST", "/sync");
-    sync(peer, peer.proof(nonce()), "{}");
-    sync(peer, peer.proof("AAAAAAAAAAAAAAAAAAAAAA=="), peer.seal(echo()).toString());
+    postWithoutMac(peer.proof(nonce()), "{}");
+    postWithoutMac(peer.proof("AAAAAAAAAAAAAAAAAAAAAA=="), peer.seal(echo()).toString());
     TestCaller stranger = new TestCaller(CallerKind.PEER, node);
-    sync(stranger, stranger.proof(nonce()), stranger.seal(echo()).toString());
-    sync(peer, peer.proof(nonce()), stranger.seal(echo()).toString());
+    postWithoutMac(stranger.proof(nonce()), stranger.seal(echo()).toString());
+    postWithoutMac(peer.proof(nonce()), stranger.seal(echo()).toString());
     String once = peer.seal(echo()).toString();
-    sync(peer, peer.proof(nonce()), once);
-    sync(peer, peer.proof(nonce()), once);
+    postWithoutMac(peer.proof(nonce()), once);
+    postWithoutMac(peer.proof(nonce()), once);
     Map<String, String> old = peer.proof(nonce());
     time.advance(node.config.auth().popTimeout().plusSeconds(1));
     node.heart.open();
     node.members(peer.member());
-    sync(peer, old, peer.seal(echo()).toString());
+    postWithoutMac(old, peer.seal(echo()).toString());
 
     Exposition seen = scrape();
 
@@ -478,15 +463,11 @@ class PrometheusRouteTest {
     return new TestApp(node, http, APP);
   }
 
-  private String nonce() {
-    return StrictJson.object(http.send("GET", "/nonce").body()).get("nonce").textValue();
-  }
-
   private static ObjectNode echo() {
     return TestApp.object().put("type", "echo").put("text", "t");
   }
 
-  private void sync(TestCaller caller, Map<String, String> proof, String body) {
+  private void postWithoutMac(Map<String, String> proof, String body) {
     http.send("POST", "/sync", TestApp.headers(proof), body.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -1,22 +1,18 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
-import static io.novakms.http.ErrorShape.assertSafeHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
-import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.peer.PeerDetails;
 import io.novakms.registry.Member;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -25,36 +21,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the routes that are for everyone tell. */
-class PublicRoutesTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class PublicRoutesTest extends ServedNode {
   private static final int NONCES_PER_MINUTE = 5;
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(
-          TestSettings.with(
-              Map.of(
-                  "NONCE_RATE_LIMIT_PER_MINUTE",
-                  Integer.toString(NONCES_PER_MINUTE),
-                  "KMS_TRUSTED_PROXIES",
-                  "127.0.0.1")),
-          time,
-          time,
-          Runnable::run);
-  private RawHttp http;
-
-  @BeforeEach
-  void serve() {
-    http = server.serve(node);
+  PublicRoutesTest() {
+    super(
+        Map.of(
+            "NONCE_RATE_LIMIT_PER_MINUTE",
+            Integer.toString(NONCES_PER_MINUTE),
+            "KMS_TRUSTED_PROXIES",
+            "127.0.0.1"));
   }
 
   @Test
@@ -73,31 +55,23 @@ class PublicRoutesTest {
 
   @Test
   void healthFollowsTheGate() {
-    assertRefused(http.send("GET", "/health"), 503, "service_unavailable");
-    assertThat(http.send("GET", "/health").body()).contains("starting");
+    assertRefused(http.send("GET", "/health"), 503, "service_unavailable", "starting");
 
     node.heart.open();
     assertThat(get("/health").path("status").textValue()).isEqualTo("UP");
 
     time.advance(node.config.tick().lease());
-    assertRefused(http.send("GET", "/health"), 503, "service_unavailable");
-    assertThat(http.send("GET", "/health").body()).contains("lease_expired");
+    assertRefused(http.send("GET", "/health"), 503, "service_unavailable", "lease_expired");
   }
 
   @Test
   void healthAndStatusTellOfANodeThatLeavesWritesToOthers(@TempDir Path directory) {
-    TestNode reader =
-        new TestNode(
-            TestSettings.with(Map.of("KMS_DATA_DIR", directory.toString())),
-            time,
-            time,
-            Runnable::run);
-    http = server.serve(reader);
-    reader.members(new TestCaller(CallerKind.PEER, reader).member());
-    reader.heart.open();
+    serve(Map.of("KMS_DATA_DIR", directory.toString()));
+    node.members(new TestCaller(CallerKind.PEER, node).member());
+    node.heart.open();
     assertThat(get("/health").path("status").textValue()).isEqualTo("UP");
 
-    reader.peersSay("{\"node\": {\"takes_writes\": true}}");
+    node.peersSay("{\"node\": {\"takes_writes\": true}}");
 
     assertRefused(http.send("GET", "/health"), 503, "service_unavailable");
     assertThat(get("/status").at("/node/service_available").booleanValue()).isTrue();
@@ -282,28 +256,14 @@ class PublicRoutesTest {
         .toArray(Member[]::new);
   }
 
-  private JsonNode get(String path) {
-    Answer answer = http.send("GET", path);
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    assertThat(answer.header("Content-Type")).isEqualTo("application/json");
-    assertSafeHeaders(answer);
-    return StrictJson.object(answer.body());
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"/", "/status", "/nodes", "/console/state"})
   void clientThatLooksTooOftenHasToWait(String path) {
-    TestNode limited =
-        new TestNode(
-            TestSettings.with(Map.of("PUBLIC_RATE_LIMIT_PER_MINUTE", "2")),
-            time,
-            time,
-            Runnable::run);
-    RawHttp once = server.serve(limited);
+    serve(Map.of("PUBLIC_RATE_LIMIT_PER_MINUTE", "2"));
 
-    assertThat(once.send("GET", path).status()).isEqualTo(200);
-    assertThat(once.send("GET", path).status()).isEqualTo(200);
-    Answer refused = once.send("GET", path);
+    assertThat(http.send("GET", path).status()).isEqualTo(200);
+    assertThat(http.send("GET", path).status()).isEqualTo(200);
+    Answer refused = http.send("GET", path);
 
     assertRefused(refused, 429, "rate_limited");
     assertThat(refused.header("Retry-After")).isNotBlank();

@@ -15,9 +15,6 @@ import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.RpcClient;
 import io.novakms.registrar.RegistryTool;
 import io.novakms.tee.TeeKeys;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestTerminal;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,45 +28,55 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The registry's tool, with a real chain and a node that answers. */
 @ExtendWith(AnvilExtension.class)
-class RegistryToolTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class RegistryToolTest extends ServedNode {
   private static final String PASSWORD = "correct horse battery";
   private static final String OTHER = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
 
-  @TempDir private Path directory;
+  @TempDir private static Path directory;
 
-  private final ManualTime time = new ManualTime();
+  private static RpcClient chain;
+
   private final TestTerminal terminal = new TestTerminal(PASSWORD);
-  private final RpcClient chain;
-  private TestNode node;
-  private String url;
+  private final String url = http.base().toString();
+  private String deployed;
 
-  RegistryToolTest(Anvil anvil) {
-    this.chain = new RpcClient(anvil.url());
+  /** Puts the contracts on the chain, by the way that an operator goes. */
+  @BeforeAll
+  static void deploy(Anvil anvil) throws IOException {
+    chain = new RpcClient(anvil.url());
+    // As an editor saves it, and anvil prints it.
+    Path key = Files.writeString(directory.resolve("owner"), DevChain.OWNER_PRIVATE_KEY + "\n");
+    String[] line = {
+      "deploy", "--settings", settings(), "--rpc", chain.url().toString(), "--key", key.toString()
+    };
+
+    assertThat(printed(new TestTerminal(PASSWORD), 0, line))
+        .contains("will       put KMSRegistry on the chain", "what nodes and this tool");
   }
 
   @BeforeEach
-  void newNodeAndKeyOfTheOwner() throws IOException {
-    node = new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-    url = server.serve(node).base().toString();
-    // As an editor saves it, and anvil prints it.
-    Files.writeString(directory.resolve("owner"), DevChain.OWNER_PRIVATE_KEY + "\n");
+  void rememberTheChain() {
+    deployed = chain.call("evm_snapshot").asText();
+  }
+
+  @AfterEach
+  void restoreTheChain() {
+    assertThat(chain.call("evm_revert", deployed).asBoolean()).isTrue();
   }
 
   @Test
   void clusterGoesFromNothingToARegisteredNode() throws IOException {
-    deploy();
     assertThat(run(0, "enroll", "1.0.0")).contains("enrolled   app 1, version 1");
 
     String shown = run(0, "register", "--node", url);
@@ -86,7 +93,6 @@ class RegistryToolTest {
 
   @Test
   void nodeIsGivenAnotherUrlAndFundsAndIsRemoved() {
-    deploy();
     run(0, "enroll", "1.0.0");
     run(0, "register", "--node", url);
     String wallet = node.tee.wallet().address();
@@ -106,7 +112,6 @@ class RegistryToolTest {
 
   @Test
   void appAndItsInstanceAreRegisteredByTheirKeys() {
-    deploy();
     TeeKeys app = TeeKeys.generate(CryptoProviders.available());
 
     assertThat(run(0, "enroll", "shop", "--new-app")).contains("enrolled   app 2, version 1");
@@ -123,8 +128,17 @@ class RegistryToolTest {
   }
 
   @Test
+  void transactionThatIsNotMinedAtOnceIsWaitedFor() {
+    chain.call("evm_setIntervalMining", 1);
+    try {
+      assertThat(run(0, "enroll", "1.0.0")).contains("enrolled   app 1, version 1");
+    } finally {
+      chain.call("evm_setAutomine", true);
+    }
+  }
+
+  @Test
   void nothingIsSentThatIsNotAgreedTo() {
-    deploy();
     String block = chain.call("eth_blockNumber").asText();
     terminal.agrees = false;
 
@@ -134,7 +148,6 @@ class RegistryToolTest {
 
   @Test
   void withoutAKeyTheTransactionIsPrintedForAnotherWallet() {
-    deploy();
     String text = printed(0, "enroll", "1.0.0", "--settings", settings());
     JsonNode unsigned = StrictJson.object(text.substring(text.indexOf('{')));
 
@@ -153,7 +166,6 @@ class RegistryToolTest {
 
   @Test
   void withoutAKeyEachPaymentIsPrintedAndNothingElse() {
-    deploy();
     run(0, "enroll", "1.0.0");
     run(0, "register", "--node", url);
     TeeKeys second = TeeKeys.generate(CryptoProviders.available());
@@ -172,7 +184,6 @@ class RegistryToolTest {
 
   @Test
   void newKeyOpensWithItsPasswordAloneAndIsNeverShown() throws IOException {
-    deploy();
     Path file = directory.resolve("new.json");
     String wallet = printed(0, "new-key", file.toString());
 
@@ -191,7 +202,6 @@ class RegistryToolTest {
 
   @Test
   void whoeverAnswersWithoutHoldingTheWalletIsNotRegistered() throws IOException {
-    deploy();
     run(0, "enroll", "1.0.0");
     node.members();
 
@@ -201,7 +211,6 @@ class RegistryToolTest {
 
   @Test
   void nodeMayHaveACertificateOfAnAuthorityOfItsOwn() throws IOException {
-    deploy();
     Path ca = directory.resolve("ca.pem");
     CertificateAuthority authority = CertificateAuthority.create(ca);
     HttpsServer front =
@@ -252,15 +261,12 @@ class RegistryToolTest {
         "expel | usage: RegistryTool COMMAND"
       })
   void badInputIsToldInWords(String line, String words) {
-    deploy();
-
     String typed = line.replace("DOWN", Integer.toString(FreePorts.next()));
     assertThat(run(2, typed.split(" "))).contains(words);
   }
 
   @Test
   void kmsRegistryIsPutBesideARegistryThatHasItsAppAndNoOther() throws IOException {
-    deploy();
     String apps =
         Files.readAllLines(Path.of(settings())).stream()
             .filter(line -> line.startsWith("NOVA_APP_REGISTRY_ADDRESS="))
@@ -292,29 +298,13 @@ class RegistryToolTest {
 
   @Test
   void fileThatIsNoKeyIsNotRepeated() throws IOException {
-    deploy();
     for (String text : List.of("secret-words", "{\"crypto\": \"secret-words\"}", "12".repeat(31))) {
-      Files.writeString(directory.resolve("owner"), text);
+      Path file = Files.writeString(directory.resolve("no-key"), text);
 
-      assertThat(run(2, "fund", OTHER, "1"))
+      assertThat(printed(2, "fund", OTHER, "1", "--settings", settings(), "--key", file.toString()))
           .contains("holds no account's key")
           .doesNotContain("secret-words", "121212");
     }
-  }
-
-  /** Puts the contracts on the chain, by the way that an operator goes. */
-  private void deploy() {
-    assertThat(
-            printed(
-                0,
-                "deploy",
-                "--settings",
-                settings(),
-                "--rpc",
-                chain.url().toString(),
-                "--key",
-                directory.resolve("owner").toString()))
-        .contains("will       put KMSRegistry on the chain", "what nodes and this tool");
   }
 
   private String deployBeside(int status, String registry, String app) {
@@ -328,7 +318,7 @@ class RegistryToolTest {
         "--app=" + app);
   }
 
-  private String settings() {
+  private static String settings() {
     return directory.resolve("cluster.env").toString();
   }
 
@@ -339,6 +329,10 @@ class RegistryToolTest {
   }
 
   private String printed(int status, String... command) {
+    return printed(terminal, status, command);
+  }
+
+  private static String printed(TestTerminal terminal, int status, String... command) {
     int ended = new RegistryTool(terminal, Map.of()).run(command);
     String printed = terminal.printed();
     assertThat(ended).as(printed).isEqualTo(status);

@@ -8,57 +8,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
-import io.novakms.model.AppId;
-import io.novakms.model.Hex;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How every route of apps answers, and what it asks of a request before it looks at it. */
-class RequestGuardTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
+class RequestGuardTest extends ServedApp {
   private static final int PER_MINUTE = 8;
-
-  private final ManualTime time = new ManualTime();
-  private final TestNode node = node(Map.of());
-  private RawHttp http;
-  private TestApp app;
-
-  private TestNode node(Map<String, String> settings) {
-    return new TestNode(TestSettings.with(settings), time, time, Runnable::run);
-  }
-
-  @BeforeEach
-  void start() {
-    node.heart.open();
-    http = server.serve(node);
-    app = new TestApp(node, http, APP);
-  }
 
   @ParameterizedTest
   @MethodSource("io.novakms.http.AppRoute#all")
   void answerIsSealedSignedAndBringsANonce(AppRoute route) {
-    there();
+    storeThere();
     Exchange exchange = route.send(app);
 
     assertThat(exchange.answer().status()).as(exchange.toString()).isEqualTo(200);
@@ -76,15 +48,13 @@ class RequestGuardTest {
   @ParameterizedTest
   @MethodSource("io.novakms.http.AppRoute#all")
   void closedGateComesBeforeEverything(AppRoute route) {
-    there();
+    storeThere();
     node.heart.close();
     Answer stranger = route.sendBare(http);
     Exchange proven = route.send(app);
 
-    assertRefused(stranger, 503, "service_unavailable");
-    assertThat(stranger.body()).contains("not_registered");
-    assertRefused(proven.answer(), 503, "service_unavailable");
-    assertThat(proven.answer().body()).contains("not_registered");
+    assertRefused(stranger, 503, "service_unavailable", "not_registered");
+    assertRefused(proven, 503, "service_unavailable", "not_registered");
     assertRefused(
         http.send(
             route.method(),
@@ -106,8 +76,7 @@ class RequestGuardTest {
     time.advance(node.config.tick().lease());
     Answer answer = app.get(DATA).answer();
 
-    assertRefused(answer, 503, "service_unavailable");
-    assertThat(answer.body()).contains("lease_expired");
+    assertRefused(answer, 503, "service_unavailable", "lease_expired");
   }
 
   @Test
@@ -157,17 +126,14 @@ class RequestGuardTest {
 
   @Test
   void tooManyRequestsAreRefusedBeforeTheirProofsAreChecked() {
-    TestNode limited =
-        node(
-            Map.of(
-                "RATE_LIMIT_PER_MINUTE",
-                Integer.toString(PER_MINUTE),
-                "KMS_TRUSTED_PROXIES",
-                "127.0.0.1"));
-    limited.heart.open();
-    RawHttp front = server.serve(limited);
-    RawHttp client = front.with("X-Forwarded-For: 192.0.2.1");
-    TestApp caller = new TestApp(limited, client, APP);
+    restart(
+        Map.of(
+            "RATE_LIMIT_PER_MINUTE",
+            Integer.toString(PER_MINUTE),
+            "KMS_TRUSTED_PROXIES",
+            "127.0.0.1"));
+    RawHttp client = http.with("X-Forwarded-For: 192.0.2.1");
+    TestApp caller = new TestApp(node, client, APP);
     Map<String, String> kept = caller.proof();
     for (int i = 0; i < PER_MINUTE; i++) {
       assertRefused(client.send("GET", DATA), 403, "unauthorized");
@@ -177,65 +143,51 @@ class RequestGuardTest {
     assertRefused(refused, 429, "rate_limited");
     int seconds = Integer.parseInt(refused.header("Retry-After"));
     assertThat(seconds).isBetween(1, 60);
-    assertThat(limited.readings).hasValue(0);
+    assertThat(node.readings).hasValue(0);
     assertRefused(client.send("POST", DERIVE), 429, "rate_limited");
     assertRefused(client.send("PUT", DATA), 429, "rate_limited");
     assertRefused(client.send("DELETE", DATA), 429, "rate_limited");
-    assertThat(front.send("GET", DATA, "X-Forwarded-For: 192.0.2.7").status()).isEqualTo(403);
-    limited.heart.close();
+    assertThat(http.send("GET", DATA, "X-Forwarded-For: 192.0.2.7").status()).isEqualTo(403);
+    node.heart.close();
     assertRefused(client.send("GET", DATA), 503, "service_unavailable");
-    limited.heart.open();
+    node.heart.open();
 
-    time.advance(Duration.ofSeconds(seconds));
-    limited.heart.open();
+    later(Duration.ofSeconds(seconds));
     // The nonce was not used up by the request that was one too many.
     assertThat(caller.send("GET", DATA, kept, "").answer().status()).isEqualTo(200);
   }
 
   @Test
   void limitIsNotOthersToUseUp() {
-    TestNode limited = node(Map.of("RATE_LIMIT_PER_MINUTE", Integer.toString(PER_MINUTE)));
-    limited.heart.open();
-    RawHttp client = server.serve(limited);
+    restart(Map.of("RATE_LIMIT_PER_MINUTE", Integer.toString(PER_MINUTE)));
     // This proxy is not trusted, so all of these are one client.
     for (int i = 0; i < PER_MINUTE; i++) {
-      client.send("GET", DATA, "X-Forwarded-For: 192.0.2." + i);
+      http.send("GET", DATA, "X-Forwarded-For: 192.0.2." + i);
     }
 
-    assertRefused(client.send("GET", DATA, "X-Forwarded-For: 192.0.2.99"), 429, "rate_limited");
+    assertRefused(http.send("GET", DATA, "X-Forwarded-For: 192.0.2.99"), 429, "rate_limited");
   }
 
   @ParameterizedTest
   @MethodSource("io.novakms.http.AppRoute#withABody")
   void plaintextBodiesAreRefused(AppRoute route) {
-    there();
+    storeThere();
     long position = node.store.feed().head();
     Exchange refused = app.send(route.method(), route.target(), app.proof(), route.body());
 
-    assertRefused(refused.answer(), 400, "bad_request");
-    assertThat(refused.answer().body()).contains("envelope");
-    assertSigned(refused);
+    assertSignedRefusal(refused, 400, "bad_request", "envelope");
     assertThat(node.store.feed().head()).isEqualTo(position);
   }
 
-  static Stream<Arguments> brokenEnvelopes() {
-    return Stream.of(
-        broken("without its sender", e -> e.without("sender_tee_pubkey")),
-        broken("whose sender is no key", e -> e.put("sender_tee_pubkey", "00")),
-        broken("with a bit flipped", e -> e.put("encrypted_data", flipped(e, "encrypted_data"))),
-        broken("under another nonce", e -> e.put("nonce", flipped(e, "nonce"))));
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("brokenEnvelopes")
-  void brokenEnvelopesAreRefused(String how, UnaryOperator<ObjectNode> breaking) {
-    there();
+  @ParameterizedTest
+  @EnumSource
+  void brokenEnvelopesAreRefused(BrokenEnvelope broken) {
+    storeThere();
     long position = node.store.feed().head();
     for (AppRoute route : AppRoute.withABody().toList()) {
-      ObjectNode envelope = breaking.apply(app.caller().sealText(route.body()));
+      ObjectNode envelope = broken.of(app.caller().sealText(route.body()));
       Exchange refused = app.send(route.method(), route.target(), app.proof(), envelope.toString());
-      assertRefused(refused.answer(), 400, "bad_request");
-      assertSigned(refused);
+      assertSignedRefusal(refused, 400, "bad_request");
     }
     assertThat(node.store.feed().head()).isEqualTo(position);
   }
@@ -245,42 +197,7 @@ class RequestGuardTest {
   void bodiesThatAreNoObjectAreRefused(String body) {
     for (AppRoute route : AppRoute.withABody().toList()) {
       Exchange refused = app.send(route.method(), route.target(), app.proof(), body);
-      assertRefused(refused.answer(), 400, "bad_request");
-      assertSigned(refused);
+      assertSignedRefusal(refused, 400, "bad_request");
     }
-  }
-
-  @Test
-  void faultIsSignedAndTellsNothing() {
-    node.store.put(APP, "k", new byte[5], 0);
-    Exchange fault = app.get(DATA + "/k");
-
-    assertRefused(fault.answer(), 500, "internal_error");
-    assertSigned(fault);
-  }
-
-  private void there() {
-    byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), new byte[1]);
-    node.store.put(APP, "there", stored, 0);
-  }
-
-  private String sealed(String inner) {
-    return app.caller().sealText(inner).toString();
-  }
-
-  private void assertSigned(Exchange exchange) {
-    assertThat(app.caller().signerOfAnswer(exchange.proof(), exchange.answer()))
-        .isEqualTo(node.tee.wallet());
-    assertThat(exchange.answer().header("X-KMS-Next-Nonce")).isNotBlank();
-  }
-
-  private static Arguments broken(String how, UnaryOperator<ObjectNode> breaking) {
-    return Arguments.of("an envelope " + how, breaking);
-  }
-
-  private static String flipped(ObjectNode envelope, String field) {
-    byte[] bytes = Hex.decode(envelope.get(field).textValue());
-    bytes[bytes.length / 2] ^= 1;
-    return Hex.encode(bytes);
   }
 }

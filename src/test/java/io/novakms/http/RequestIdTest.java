@@ -7,32 +7,26 @@ import io.novakms.auth.CallerKind;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.AppId;
 import io.novakms.testing.LogLines;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What ties a log line to the request, or to the tick, that it was written for. */
-class RequestIdTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class RequestIdTest extends ServedNode {
   private static final String ID = "X-Request-Id";
   private static final System.Logger LOG = LogContext.logger("io.novakms.test.registry");
 
-  private final ManualTime time = new ManualTime();
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final LogLines log = new LogLines("io.novakms");
 
@@ -48,18 +42,11 @@ class RequestIdTest {
     workers.shutdownNow();
   }
 
-  private TestNode node(Map<String, String> settings) {
-    return new TestNode(
-        TestSettings.with(settings), time, time, task -> workers.execute(LogContext.carried(task)));
-  }
-
   @Test
   void everyLineOfARequestCarriesTheIdOfItsAnswer() {
-    TestNode node = new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
     TestCaller peer = new TestCaller(CallerKind.PEER, node);
     node.members(peer.member());
     node.heart.open();
-    RawHttp http = server.serve(node);
     int before = log.lines().size();
 
     Answer answer = http.send("POST", "/sync", "x-kms-signature: none");
@@ -71,8 +58,8 @@ class RequestIdTest {
 
   @Test
   void aFaultCanBeFoundByTheIdThatTheCallerGot() {
-    TestNode node = node(Map.of());
-    RawHttp http = server.serve(node);
+    Executor threads = task -> workers.execute(LogContext.carried(task));
+    serve(new TestNode(node.config, time, time, threads));
     node.heart.open();
     await().until(() -> http.send("GET", "/health").status() == 200);
     TestApp app = new TestApp(node, http, AppId.of(49));
@@ -95,17 +82,7 @@ class RequestIdTest {
   }
 
   @Test
-  void whatTheServerRefusesHasAnIdToo() {
-    RawHttp http = server.serve(node(Map.of()));
-
-    assertThat(http.send("GET", "/no/such/route").header(ID)).matches("[0-9a-f]{16}");
-    assertThat(http.send("PATCH", "/status").header(ID)).matches("[0-9a-f]{16}");
-  }
-
-  @Test
   void linesOfATickCarryItsNumber() {
-    TestNode node = new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-
     node.heart.open();
     node.heart.close();
 
@@ -117,7 +94,7 @@ class RequestIdTest {
 
   @Test
   void aTrustedProxyMayNameTheRequest() {
-    RawHttp http = server.serve(node(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1")));
+    serve(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1"));
     int before = log.lines().size();
 
     Answer answer = http.send("GET", "/health", ID + ": Root-1.67891233_abc");
@@ -129,7 +106,7 @@ class RequestIdTest {
 
   @Test
   void noOtherClientMay() {
-    RawHttp http = server.serve(node(Map.of("KMS_TRUSTED_PROXIES", "192.0.2.1")));
+    serve(Map.of("KMS_TRUSTED_PROXIES", "192.0.2.1"));
 
     assertThat(http.send("GET", "/health", ID + ": 0123").header(ID)).matches("[0-9a-f]{16}");
   }
@@ -145,14 +122,14 @@ class RequestIdTest {
         "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
       })
   void aProxysIdOfAnotherFormIsNotTaken(String id) {
-    RawHttp http = server.serve(node(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1")));
+    serve(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1"));
 
     assertThat(http.send("GET", "/health", ID + ": " + id).header(ID)).matches("[0-9a-f]{16}");
   }
 
   @Test
   void twoIdsAreNone() {
-    RawHttp http = server.serve(node(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1")));
+    serve(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1"));
 
     assertThat(http.send("GET", "/health", ID + ": first", ID + ": second").header(ID))
         .matches("[0-9a-f]{16}");

@@ -9,36 +9,24 @@ import io.novakms.hostile.Attack;
 import io.novakms.hostile.HostileClient;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AppId;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many clients behind one address, as in an enclave, where each comes from loopback. */
-class SharedAddressTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final Duration SOON = Duration.ofSeconds(60);
+class SharedAddressTest extends ServedNode {
   private static final int CONNECTIONS = 70;
   private static final int APPS = 10;
   private static final int PER_MINUTE = 12;
   private static final int NONCES_PER_MINUTE = 3;
-
-  private final ManualTime time = new ManualTime();
-  private TestNode node;
-  private RawHttp http;
 
   /** As a platform starts the node: nothing is said of a front. */
   private void enclave(Map<String, String> settings) {
@@ -47,9 +35,8 @@ class SharedAddressTest {
     all.put("RATE_LIMIT_PER_MINUTE", Integer.toString(PER_MINUTE));
     all.put("NONCE_RATE_LIMIT_PER_MINUTE", Integer.toString(NONCES_PER_MINUTE));
     all.put("PUBLIC_RATE_LIMIT_PER_MINUTE", "1");
-    node = new TestNode(TestSettings.with(all), time, time, Runnable::run);
+    serve(all);
     node.heart.open();
-    http = server.serve(node);
   }
 
   private List<TestApp> apps(IntFunction<RawHttp> client) {

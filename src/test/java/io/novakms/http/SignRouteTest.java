@@ -15,7 +15,6 @@ import io.novakms.Vectors;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Keccak;
-import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.WalletKey;
 import io.novakms.crypto.WalletSignature;
@@ -24,7 +23,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.AuditLines;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestNode;
 import java.math.BigInteger;
@@ -33,17 +31,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What apps have signed, with keys that no request gets. */
-class SignRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
-  private static final AppId APP = AppId.of(49);
+class SignRouteTest extends ServedApp {
   private static final String TRANSACTION =
       """
       {"chain_id": 1, "nonce": 9, "max_fee_per_gas": "20000000000", "max_priority_fee_per_gas": 1,
@@ -60,10 +54,6 @@ class SignRouteTest {
   private static final BigInteger MOST =
       new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364140", 16);
 
-  private final TestNode node = TestNode.serving(TestSecrets.verified(7));
-  private final RawHttp http = server.serve(node);
-  private final TestApp app = new TestApp(node, http, APP);
-
   static Stream<JsonNode> knownKeys() {
     return Vectors.cases("signing_key");
   }
@@ -71,15 +61,12 @@ class SignRouteTest {
   @ParameterizedTest
   @MethodSource("knownKeys")
   void keysAndSignaturesAreTheKnownOnes(JsonNode vector) {
-    byte[] secret = Hex.decode(vector.path("master_secret").textValue());
-    TestNode holder = TestNode.serving(TestSecrets.verified(MasterSecret.of(secret)));
-    AppId id = AppId.parse(vector.path("app_id").asText());
-    TestApp caller = new TestApp(holder, server.serve(holder), id);
+    AppId id = restartAsIn(vector);
     ObjectNode asked = object();
     asked.set("key", vector.path("key"));
     asked.set("algorithm", vector.path("algorithm"));
 
-    JsonNode key = caller.call("POST", PUBLIC_KEY, asked);
+    JsonNode key = app.call("POST", PUBLIC_KEY, asked);
 
     assertThat(key.path("app_id").bigIntegerValue()).isEqualTo(id.value());
     assertThat(key.path("key")).isEqualTo(vector.path("key"));
@@ -90,7 +77,7 @@ class SignRouteTest {
       if (vector.has(kind + "_signature")) {
         ObjectNode request = asked.deepCopy();
         request.set(kind, vector.path(kind));
-        assertThat(caller.call("POST", SIGN, request).path("signature"))
+        assertThat(app.call("POST", SIGN, request).path("signature"))
             .isEqualTo(vector.path(kind + "_signature"));
       }
     }
@@ -220,7 +207,7 @@ class SignRouteTest {
   void badInputIsRefusedWithTheFieldsName(String body, String words) {
     TestApp.Exchange refused = app.send("POST", SIGN, body);
 
-    assertRefused(refused.answer(), 400, "bad_request");
+    assertRefused(refused, 400, "bad_request");
     assertThat(StrictJson.object(refused.answer().body()).path("message").textValue())
         .contains(words);
   }
@@ -231,7 +218,7 @@ class SignRouteTest {
     ObjectNode asked = object().put("key", "k");
     asked.set("transaction", large);
 
-    assertRefused(app.send("POST", SIGN, asked).answer(), 413, "too_large");
+    assertRefused(app.send("POST", SIGN, asked), 413, "too_large");
     large.put("data", "0x" + "11".repeat(127 * 1024));
     assertThat(app.call("POST", SIGN, asked).path("raw_transaction").textValue())
         .hasSizeGreaterThan(2 * 127 * 1024);
@@ -245,7 +232,7 @@ class SignRouteTest {
     for (String more :
         List.of("\"message\": \"m\"", "\"digest\": \"00\"", "\"algorithm\": \"secp256k1\"")) {
       TestApp.Exchange refused = app.send("DELETE", DATA, "{\"key\": \"k\", " + more + "}");
-      assertRefused(refused.answer(), 400, "bad_request");
+      assertRefused(refused, 400, "bad_request");
     }
     assertThat(TestApp.text(app.read(DATA + "/k"))).isEqualTo("kept");
   }

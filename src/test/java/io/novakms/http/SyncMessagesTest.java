@@ -41,7 +41,7 @@ class SyncMessagesTest {
   private final TestNode node =
       new TestNode(TestSettings.with(Map.of("SYNC_BATCH_SIZE", "1")), time, time, Runnable::run);
   private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
-  private final LiveAnswers answers = new LiveAnswers();
+  private final LiveAnswers answers = LiveAnswers.OF_THIS_BUILD;
   private final SyncService sync =
       new SyncService(
           Map.of(

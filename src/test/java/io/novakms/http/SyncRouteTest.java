@@ -9,14 +9,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
-import io.novakms.model.Hex;
 import io.novakms.node.GateState;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
+import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,50 +24,31 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is let in at {@code POST /sync}, and what is answered to the others. */
-class SyncRouteTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class SyncRouteTest extends ServedNode {
   private static final int LIMIT = 70_000;
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(
-          TestSettings.with(
-              Map.of(
-                  "MAX_SYNC_PAYLOAD_BYTES",
-                  Integer.toString(LIMIT),
-                  "MAX_KV_VALUE_SIZE_BYTES",
-                  "1000")),
-          time,
-          time,
-          Runnable::run);
   private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
-  private RawHttp http;
 
-  @BeforeEach
-  void start() {
+  SyncRouteTest() {
+    super(
+        Map.of(
+            "MAX_SYNC_PAYLOAD_BYTES", Integer.toString(LIMIT), "MAX_KV_VALUE_SIZE_BYTES", "1000"));
     node.members(peer.member());
     node.heart.open();
-    http = server.serve(node);
   }
 
   @Test
   void peerGetsASealedAndSignedAnswer() {
     ObjectNode envelope = peer.seal(echo("hello"));
     Map<String, String> proof = peer.proof(nonce());
-    Answer answer = post(proof, envelope);
+    Answer answer = sync(proof, envelope);
 
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     assertSafeHeaders(answer);
@@ -97,7 +74,7 @@ class SyncRouteTest {
   void callerIsAnsweredUnderTheNameThatItUses() {
     ObjectNode envelope = peer.seal(echo("hello"));
     envelope.set("ciphertext", envelope.remove("encrypted_data"));
-    Answer answer = post(peer.proof(nonce()), envelope);
+    Answer answer = sync(peer.proof(nonce()), envelope);
 
     assertThat(answer.status()).isEqualTo(200);
     assertThat(StrictJson.object(answer.body()).has("ciphertext")).isTrue();
@@ -110,14 +87,14 @@ class SyncRouteTest {
     Map<String, String> proof = peer.proof(nonce());
     proof.remove("x-kms-wallet");
 
-    assertThat(post(proof, peer.seal(echo(""))).status()).isEqualTo(200);
+    assertThat(sync(proof, peer.seal(echo(""))).status()).isEqualTo(200);
   }
 
   @Test
   void nextNonceSavesTheWayToGetOne() {
-    Answer first = post(peer.proof(nonce()), peer.seal(echo("1")));
+    Answer first = sync(peer, echo("1"));
     String next = first.header("X-KMS-Next-Nonce");
-    Answer second = post(peer.proof(next), peer.seal(echo("2")));
+    Answer second = sync(peer.proof(next), peer.seal(echo("2")));
 
     assertThat(second.status()).isEqualTo(200);
     assertThat(second.header("X-KMS-Next-Nonce")).isNotEqualTo(next);
@@ -129,9 +106,9 @@ class SyncRouteTest {
     Map<String, String> proof = peer.proof(nonce());
     ObjectNode envelope = peer.seal(echo("once"));
 
-    assertThat(post(proof, envelope).status()).isEqualTo(200);
-    assertRefused(post(proof, envelope), 403, "unauthorized");
-    assertRefused(post(peer.proof(nonce()), envelope), 403, "unauthorized");
+    assertThat(sync(proof, envelope).status()).isEqualTo(200);
+    assertRefused(sync(proof, envelope), 403, "unauthorized");
+    assertRefused(sync(peer.proof(nonce()), envelope), 403, "unauthorized");
     assertThat(node.answered).hasSize(1);
   }
 
@@ -139,10 +116,9 @@ class SyncRouteTest {
   void closedGateAnswersNoPeerAndNamesItsReason() {
     node.heart.close();
 
-    Answer anyone = post(Map.of(), JsonNodeFactory.instance.objectNode());
-    assertRefused(anyone, 503, "service_unavailable");
-    assertThat(anyone.body()).contains("not_registered");
-    assertRefused(post(peer.proof(nonce()), peer.seal(echo(""))), 503, "service_unavailable");
+    Answer anyone = sync(Map.of(), JsonNodeFactory.instance.objectNode());
+    assertRefused(anyone, 503, "service_unavailable", "not_registered");
+    assertRefused(sync(peer, echo("")), 503, "service_unavailable");
     assertThat(node.answered).isEmpty();
   }
 
@@ -150,28 +126,27 @@ class SyncRouteTest {
   void nodeThatWaitsForDataAnswersPeersAsLongAsItsSecretIsVerified() {
     node.heart.awaitData();
 
-    assertThat(post(peer.proof(nonce()), peer.seal(echo(""))).status()).isEqualTo(200);
+    assertThat(sync(peer, echo("")).status()).isEqualTo(200);
     time.advance(node.config.tick().lease());
-    assertRefused(post(peer.proof(nonce()), peer.seal(echo(""))), 503, "service_unavailable");
+    assertRefused(sync(peer, echo("")), 503, "service_unavailable");
   }
 
   @Test
   void drainedNodeAnswersPeersAsLongAsItIsVerified() {
     node.heart.gate().drain();
-    Answer drained = post(peer.proof(nonce()), peer.seal(echo("")));
+    Answer drained = sync(peer, echo(""));
     assertThat(drained.status()).isEqualTo(200);
 
     node.heart.close();
-    Answer closed = post(peer.proof(nonce()), peer.seal(echo("")));
-    assertRefused(closed, 503, "service_unavailable");
-    assertThat(closed.body()).contains("not_registered");
+    Answer closed = sync(peer, echo(""));
+    assertRefused(closed, 503, "service_unavailable", "not_registered");
   }
 
   @Test
   void gateWhoseLeaseRanOutIsClosed() {
     time.advance(node.config.tick().lease());
 
-    assertRefused(post(peer.proof(nonce()), peer.seal(echo(""))), 503, "service_unavailable");
+    assertRefused(sync(peer, echo("")), 503, "service_unavailable");
   }
 
   @Test
@@ -179,14 +154,14 @@ class SyncRouteTest {
     time.advance(node.config.tick().lease().plus(Duration.ofSeconds(1)));
     node.heart.open();
 
-    assertRefused(post(peer.proof(nonce()), peer.seal(echo(""))), 503, "service_unavailable");
+    assertRefused(sync(peer, echo("")), 503, "service_unavailable");
     assertThat(node.answered).isEmpty();
   }
 
   @Test
   void walletThatTheRegistryDoesNotKnowIsUnauthorizedAndGetsNothingElse() {
     TestCaller stranger = new TestCaller(CallerKind.PEER, node);
-    Answer answer = post(stranger.proof(nonce()), stranger.seal(echo("")));
+    Answer answer = sync(stranger, echo(""));
 
     assertRefused(answer, 403, "unauthorized");
     assertThat(answer.headers()).doesNotContainKeys("x-kms-next-nonce", "x-kms-peer-signature");
@@ -197,7 +172,7 @@ class SyncRouteTest {
   void memberThatLeftIsUnauthorized() {
     node.members();
 
-    assertRefused(post(peer.proof(nonce()), peer.seal(echo(""))), 403, "unauthorized");
+    assertRefused(sync(peer, echo("")), 403, "unauthorized");
     assertThat(node.answered).isEmpty();
   }
 
@@ -212,41 +187,25 @@ class SyncRouteTest {
             "x-kms-nonce", proof.get("x-app-nonce"),
             "x-kms-timestamp", proof.get("x-app-timestamp"));
 
-    assertThat(post(proof, app.seal(echo(""))).status()).isEqualTo(403);
-    assertThat(post(renamed, app.seal(echo(""))).status()).isEqualTo(403);
+    assertThat(sync(proof, app.seal(echo(""))).status()).isEqualTo(403);
+    assertThat(sync(renamed, app.seal(echo(""))).status()).isEqualTo(403);
     assertThat(node.answered).isEmpty();
   }
 
-  static Stream<Arguments> bodiesThatAreNoEnvelope() {
-    return Stream.of(
-        Arguments.of("nothing", ""),
-        Arguments.of("no JSON", "hello"),
-        Arguments.of("an array", "[]"),
-        Arguments.of("a plaintext body", "{\"type\": \"echo\", \"text\": \"hello\"}"),
-        Arguments.of("a byte order mark", "\ufeff{}"));
-  }
-
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("bodiesThatAreNoEnvelope")
-  void bodyThatIsNoEnvelopeIsRefused(String name, String body) {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", "hello", "[]", "{\"type\": \"echo\", \"text\": \"hello\"}", "\ufeff{}"})
+  void bodyThatIsNoEnvelopeIsRefused(String body) {
     assertRefusedWithNextNonce(
         post(peer.proof(nonce()), body.getBytes(StandardCharsets.UTF_8)), 400, "bad_request");
   }
 
-  static Stream<Arguments> brokenEnvelopes() {
-    return Stream.of(
-        broken("without its sender", e -> e.without("sender_tee_pubkey")),
-        broken("whose sender is no key", e -> e.put("sender_tee_pubkey", "00")),
-        broken("with a bit flipped", e -> e.put("encrypted_data", flipped(e, "encrypted_data"))),
-        broken("under another nonce", e -> e.put("nonce", flipped(e, "nonce"))));
-  }
+  @ParameterizedTest
+  @EnumSource
+  void brokenEnvelopeIsRefused(BrokenEnvelope broken) {
+    ObjectNode envelope = broken.of(peer.seal(echo("hello")));
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("brokenEnvelopes")
-  void brokenEnvelopeIsRefused(String name, UnaryOperator<ObjectNode> breaking) {
-    ObjectNode envelope = breaking.apply(peer.seal(echo("hello")));
-
-    assertRefusedWithNextNonce(post(peer.proof(nonce()), envelope), 400, "bad_request");
+    assertRefusedWithNextNonce(sync(peer.proof(nonce()), envelope), 400, "bad_request");
   }
 
   @Test
@@ -255,7 +214,7 @@ class SyncRouteTest {
     node.members(peer.member(), other.member());
 
     assertRefusedWithNextNonce(
-        post(peer.proof(nonce()), other.seal(echo("hello"))), 403, "forbidden");
+        sync(peer.proof(nonce()), other.seal(echo("hello"))), 403, "forbidden");
   }
 
   @ParameterizedTest
@@ -268,7 +227,7 @@ class SyncRouteTest {
       })
   void wrongSyncSignatureIsForbidden(String mac) {
     ObjectNode envelope = peer.seal(echo("hello"));
-    List<String> headers = jsonHeaders(peer.proof(nonce()));
+    List<String> headers = TestApp.headers(peer.proof(nonce()));
     headers.add("x-sync-signature: " + mac);
 
     assertRefusedWithNextNonce(
@@ -279,7 +238,7 @@ class SyncRouteTest {
   void syncSignatureGivenTwiceIsRefused() {
     ObjectNode envelope = peer.seal(echo("hello"));
     String mac = "x-sync-signature: " + node.secret.keys().syncMac().sign(envelope);
-    List<String> headers = jsonHeaders(peer.proof(nonce()));
+    List<String> headers = TestApp.headers(peer.proof(nonce()));
     headers.add(mac);
     headers.add(mac);
 
@@ -291,7 +250,7 @@ class SyncRouteTest {
   @ValueSource(strings = {"fault", "known-fault"})
   void faultOfTheNodeTellsNothingButWhereToLook(String type) {
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("type", type);
-    Answer answer = post(peer.proof(nonce()), peer.seal(request));
+    Answer answer = sync(peer, request);
 
     assertRefused(answer, 500, "internal_error");
     assertThat(answer.body()).doesNotContain("nobody").contains("X-Request-Id");
@@ -307,7 +266,7 @@ class SyncRouteTest {
   @Test
   void bodyOverTheLimitIsRefusedWhateverItsLength() {
     Answer answer =
-        http.sendChunked("POST", "/sync", jsonHeaders(peer.proof(nonce())), filled(LIMIT + 1));
+        http.sendChunked("POST", "/sync", TestApp.headers(peer.proof(nonce())), filled(LIMIT + 1));
 
     assertRefusedWithNextNonce(answer, 413, "too_large");
   }
@@ -316,7 +275,7 @@ class SyncRouteTest {
   void announcedLengthAloneIsRefused() {
     Answer answer =
         http.sendAnnounced(
-            "POST", "/sync", jsonHeaders(peer.proof(nonce())), filled(10), Long.MAX_VALUE);
+            "POST", "/sync", TestApp.headers(peer.proof(nonce())), filled(10), Long.MAX_VALUE);
 
     assertRefusedWithNextNonce(answer, 413, "too_large");
   }
@@ -327,8 +286,7 @@ class SyncRouteTest {
     byte[] body = bytes(envelope);
     byte[] padded = Arrays.copyOf(body, LIMIT);
     Arrays.fill(padded, body.length, LIMIT, (byte) ' ');
-    List<String> headers = jsonHeaders(peer.proof(nonce()));
-    headers.add("x-sync-signature: " + node.secret.keys().syncMac().sign(envelope));
+    List<String> headers = syncHeaders(peer.proof(nonce()), envelope);
 
     assertThat(http.sendChunked("POST", "/sync", headers, padded).status()).isEqualTo(200);
   }
@@ -349,11 +307,11 @@ class SyncRouteTest {
       for (int i = 0; i < 4; i++) {
         Map<String, String> proof = peer.proof(nonce());
         ObjectNode envelope = peer.seal(hold);
-        waiting.add(pool.submit(() -> post(proof, envelope)));
+        waiting.add(pool.submit(() -> sync(proof, envelope)));
       }
       await(under);
 
-      Answer refused = post(peer.proof(nonce()), peer.seal(hold));
+      Answer refused = sync(peer, hold);
       assertRefused(refused, 503, "service_unavailable");
       assertThat(refused.header("X-KMS-Peer-Signature")).isNotBlank();
 
@@ -361,7 +319,7 @@ class SyncRouteTest {
       for (Future<Answer> answer : waiting) {
         assertThat(answer.get(10, TimeUnit.SECONDS).status()).isEqualTo(200);
       }
-      assertThat(post(peer.proof(nonce()), peer.seal(hold)).status()).isEqualTo(200);
+      assertThat(sync(peer, hold).status()).isEqualTo(200);
     } finally {
       end.countDown();
       pool.shutdownNow();
@@ -379,7 +337,7 @@ class SyncRouteTest {
   @Test
   void bodyThatIsCutOffIsNotHandledAndHoldsNothing() {
     byte[] body = bytes(peer.seal(echo("hello")));
-    http.sendCutOff("POST", "/sync", jsonHeaders(peer.proof(nonce())), body, body.length + 10);
+    http.sendCutOff("POST", "/sync", TestApp.headers(peer.proof(nonce())), body, body.length + 10);
 
     Awaitility.await().until(() -> server.budget().taken() == 0);
     assertThat(node.answered).isEmpty();
@@ -391,49 +349,19 @@ class SyncRouteTest {
     assertThat(node.heart.gate().state()).isInstanceOf(GateState.Serving.class);
     assertThat(node.store.totals().namespaces()).isZero();
     assertThat(answer.header("X-KMS-Peer-Signature")).isNotBlank();
-    Answer next = post(peer.proof(answer.header("X-KMS-Next-Nonce")), peer.seal(echo("next")));
+    Answer next = sync(peer.proof(answer.header("X-KMS-Next-Nonce")), peer.seal(echo("next")));
     assertThat(next.status()).isEqualTo(200);
   }
 
-  private String nonce() {
-    return StrictJson.object(http.send("GET", "/nonce").body()).get("nonce").textValue();
-  }
-
-  private Answer post(Map<String, String> proof, ObjectNode envelope) {
-    List<String> headers = jsonHeaders(proof);
-    headers.add("x-sync-signature: " + node.secret.keys().syncMac().sign(envelope));
-    return http.send("POST", "/sync", headers, bytes(envelope));
-  }
-
   private Answer post(Map<String, String> proof, byte[] body) {
-    return http.send("POST", "/sync", jsonHeaders(proof), body);
-  }
-
-  private static List<String> jsonHeaders(Map<String, String> proof) {
-    List<String> headers = new ArrayList<>(TestCaller.lines(proof));
-    headers.add("Content-Type: application/json");
-    return headers;
+    return http.send("POST", "/sync", TestApp.headers(proof), body);
   }
 
   private static ObjectNode echo(String text) {
     return JsonNodeFactory.instance.objectNode().put("type", "echo").put("text", text);
   }
 
-  private static byte[] bytes(JsonNode json) {
-    return json.toString().getBytes(StandardCharsets.UTF_8);
-  }
-
   private static byte[] filled(int length) {
     return ("{\"a\":\"" + "x".repeat(length - 8) + "\"}").getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static Arguments broken(String how, UnaryOperator<ObjectNode> breaking) {
-    return Arguments.of("an envelope " + how, breaking);
-  }
-
-  private static String flipped(ObjectNode envelope, String field) {
-    byte[] bytes = Hex.decode(envelope.get(field).textValue());
-    bytes[bytes.length / 2] ^= 1;
-    return Hex.encode(bytes);
   }
 }

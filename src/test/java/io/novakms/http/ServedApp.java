@@ -1,0 +1,79 @@
+package io.novakms.http;
+
+import static io.novakms.http.ErrorShape.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.model.AppId;
+import io.novakms.model.Hex;
+import io.novakms.secret.TestSecrets;
+import io.novakms.testing.TestApp;
+import io.novakms.testing.TestApp.Exchange;
+import io.novakms.testing.TestNode;
+import java.time.Duration;
+import java.util.Map;
+
+/** For tests of the routes of apps: the node's gate is open, and an instance of an app calls it. */
+abstract class ServedApp extends ServedNode {
+  TestApp app;
+
+  ServedApp() {
+    this(Map.of());
+  }
+
+  ServedApp(Map<String, String> settings) {
+    super(settings);
+    open();
+  }
+
+  /** Goes on with another node, and another instance of the app. */
+  final void restart(Map<String, String> settings) {
+    serve(settings);
+    open();
+  }
+
+  /** Goes on with the master secret and the app of a known answer; returns the app. */
+  final AppId restartAsIn(JsonNode vector) {
+    byte[] secret = Hex.decode(vector.path("master_secret").textValue());
+    AppId id = AppId.parse(vector.path("app_id").asText());
+    serve(TestNode.serving(TestSecrets.verified(MasterSecret.of(secret))));
+    app = new TestApp(node, http, id);
+    return id;
+  }
+
+  private void open() {
+    node.heart.open();
+    app = new TestApp(node, http, APP);
+  }
+
+  /** Stores the value that each {@link AppRoute} needs. */
+  final void storeThere() {
+    byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), new byte[1]);
+    node.store.put(APP, "there", stored, 0);
+  }
+
+  /** Moves the time on, and renews the gate's lease. */
+  final void later(Duration span) {
+    time.advance(span);
+    node.heart.open();
+  }
+
+  /** The app's envelope around {@code inner}. */
+  final String sealed(String inner) {
+    return app.caller().sealText(inner).toString();
+  }
+
+  /** Checks that the node signed the answer, and takes the nonce that came with it. */
+  final void assertSigned(Exchange exchange) {
+    assertThat(app.caller().signerOfAnswer(exchange.proof(), exchange.answer()))
+        .isEqualTo(node.tee.wallet());
+    assertThat(exchange.answer().header("X-KMS-Next-Nonce")).isNotBlank();
+    assertThat(app.read(TestApp.DATA).path("app_id").intValue()).isEqualTo(49);
+  }
+
+  final void assertSignedRefusal(Exchange exchange, int status, String code, String... words) {
+    assertRefused(exchange, status, code, words);
+    assertSigned(exchange);
+  }
+}
