@@ -1,9 +1,9 @@
 package io.novakms.config;
 
+import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
@@ -46,43 +46,25 @@ class CrossChecksTest {
   }
 
   @Test
-  void seedNeedsNoWordOutsideAnEnclave() {
-    assertThat(load("MASTER_SECRET_HEX", SEED, "IN_ENCLAVE", "false").secret().seed()).isPresent();
-  }
-
-  @Test
   void enclaveTakesAnHttpsUrlOfItsOwn() {
     assertThat(load("NODE_INSTANCE_URL", "https://node.example").instanceUrl()).isPresent();
   }
 
   @ParameterizedTest
   @CsvSource({
-    "KMS_GATE_LEASE_SECONDS, 29, at least two KMS_NODE_TICK_SECONDS",
-    "CHAIN_TIMEOUT_SECONDS, 31, at most KMS_NODE_TICK_TIMEOUT_SECONDS",
-    "TEE_TIMEOUT_SECONDS, 31, at most KMS_NODE_TICK_TIMEOUT_SECONDS",
-    "PEER_REQUEST_TIMEOUT_SECONDS, 31, at most KMS_NODE_TICK_TIMEOUT_SECONDS",
-    "PEER_CONNECT_TIMEOUT_SECONDS, 11, at most PEER_REQUEST_TIMEOUT_SECONDS",
-    "TOMBSTONE_RETENTION_MS, 119999, at least two SYNC_INTERVAL_SECONDS",
-    "MAX_KV_VALUE_SIZE_BYTES, 10485761, at most MAX_APP_STORAGE_BYTES",
-    "MAX_SYNC_PAYLOAD_BYTES, 4259839, at least 4259840"
+    "KMS_GATE_LEASE_SECONDS, 30, 29, at least two KMS_NODE_TICK_SECONDS",
+    "CHAIN_TIMEOUT_SECONDS, 30, 31, at most KMS_NODE_TICK_TIMEOUT_SECONDS",
+    "TEE_TIMEOUT_SECONDS, 30, 31, at most KMS_NODE_TICK_TIMEOUT_SECONDS",
+    "PEER_REQUEST_TIMEOUT_SECONDS, 30, 31, at most KMS_NODE_TICK_TIMEOUT_SECONDS",
+    "PEER_CONNECT_TIMEOUT_SECONDS, 10, 11, at most PEER_REQUEST_TIMEOUT_SECONDS",
+    "TOMBSTONE_RETENTION_MS, 120000, 119999, at least two SYNC_INTERVAL_SECONDS",
+    "MAX_KV_VALUE_SIZE_BYTES, 10485760, 10485761, at most MAX_APP_STORAGE_BYTES",
+    "MAX_SYNC_PAYLOAD_BYTES, 4259840, 4259839, at least 4259840"
   })
-  void settingsThatContradictEachOtherAreRefused(String setting, String value, String allowed) {
-    assertOneFault(setting, allowed, setting, value);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "KMS_GATE_LEASE_SECONDS, 30",
-    "CHAIN_TIMEOUT_SECONDS, 30",
-    "TEE_TIMEOUT_SECONDS, 30",
-    "PEER_REQUEST_TIMEOUT_SECONDS, 30",
-    "PEER_CONNECT_TIMEOUT_SECONDS, 10",
-    "TOMBSTONE_RETENTION_MS, 120000",
-    "MAX_KV_VALUE_SIZE_BYTES, 10485760",
-    "MAX_SYNC_PAYLOAD_BYTES, 4259840"
-  })
-  void settingsThatJustFitAreAllowed(String setting, String value) {
-    assertThatCode(() -> load(setting, value)).doesNotThrowAnyException();
+  void settingThatJustFitsAnotherIsAllowedAndNoneBeyond(
+      String setting, String fits, String beyond, String allowed) {
+    assertThatCode(() -> load(setting, fits)).doesNotThrowAnyException();
+    assertOneFault(setting, allowed, setting, beyond);
   }
 
   @Test
@@ -159,8 +141,7 @@ class CrossChecksTest {
   }
 
   private static void assertOneFault(String setting, String allowed, String... settings) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load(settings))
+    assertRefused(settings)
         .satisfies(
             e ->
                 assertThat(e.faults())

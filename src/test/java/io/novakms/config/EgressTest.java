@@ -1,6 +1,8 @@
 package io.novakms.config;
 
+import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
+import static io.novakms.config.TestConfigs.loaded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -52,8 +54,7 @@ class EgressTest {
       })
   void malformedProxyIsRefusedByNameWithoutItsPassword(String text) {
     for (String name : List.of("HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy")) {
-      assertThatExceptionOfType(ConfigException.class)
-          .isThrownBy(() -> load(name, text))
+      assertRefused(name, text)
           .withMessageContaining("- " + name + " is '(hidden)': it")
           .withMessageContaining("; allowed: `http://host:port`")
           .satisfies(e -> assertThat(e).hasMessageNotContaining("hunter2"));
@@ -67,11 +68,9 @@ class EgressTest {
   @Test
   void smallLettersWinAndPasswordsAreNotLogged() {
     LoadedConfig loaded =
-        KmsConfigLoader.load(
-            TestConfigs.of(
-                TestConfigs.with(
-                    "HTTPS_PROXY", "http://upper:1",
-                    "https_proxy", "http://user:hunter2@lower:2")));
+        loaded(
+            "HTTPS_PROXY", "http://upper:1",
+            "https_proxy", "http://user:hunter2@lower:2");
 
     assertThat(loaded.config().egress().https().orElseThrow()).hasToString("lower:2");
     assertThat(loaded.effective()).contains("HTTPS_PROXY=lower:2");
@@ -123,7 +122,7 @@ class EgressTest {
   void exceptionThatIsNoneOfTheFormsIsWarnedOf() {
     String list = "<local>,10.0.0.0/99,node.example";
 
-    assertThat(KmsConfigLoader.load(TestConfigs.of(TestConfigs.with("no_proxy", list))).warnings())
+    assertThat(loaded("no_proxy", list).warnings())
         .containsExactly(
             "NO_PROXY: '<local>' is no host, address or block, and has no effect",
             "NO_PROXY: '10.0.0.0/99' is no host, address or block, and has no effect");
@@ -132,8 +131,7 @@ class EgressTest {
   @Test
   void authoritiesHaveTwoNamesAndTheOneThatWasSetIsBlamed() {
     for (String name : List.of("KMS_CA_FILE", "KMS_PEER_CA_FILE")) {
-      assertThatExceptionOfType(ConfigException.class)
-          .isThrownBy(() -> load(name, "/no/such/file.pem"))
+      assertRefused(name, "/no/such/file.pem")
           .withMessageContaining("- " + name + " is '/no/such/file.pem'");
     }
   }

@@ -1,8 +1,8 @@
 package io.novakms.config;
 
+import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
@@ -110,8 +110,7 @@ class ImageMeasurementsTest {
   }
 
   private static void assertFault(String setting, String value, String mistake) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load(setting, value))
+    assertRefused(setting, value)
         .satisfies(e -> assertThat(e.getMessage()).contains(setting, mistake));
   }
 }

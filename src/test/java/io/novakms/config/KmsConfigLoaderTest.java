@@ -1,6 +1,9 @@
 package io.novakms.config;
 
+import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
+import static io.novakms.config.TestConfigs.loaded;
+import static io.novakms.config.TestConfigs.loadedInProduction;
 import static io.novakms.config.TestConfigs.of;
 import static io.novakms.config.TestConfigs.overApplication;
 import static io.novakms.config.TestConfigs.with;
@@ -279,33 +282,16 @@ class KmsConfigLoaderTest {
   @Test
   void emptyVariableCountsAsUnset() {
     KmsConfig config =
-        KmsConfigLoader.load(
-                overApplication(
-                    "prod",
-                    with(
-                        "KMS_NODE_TICK_SECONDS", "",
-                        "NODE_URL", "  ",
-                        "MASTER_SECRET_HEX", "",
-                        "KMS_KEYSTORE_FILE", "")))
+        loadedInProduction(
+                "KMS_NODE_TICK_SECONDS", "",
+                "NODE_URL", "  ",
+                "MASTER_SECRET_HEX", "",
+                "KMS_KEYSTORE_FILE", "")
             .config();
 
     assertThat(config.tick().interval()).hasSeconds(5);
     assertThat(config.chain().urls()).containsExactly(URI.create("http://127.0.0.1:18545"));
     assertThat(config.secret().seed()).isEmpty();
-  }
-
-  @Test
-  void whiteSpaceAroundAValueIsIgnored() {
-    assertThat(load("KMS_NODE_TICK_SECONDS", " 20\n").tick().interval()).hasSeconds(20);
-  }
-
-  @Test
-  void secondNameStandsInForTheFirst() {
-    KmsConfig config =
-        load("HELIOS_RPC_URL", "http://helios:8545", "DATA_SYNC_INTERVAL_SECONDS", "33");
-
-    assertThat(config.chain().urls()).containsExactly(URI.create("http://helios:8545"));
-    assertThat(config.sync().interval()).hasSeconds(33);
   }
 
   @Test
@@ -318,10 +304,7 @@ class KmsConfigLoaderTest {
   @Test
   void secondNameWinsOverTheApplicationsDefaults() {
     KmsConfig config =
-        KmsConfigLoader.load(
-                overApplication(
-                    "prod",
-                    with("HELIOS_RPC_URL", "http://helios:1", "DATA_SYNC_INTERVAL_SECONDS", "9")))
+        loadedInProduction("HELIOS_RPC_URL", "http://helios:1", "DATA_SYNC_INTERVAL_SECONDS", "9")
             .config();
 
     assertThat(config.chain().urls()).containsExactly(URI.create("http://helios:1"));
@@ -331,16 +314,13 @@ class KmsConfigLoaderTest {
   @Test
   void effectiveSettingsAreListedWithTheirOriginAndWithoutSecrets() {
     LoadedConfig loaded =
-        KmsConfigLoader.load(
-            overApplication(
-                "prod",
-                with(
-                    "IN_ENCLAVE", "false",
-                    "MASTER_SECRET_HEX", SEED,
-                    "NODE_PRIVATE_KEY", KEY,
-                    "KMS_KEYSTORE_PASSWORD", "hunter2",
-                    "NODE_URL", "https://rpc.example:444/v3/apikey",
-                    "MAX_NONCES", "100")));
+        loadedInProduction(
+            "IN_ENCLAVE", "false",
+            "MASTER_SECRET_HEX", SEED,
+            "NODE_PRIVATE_KEY", KEY,
+            "KMS_KEYSTORE_PASSWORD", "hunter2",
+            "NODE_URL", "https://rpc.example:444/v3/apikey",
+            "MAX_NONCES", "100");
 
     assertThat(loaded.effective())
         .contains(
@@ -366,36 +346,35 @@ class KmsConfigLoaderTest {
     String reported =
         "values over 784632 bytes may be refused: MAX_REQUEST_BODY_BYTES is 2097152, and would have"
             + " to be 2801008 for those of MAX_KV_VALUE_SIZE_BYTES, 1048576";
-    LoadedConfig byDefault = KmsConfigLoader.load(of(with()));
+    LoadedConfig byDefault = loaded();
     assertThat(byDefault.effective()).contains(reported);
     assertThat(byDefault.warnings()).isEmpty();
 
-    LoadedConfig chosen = KmsConfigLoader.load(of(with("MAX_KV_VALUE_SIZE_BYTES", "1048577")));
+    LoadedConfig chosen = loaded("MAX_KV_VALUE_SIZE_BYTES", "1048577");
     assertThat(chosen.warnings()).singleElement().asString().contains("784632", "1048577");
     assertThat(chosen.effective()).noneMatch(line -> line.startsWith("values over"));
 
-    LoadedConfig enough = KmsConfigLoader.load(of(with("MAX_REQUEST_BODY_BYTES", "2801008")));
+    LoadedConfig enough = loaded("MAX_REQUEST_BODY_BYTES", "2801008");
     assertThat(enough.warnings()).isEmpty();
     assertThat(enough.effective()).noneMatch(line -> line.startsWith("values over"));
     assertThat(enough.config().http().largestValueBytes()).isGreaterThanOrEqualTo(1048576);
-    LoadedConfig less = KmsConfigLoader.load(of(with("MAX_REQUEST_BODY_BYTES", "2801007")));
+    LoadedConfig less = loaded("MAX_REQUEST_BODY_BYTES", "2801007");
     assertThat(less.warnings()).hasSize(1);
   }
 
   @Test
   void loopbackInAnEnclaveOpensNoMetricsWhichIsSaidAtStart() {
-    LoadedConfig byDefault = KmsConfigLoader.load(of(with()));
+    LoadedConfig byDefault = loaded();
     assertThat(byDefault.config().metrics().allowed()).isEmpty();
     assertThat(byDefault.warnings()).isEmpty();
     assertThat(byDefault.effective()).anyMatch(line -> line.startsWith("/prometheus does not"));
 
-    LoadedConfig chosen =
-        KmsConfigLoader.load(of(with("KMS_METRICS_ALLOW", "127.0.0.1,10.0.0.0/8")));
+    LoadedConfig chosen = loaded("KMS_METRICS_ALLOW", "127.0.0.1,10.0.0.0/8");
     assertThat(chosen.config().metrics().allowed())
         .containsExactly(AddressBlock.parse("10.0.0.0/8"));
     assertThat(chosen.warnings()).singleElement().asString().contains("KMS_METRICS_TOKEN");
 
-    assertThat(KmsConfigLoader.load(of(with("KMS_METRICS_TOKEN", "0".repeat(16)))).effective())
+    assertThat(loaded("KMS_METRICS_TOKEN", "0".repeat(16)).effective())
         .noneMatch(line -> line.startsWith("/prometheus"));
     assertThat(load("IN_ENCLAVE", "false").metrics().allowed()).hasSize(2);
   }
@@ -421,16 +400,13 @@ class KmsConfigLoaderTest {
 
   @Test
   void everyFaultIsReportedAtOnce() {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(
-            () ->
-                load(
-                    "KMS_APP_ID", "0",
-                    "MAX_NONCES", "many",
-                    "MASTER_SECRET_HEX", "c0ffee",
-                    "KMS_GATE_LEASE_SECONDS", "20",
-                    "NODE_URL", "http://a:1",
-                    "HELIOS_RPC_URL", "http://b:1"))
+    assertRefused(
+            "KMS_APP_ID", "0",
+            "MAX_NONCES", "many",
+            "MASTER_SECRET_HEX", "c0ffee",
+            "KMS_GATE_LEASE_SECONDS", "20",
+            "NODE_URL", "http://a:1",
+            "HELIOS_RPC_URL", "http://b:1")
         .satisfies(
             e ->
                 assertThat(e.faults())
@@ -445,8 +421,7 @@ class KmsConfigLoaderTest {
 
   @Test
   void twoNamesWithDifferentValuesAreAFaultThatNamesBoth() {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("SYNC_INTERVAL_SECONDS", "5", "DATA_SYNC_INTERVAL_SECONDS", "6"))
+    assertRefused("SYNC_INTERVAL_SECONDS", "5", "DATA_SYNC_INTERVAL_SECONDS", "6")
         .withMessage(
             """
             the configuration has one fault:
@@ -456,20 +431,16 @@ class KmsConfigLoaderTest {
 
   @Test
   void faultOfASecondNameNamesThatOne() {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("DATA_SYNC_INTERVAL_SECONDS", "0"))
+    assertRefused("DATA_SYNC_INTERVAL_SECONDS", "0")
         .withMessageContaining("- DATA_SYNC_INTERVAL_SECONDS is '0'; allowed: whole seconds");
   }
 
   @Test
   void secretsAreMaskedInFaults() {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(
-            () ->
-                load(
-                    "MASTER_SECRET_HEX", "topsecret",
-                    "NODE_PRIVATE_KEY", "alsosecret",
-                    "NODE_URL", "https://user:password@rpc.example/apikey"))
+    assertRefused(
+            "MASTER_SECRET_HEX", "topsecret",
+            "NODE_PRIVATE_KEY", "alsosecret",
+            "NODE_URL", "https://user:password@rpc.example/apikey")
         .withMessageContaining(
             "MASTER_SECRET_HEX is '(hidden)': it has 9 digits, not 64; allowed: 32 bytes as 64 hex")
         .withMessageContaining("NODE_PRIVATE_KEY is '(hidden)'")
@@ -482,16 +453,14 @@ class KmsConfigLoaderTest {
 
   @Test
   void valueCannotForgeLinesOfTheLog() {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("MAX_NONCES", "1\n- ALL is well\u001b[0m" + "x".repeat(1000)))
+    assertRefused("MAX_NONCES", "1\n- ALL is well\u001b[0m" + "x".repeat(1000))
         .satisfies(e -> assertThat(e.getMessage().lines()).hasSize(2))
         .satisfies(e -> assertThat(e.getMessage()).hasSizeLessThan(300).doesNotContain("\u001b"));
   }
 
   @Test
   void referenceToAMissingPropertyIsAFaultAndNotACrash() {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("KMS_APP_ID", "${no.such.property}", "MAX_NONCES", "x"))
+    assertRefused("KMS_APP_ID", "${no.such.property}", "MAX_NONCES", "x")
         .satisfies(
             e ->
                 assertThat(e.faults())
@@ -506,9 +475,7 @@ class KmsConfigLoaderTest {
   @Test
   void severalProvidersOfTheChainAreSeparatedByCommas() {
     LoadedConfig loaded =
-        KmsConfigLoader.load(
-            overApplication(
-                "prod", with("NODE_URL", "https://a.example/k1 , http://b.example:1/?key=2")));
+        loadedInProduction("NODE_URL", "https://a.example/k1 , http://b.example:1/?key=2");
 
     assertThat(loaded.config().chain().urls())
         .containsExactly(

@@ -1,8 +1,8 @@
 package io.novakms.config;
 
+import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
@@ -44,75 +44,41 @@ class SettingBoundsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "CHAIN_CONFIRMATIONS, 1001",
-    "CHAIN_MAX_AGE_SECONDS, 86401",
-    "CHAIN_TIMEOUT_SECONDS, 61",
-    "CHAIN_MAX_BATCH_CALLS, 100001",
-    "CHAIN_RESUBMIT_SECONDS, 3601",
-    "REGISTRY_CACHE_TTL_SECONDS, 3601",
-    "TEE_TIMEOUT_SECONDS, 61",
-    "KMS_GATE_LEASE_SECONDS, 86401",
-    "KMS_NODE_TICK_TIMEOUT_SECONDS, 7201",
-    "PEER_CACHE_TTL_SECONDS, 3601",
-    "PEER_CONNECT_TIMEOUT_SECONDS, 61",
-    "PEER_REQUEST_TIMEOUT_SECONDS, 301",
-    "KMS_WRITE_TIMEOUT_MS, 10001",
-    "SYNC_INTERVAL_SECONDS, 86401",
-    "SYNC_BATCH_SIZE, 100001",
-    "MAX_SYNC_PAYLOAD_BYTES, 1073741825",
-    "MAX_APP_STORAGE_BYTES, 1099511627777",
-    "KMS_MAX_STORE_BYTES, 1099511627777",
-    "MAX_KV_VALUE_SIZE_BYTES, 67108865",
-    "TOMBSTONE_RETENTION_MS, 31536000001",
-    "MAX_CLOCK_SKEW_MS, 3600001",
-    "POP_TIMEOUT_SECONDS, 3601",
-    "MAX_NONCES, 1000001",
-    "RATE_LIMIT_PER_MINUTE, 10000001",
-    "NONCE_RATE_LIMIT_PER_MINUTE, 10000001",
-    "PUBLIC_RATE_LIMIT_PER_MINUTE, 10000001",
-    "MAX_REQUEST_BODY_BYTES, 268435457",
-    "KMS_WARM_UP_SECONDS, 61",
-    "KMS_BODY_TIMEOUT_SECONDS, 3601",
-    "KMS_ANSWER_TIMEOUT_SECONDS, 3601",
-    "KMS_REQUEST_MEMORY_BYTES, 1099511627777"
+    "CHAIN_CONFIRMATIONS, -1, 1001",
+    "CHAIN_MAX_AGE_SECONDS, -1, 86401",
+    "CHAIN_TIMEOUT_SECONDS, 0, 61",
+    "CHAIN_MAX_BATCH_CALLS, 0, 100001",
+    "CHAIN_RESUBMIT_SECONDS, 0, 3601",
+    "REGISTRY_CACHE_TTL_SECONDS, 0, 3601",
+    "TEE_TIMEOUT_SECONDS, 0, 61",
+    "KMS_GATE_LEASE_SECONDS, 0, 86401",
+    "KMS_NODE_TICK_TIMEOUT_SECONDS, 0, 7201",
+    "PEER_CACHE_TTL_SECONDS, 0, 3601",
+    "PEER_CONNECT_TIMEOUT_SECONDS, 0, 61",
+    "PEER_REQUEST_TIMEOUT_SECONDS, 0, 301",
+    "KMS_WRITE_TIMEOUT_MS, 0, 10001",
+    "SYNC_INTERVAL_SECONDS, 0, 86401",
+    "SYNC_BATCH_SIZE, 0, 100001",
+    "MAX_SYNC_PAYLOAD_BYTES, 0, 1073741825",
+    "MAX_APP_STORAGE_BYTES, 0, 1099511627777",
+    "KMS_MAX_STORE_BYTES, -1, 1099511627777",
+    "MAX_KV_VALUE_SIZE_BYTES, 0, 67108865",
+    "TOMBSTONE_RETENTION_MS, 0, 31536000001",
+    "MAX_CLOCK_SKEW_MS, -1, 3600001",
+    "POP_TIMEOUT_SECONDS, 0, 3601",
+    "MAX_NONCES, 0, 1000001",
+    "RATE_LIMIT_PER_MINUTE, 0, 10000001",
+    "NONCE_RATE_LIMIT_PER_MINUTE, 0, 10000001",
+    "PUBLIC_RATE_LIMIT_PER_MINUTE, 0, 10000001",
+    "MAX_REQUEST_BODY_BYTES, 0, 268435457",
+    "KMS_WARM_UP_SECONDS, -1, 61",
+    "KMS_BODY_TIMEOUT_SECONDS, 0, 3601",
+    "KMS_ANSWER_TIMEOUT_SECONDS, 0, 3601",
+    "KMS_REQUEST_MEMORY_BYTES, 0, 1099511627777"
   })
-  void numberAboveItsUpperBoundIsRefused(String setting, String value) {
-    assertFault(setting, value);
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "CHAIN_TIMEOUT_SECONDS",
-        "CHAIN_MAX_BATCH_CALLS",
-        "CHAIN_RESUBMIT_SECONDS",
-        "REGISTRY_CACHE_TTL_SECONDS",
-        "TEE_TIMEOUT_SECONDS",
-        "KMS_NODE_TICK_SECONDS",
-        "KMS_GATE_LEASE_SECONDS",
-        "KMS_NODE_TICK_TIMEOUT_SECONDS",
-        "PEER_CACHE_TTL_SECONDS",
-        "PEER_CONNECT_TIMEOUT_SECONDS",
-        "PEER_REQUEST_TIMEOUT_SECONDS",
-        "KMS_WRITE_TIMEOUT_MS",
-        "SYNC_INTERVAL_SECONDS",
-        "SYNC_BATCH_SIZE",
-        "MAX_SYNC_PAYLOAD_BYTES",
-        "MAX_APP_STORAGE_BYTES",
-        "MAX_KV_VALUE_SIZE_BYTES",
-        "TOMBSTONE_RETENTION_MS",
-        "POP_TIMEOUT_SECONDS",
-        "MAX_NONCES",
-        "RATE_LIMIT_PER_MINUTE",
-        "NONCE_RATE_LIMIT_PER_MINUTE",
-        "PUBLIC_RATE_LIMIT_PER_MINUTE",
-        "MAX_REQUEST_BODY_BYTES",
-        "KMS_BODY_TIMEOUT_SECONDS",
-        "KMS_ANSWER_TIMEOUT_SECONDS",
-        "KMS_REQUEST_MEMORY_BYTES"
-      })
-  void limitOfZeroIsRefused(String setting) {
-    assertFault(setting, "0");
+  void numberBeyondItsBoundsIsRefused(String setting, String below, String above) {
+    assertFault(setting, below);
+    assertFault(setting, above);
   }
 
   @Test
@@ -182,8 +148,7 @@ class SettingBoundsTest {
         "0000000000000000000000000000000000000000000000000000000000000000"
       })
   void seedIs32BytesAndNotZero(String value) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("IN_ENCLAVE", "false", "MASTER_SECRET_HEX", value))
+    assertRefused("IN_ENCLAVE", "false", "MASTER_SECRET_HEX", value)
         .withMessageContaining("- MASTER_SECRET_HEX is '(hidden)'");
   }
 
@@ -191,8 +156,7 @@ class SettingBoundsTest {
   @ValueSource(
       strings = {"0000000000000000000000000000000000000000000000000000000000000000", ORDER, "01"})
   void walletKeyLiesBelowTheOrderOfTheGroup(String value) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("IN_ENCLAVE", "false", "NODE_PRIVATE_KEY", value))
+    assertRefused("IN_ENCLAVE", "false", "NODE_PRIVATE_KEY", value)
         .withMessageContaining("- NODE_PRIVATE_KEY is '(hidden)'");
   }
 
@@ -206,8 +170,7 @@ class SettingBoundsTest {
 
   @Test
   void keystoreMustNotBeADirectory(@TempDir Path directory) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("IN_ENCLAVE", "false", "KMS_KEYSTORE_FILE", directory.toString()))
+    assertRefused("IN_ENCLAVE", "false", "KMS_KEYSTORE_FILE", directory.toString())
         .withMessageContaining("allowed: the path of a file, not of a directory");
   }
 
@@ -215,15 +178,13 @@ class SettingBoundsTest {
   void dataDirectoryMustNotBeAFile(@TempDir Path directory) throws IOException {
     Path file = Files.createFile(directory.resolve("file"));
 
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("KMS_DATA_DIR", file.toString()))
+    assertRefused("KMS_DATA_DIR", file.toString())
         .withMessageContaining("allowed: the path of a directory, not of a file");
   }
 
   @Test
   void authoritiesMustBeAFile(@TempDir Path directory) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("KMS_PEER_CA_FILE", directory.toString()))
+    assertRefused("KMS_PEER_CA_FILE", directory.toString())
         .withMessageContaining("a PEM file that this process can read");
   }
 
@@ -256,8 +217,7 @@ class SettingBoundsTest {
   }
 
   private static void assertFault(String setting, String value) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load(setting, value))
+    assertRefused(setting, value)
         .withMessageContaining("- " + setting + " is '")
         .withMessageContaining("the configuration has one fault");
   }

@@ -1,11 +1,14 @@
 package io.novakms.config;
 
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssertAlternative;
 import org.eclipse.microprofile.config.Config;
 
 /** Configurations from maps, as the environment would give them. */
@@ -57,7 +60,22 @@ final class TestConfigs {
 
   /** What the loader makes of what is required and {@code more}. */
   static KmsConfig load(String... more) {
-    return KmsConfigLoader.load(of(with(more))).config();
+    return loaded(more).config();
+  }
+
+  /** As above, with what a start logs. */
+  static LoadedConfig loaded(String... more) {
+    return KmsConfigLoader.load(of(with(more)));
+  }
+
+  /** As above, over the file in the application, under the profile {@code prod}. */
+  static LoadedConfig loadedInProduction(String... more) {
+    return KmsConfigLoader.load(overApplication("prod", with(more)));
+  }
+
+  /** Checks that the loader refuses what is required and {@code more}. */
+  static ThrowableAssertAlternative<ConfigException> assertRefused(String... more) {
+    return assertThatExceptionOfType(ConfigException.class).isThrownBy(() -> load(more));
   }
 
   private static SmallRyeConfigBuilder builder(Map<String, String> settings) {

@@ -1,10 +1,11 @@
 package io.novakms.config;
 
+import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
+import static io.novakms.config.TestConfigs.loaded;
 import static io.novakms.config.TestConfigs.of;
 import static io.novakms.config.TestConfigs.with;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import java.net.URI;
 import java.nio.file.Files;
@@ -59,8 +60,7 @@ class TypedSettingsTest {
       })
   void mistakeInAUrlIsNamedWhileItsKeyIsHidden(String typed, String mistake) {
     assertFault("NODE_URL", typed, mistake);
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("NODE_URL", typed))
+    assertRefused("NODE_URL", typed)
         .satisfies(e -> assertThat(e.getMessage()).doesNotContain("/k", "u:p"));
   }
 
@@ -161,12 +161,8 @@ class TypedSettingsTest {
 
   @Test
   void wrongChecksumOfAnAddressIsReported() {
-    assertThat(KmsConfigLoader.load(of(with("KMS_REGISTRY_ADDRESS", CHECKSUMMED))).warnings())
-        .isEmpty();
-    assertThat(
-            KmsConfigLoader.load(
-                    of(with("KMS_REGISTRY_ADDRESS", CHECKSUMMED.replaceAll("3$", "4"))))
-                .warnings())
+    assertThat(loaded("KMS_REGISTRY_ADDRESS", CHECKSUMMED).warnings()).isEmpty();
+    assertThat(loaded("KMS_REGISTRY_ADDRESS", CHECKSUMMED.replaceAll("3$", "4")).warnings())
         .singleElement()
         .asString()
         .contains("KMS_REGISTRY_ADDRESS", "EIP-55");
@@ -175,11 +171,11 @@ class TypedSettingsTest {
   @ParameterizedTest
   @ValueSource(strings = {"production", "PROD", "test,Production"})
   void profileThatIsAlmostProdIsReported(String profile) {
-    assertThat(KmsConfigLoader.load(of(with("mp.config.profile", profile))).warnings())
+    assertThat(loaded("mp.config.profile", profile).warnings())
         .singleElement()
         .asString()
         .contains("is `prod` meant?");
-    assertThat(KmsConfigLoader.load(of(with("mp.config.profile", "prod"))).warnings()).isEmpty();
+    assertThat(loaded("mp.config.profile", "prod").warnings()).isEmpty();
   }
 
   @ParameterizedTest
@@ -190,8 +186,7 @@ class TypedSettingsTest {
     "KMS_DATA_DIR, '${LOOP}', lead back to themselves"
   })
   void referenceThatLeadsNowhereIsRefused(String setting, String typed, String mistake) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("IN_ENCLAVE", "false", setting, typed, "LOOP", "${LOOP}"))
+    assertRefused("IN_ENCLAVE", "false", setting, typed, "LOOP", "${LOOP}")
         .withMessageContaining("- " + setting + " is '(hidden)'")
         .withMessageContaining(mistake)
         .withMessageNotContaining("word}");
@@ -229,8 +224,7 @@ class TypedSettingsTest {
                 .tee()
                 .keystorePassword())
         .contains(new SensitiveText(" correct horse "));
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("IN_ENCLAVE", "false", "KMS_KEYSTORE_PASSWORD", "gr\u00fcn"))
+    assertRefused("IN_ENCLAVE", "false", "KMS_KEYSTORE_PASSWORD", "gr\u00fcn")
         .withMessageContaining("- KMS_KEYSTORE_PASSWORD is '(hidden)': it has a character, such as")
         .withMessageNotContaining("gr\u00fcn");
   }
@@ -314,8 +308,7 @@ class TypedSettingsTest {
                 .sync()
                 .interval())
         .hasMinutes(2);
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load("SYNC_INTERVAL_SECONDS", "120", "DATA_SYNC_INTERVAL_SECONDS", "3m"))
+    assertRefused("SYNC_INTERVAL_SECONDS", "120", "DATA_SYNC_INTERVAL_SECONDS", "3m")
         .withMessageContaining("they are two names of one setting");
   }
 
@@ -333,8 +326,7 @@ class TypedSettingsTest {
         .asString()
         .contains("KMS_KEYSTORE_FILE is " + here, "an update of the server may replace");
 
-    assertThat(KmsConfigLoader.load(of(with())).effective())
-        .noneMatch(line -> line.contains("KMS_KEYSTORE_FILE is"));
+    assertThat(loaded().effective()).noneMatch(line -> line.contains("KMS_KEYSTORE_FILE is"));
   }
 
   /** What editors, shells and Windows leave around a value changes none. */
@@ -370,8 +362,7 @@ class TypedSettingsTest {
   }
 
   private static void assertFault(String setting, String typed, String mistake) {
-    assertThatExceptionOfType(ConfigException.class)
-        .isThrownBy(() -> load(setting, typed))
+    assertRefused(setting, typed)
         .withMessageContaining("- " + setting + " is '")
         .withMessageContaining(mistake);
   }

@@ -1,7 +1,6 @@
 package io.novakms.config;
 
-import static io.novakms.config.TestConfigs.of;
-import static io.novakms.config.TestConfigs.with;
+import static io.novakms.config.TestConfigs.loaded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -91,6 +90,6 @@ class UnknownSettingsTest {
   }
 
   private static List<String> warnings(String... settings) {
-    return KmsConfigLoader.load(of(with(settings))).warnings();
+    return loaded(settings).warnings();
   }
 }
