@@ -1,13 +1,12 @@
 package io.novakms.auth;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -112,10 +111,7 @@ class BindingTest {
   void boundThatDoesNotFitIsRefused(String bound, Kind kind, String message) throws Exception {
     JsonNode read = json(bound);
 
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> binding.requireFits(read, NOW, WITHIN))
-        .withMessage(message)
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(kind));
+    assertRefusedAs(kind, () -> binding.requireFits(read, NOW, WITHIN)).hasMessage(message);
   }
 
   private static JsonNode json(String text) throws Exception {

@@ -1,14 +1,14 @@
 package io.novakms.auth;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.KmsException;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
-import org.assertj.core.api.ThrowableAssertAlternative;
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,7 +59,7 @@ class CallerAuthenticationTest {
   @Test
   void headersOfAnAppAreNoneOfAPeer() {
     assertUnauthorized(production, CallerKind.PEER, headers(CallerKind.APP))
-        .withMessageContaining("x-kms-signature is missing");
+        .hasMessageContaining("x-kms-signature is missing");
   }
 
   @ParameterizedTest
@@ -71,13 +71,13 @@ class CallerAuthenticationTest {
     Map<String, String> headers = headers(kind);
     headers.remove(header);
 
-    assertUnauthorized(production, kind, headers).withMessageContaining(header + " is missing");
+    assertUnauthorized(production, kind, headers).hasMessageContaining(header + " is missing");
   }
 
   @Test
   void developmentIdentityIsWorthNothingInProduction() {
     assertUnauthorized(production, CallerKind.APP, devHeader(ALICE.wallet().toString()))
-        .withMessageContaining("x-app-signature is missing");
+        .hasMessageContaining("x-app-signature is missing");
   }
 
   @Test
@@ -108,7 +108,7 @@ class CallerAuthenticationTest {
   @ValueSource(strings = {"", "alice", "0x00"})
   void developmentIdentityIsAWallet(String text) {
     assertUnauthorized(development, CallerKind.APP, devHeader(text))
-        .withMessage("x-tee-wallet must be an address in hex");
+        .hasMessage("x-tee-wallet must be an address in hex");
   }
 
   @Test
@@ -136,10 +136,9 @@ class CallerAuthenticationTest {
     return new HashMap<>(Map.of(CallerAuthentication.DEV_HEADER, wallet));
   }
 
-  private static ThrowableAssertAlternative<KmsException> assertUnauthorized(
+  private static AbstractThrowableAssert<?, ?> assertUnauthorized(
       CallerAuthentication authentication, CallerKind kind, Map<String, String> headers) {
-    return assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> authentication.authenticate(kind, headers::get))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED));
+    return assertRefusedAs(
+        KmsException.Kind.UNAUTHORIZED, () -> authentication.authenticate(kind, headers::get));
   }
 }

@@ -19,4 +19,18 @@ final class Clients {
   static ClientAddress client(int number) {
     return client("10." + (number >> 16 & 255) + "." + (number >> 8 & 255) + "." + (number & 255));
   }
+
+  /** How many of {@code requests} pass {@code check}. */
+  static int passed(int requests, Runnable check) {
+    int passed = 0;
+    for (int i = 0; i < requests; i++) {
+      try {
+        check.run();
+        passed++;
+      } catch (RateLimitedException e) {
+        // Counted by not counting.
+      }
+    }
+    return passed;
+  }
 }

@@ -1,7 +1,7 @@
 package io.novakms.auth;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.KmsException;
 import java.util.HashMap;
@@ -54,9 +54,8 @@ class CredentialsTest {
   }
 
   private static void assertRefused(Map<String, String> headers, String named) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> Credentials.read(CallerKind.APP, headers::get))
-        .withMessage("the header " + named + " is missing: sign a nonce of GET /nonce")
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED));
+    assertRefusedAs(
+            KmsException.Kind.UNAUTHORIZED, () -> Credentials.read(CallerKind.APP, headers::get))
+        .hasMessage("the header " + named + " is missing: sign a nonce of GET /nonce");
   }
 }

@@ -2,22 +2,17 @@ package io.novakms.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.crypto.Parallel;
 import io.novakms.testing.ManualTicker;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -30,15 +25,6 @@ class NoncePoolTest {
   private final ManualTicker ticker = new ManualTicker();
   private final NoncePool<String> pool = new NoncePool<>(10, 10, VALID, ticker);
   private long issued;
-
-  @Test
-  void nonceIsTakenOnce() {
-    Nonce nonce = add("owner");
-
-    assertThat(take(nonce)).isTrue();
-    assertThat(take(nonce)).isFalse();
-    assertThat(pool.size()).isZero();
-  }
 
   @Test
   void unknownNonceIsNotTaken() {
@@ -61,13 +47,15 @@ class NoncePoolTest {
   }
 
   @Test
-  void lookingDoesNotTake() {
+  void nonceIsTakenOnceAndLookingDoesNotTake() {
     Nonce nonce = add("owner");
 
     assertThat(contains(nonce)).isTrue();
     assertThat(contains(nonce)).isTrue();
     assertThat(take(nonce)).isTrue();
     assertThat(contains(nonce)).isFalse();
+    assertThat(take(nonce)).isFalse();
+    assertThat(pool.size()).isZero();
   }
 
   @Test
@@ -221,56 +209,30 @@ class NoncePoolTest {
 
   @Test
   void ofManyWhoTakeAtOnceOneGetsIt() throws Exception {
-    int threads = 8;
-    ExecutorService executor = Executors.newFixedThreadPool(threads);
-    try {
-      for (int round = 0; round < 200; round++) {
-        Nonce nonce = add("owner");
-        CyclicBarrier together = new CyclicBarrier(threads);
-        Callable<Boolean> taker =
-            () -> {
-              together.await();
-              return take(nonce);
-            };
-        int taken = 0;
-        for (Future<Boolean> result : executor.invokeAll(Collections.nCopies(threads, taker))) {
-          taken += result.get() ? 1 : 0;
-        }
-        assertThat(taken).isEqualTo(1);
-      }
-    } finally {
-      executor.shutdownNow();
+    for (int round = 0; round < 200; round++) {
+      Nonce nonce = add("owner");
+      assertThat(Parallel.once(() -> take(nonce))).containsOnlyOnce(true);
     }
   }
 
   @Test
   void threadsThatAddAndTakeLoseNothing() throws Exception {
-    int threads = 4;
     int rounds = 5_000;
-    NoncePool<Integer> busy = new NoncePool<>(threads * rounds, rounds, VALID, ticker);
-    ExecutorService executor = Executors.newFixedThreadPool(threads);
-    try {
-      Set<Future<Integer>> results = new HashSet<>();
-      for (int thread = 0; thread < threads; thread++) {
-        int owner = thread;
-        results.add(
-            executor.submit(
-                () -> {
-                  int taken = 0;
-                  for (int i = 0; i < rounds; i++) {
-                    busy.add(new Nonce(owner, i), owner);
-                    taken += busy.take(new Nonce(owner, i), o -> o == owner) ? 1 : 0;
-                  }
-                  return taken;
-                }));
-      }
-      for (Future<Integer> result : results) {
-        assertThat(result.get()).isEqualTo(rounds);
-      }
-      assertThat(busy.size()).isZero();
-    } finally {
-      executor.shutdownNow();
-    }
+    NoncePool<Integer> busy = new NoncePool<>(Parallel.THREADS * rounds, rounds, VALID, ticker);
+    AtomicInteger owners = new AtomicInteger();
+    Callable<Integer> addAndTake =
+        () -> {
+          int owner = owners.getAndIncrement();
+          int taken = 0;
+          for (int i = 0; i < rounds; i++) {
+            busy.add(new Nonce(owner, i), owner);
+            taken += busy.take(new Nonce(owner, i), o -> o == owner) ? 1 : 0;
+          }
+          return taken;
+        };
+
+    assertThat(Parallel.once(addAndTake)).containsOnly(rounds);
+    assertThat(busy.size()).isZero();
   }
 
   private Nonce add(String owner) {

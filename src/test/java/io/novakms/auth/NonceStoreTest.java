@@ -2,6 +2,7 @@ package io.novakms.auth;
 
 import static io.novakms.auth.Clients.client;
 import static io.novakms.auth.Clients.shared;
+import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.Wallet;
@@ -15,6 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NonceStoreTest {
   private static final Duration VALID = Duration.ofSeconds(120);
@@ -74,31 +77,17 @@ class NonceStoreTest {
     assertThat(use(next, CallerKind.APP, ALICE)).isFalse();
   }
 
-  @Test
-  void floodFromOneAddressLeavesTheNoncesOfOthers() {
-    String victim = store.issue(client("192.0.2.1"));
+  /** All addresses of an IPv6 network, and all networks of a site, count as one client. */
+  @ParameterizedTest
+  @CsvSource({
+    "192.0.2.1, 203.0.113.9",
+    "2001:db8:1::1, 2001:db8:666:0:%x::1",
+    "2001:db8:1::1, 2001:db8:666:%x::1"
+  })
+  void floodFromOneClientLeavesTheNoncesOfOthers(String other, String flooding) {
+    String victim = store.issue(client(other));
     for (int i = 0; i < 10_000; i++) {
-      store.issue(client("203.0.113.9"));
-    }
-
-    assertThat(use(victim, CallerKind.APP, ALICE)).isTrue();
-  }
-
-  @Test
-  void floodFromAllOfAnIpv6NetworkCountsAsOneClient() {
-    String victim = store.issue(client("2001:db8:1::1"));
-    for (int i = 0; i < 10_000; i++) {
-      store.issue(client("2001:db8:666:0:" + Integer.toHexString(i) + "::1"));
-    }
-
-    assertThat(use(victim, CallerKind.APP, ALICE)).isTrue();
-  }
-
-  @Test
-  void floodFromAllNetworksOfAnIpv6SiteCountsAsOneClient() {
-    String victim = store.issue(client("2001:db8:1::1"));
-    for (int i = 0; i < 10_000; i++) {
-      store.issue(client("2001:db8:666:" + Integer.toHexString(i) + "::1"));
+      store.issue(client(flooding.formatted(i)));
     }
 
     assertThat(use(victim, CallerKind.APP, ALICE)).isTrue();
@@ -200,9 +189,5 @@ class NonceStoreTest {
 
   private static Proof proof(CallerKind kind, Wallet wallet) {
     return new Proof(kind, wallet, "0x00");
-  }
-
-  private static Wallet wallet(int number) {
-    return new Wallet(String.format("0x%040x", number));
   }
 }

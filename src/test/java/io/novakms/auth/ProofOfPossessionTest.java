@@ -1,24 +1,20 @@
 package io.novakms.auth;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.novakms.crypto.Parallel;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.KmsException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import org.assertj.core.api.ThrowableAssertAlternative;
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,69 +42,49 @@ class ProofOfPossessionTest {
 
   @Test
   void walletNeedNotBeSent() {
-    Credentials credentials = withWallet(node.sign(CallerKind.APP, ALICE, node.nonce()), null);
+    Credentials credentials = withWallet(ofAlice(node.nonce()), null);
 
-    assertThat(node.proofs.verify(CallerKind.APP, credentials).wallet()).isEqualTo(ALICE.wallet());
+    assertThat(verify(credentials).wallet()).isEqualTo(ALICE.wallet());
   }
 
   @Test
   void walletMayBeSentInAnyForm() {
     String bare = ALICE.wallet().toString().substring(2).toUpperCase(Locale.ROOT);
-    Credentials credentials = withWallet(node.sign(CallerKind.APP, ALICE, node.nonce()), bare);
+    Credentials credentials = withWallet(ofAlice(node.nonce()), bare);
 
-    assertThat(node.proofs.verify(CallerKind.APP, credentials)).isNotNull();
+    assertThat(verify(credentials)).isNotNull();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "0x", "0x00", "alice", "0x2c2b275ead562aa93bf85cb657aff4e376fef26d"})
   void walletOfAnotherCallerIsRefusedAndUsesNothingUp(String wallet) {
-    Credentials good = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials good = ofAlice(node.nonce());
 
-    assertRefused(withWallet(good, wallet)).withMessageStartingWith(NOT_PROVEN);
-    assertThat(node.proofs.verify(CallerKind.APP, good)).isNotNull();
+    assertRefused(withWallet(good, wallet)).hasMessageStartingWith(NOT_PROVEN);
+    assertThat(verify(good)).isNotNull();
   }
 
   @Test
   void replayIsRefused() {
-    Credentials credentials = node.sign(CallerKind.APP, ALICE, node.nonce());
-    node.proofs.verify(CallerKind.APP, credentials);
+    Credentials credentials = ofAlice(node.nonce());
+    verify(credentials);
 
-    assertRefused(credentials).withMessageStartingWith(NOT_PROVEN);
+    assertRefused(credentials).hasMessageStartingWith(NOT_PROVEN);
   }
 
   @Test
   void nonceServesOneCallerOnly() {
     String nonce = node.nonce();
-    node.proofs.verify(CallerKind.APP, node.sign(CallerKind.APP, ALICE, nonce));
+    verify(ofAlice(nonce));
 
-    assertRefused(node.sign(CallerKind.APP, MALLORY, nonce)).withMessageStartingWith(NOT_PROVEN);
+    assertRefused(node.sign(CallerKind.APP, MALLORY, nonce)).hasMessageStartingWith(NOT_PROVEN);
   }
 
   @Test
   void ofManyRequestsWithOneNonceAtOnceOnePasses() throws Exception {
-    int threads = 8;
-    ExecutorService executor = Executors.newFixedThreadPool(threads);
-    try {
-      for (int round = 0; round < 20; round++) {
-        Credentials credentials = node.sign(CallerKind.APP, ALICE, node.nonce());
-        CyclicBarrier together = new CyclicBarrier(threads);
-        Callable<Boolean> request =
-            () -> {
-              together.await();
-              try {
-                return node.proofs.verify(CallerKind.APP, credentials) != null;
-              } catch (KmsException e) {
-                return false;
-              }
-            };
-        int passed = 0;
-        for (Future<Boolean> result : executor.invokeAll(Collections.nCopies(threads, request))) {
-          passed += result.get() ? 1 : 0;
-        }
-        assertThat(passed).isEqualTo(1);
-      }
-    } finally {
-      executor.shutdownNow();
+    for (int round = 0; round < 20; round++) {
+      Credentials credentials = ofAlice(node.nonce());
+      assertThat(Parallel.once(() -> passes(credentials))).containsOnlyOnce(true);
     }
   }
 
@@ -116,16 +92,15 @@ class ProofOfPossessionTest {
   void nonceThatThisNodeDidNotIssueIsRefused() {
     TestNode other = new TestNode(node.wallet, NOW);
 
-    assertRefused(node.sign(CallerKind.APP, ALICE, other.nonce()))
-        .withMessageStartingWith(NOT_PROVEN);
+    assertRefused(ofAlice(other.nonce())).hasMessageStartingWith(NOT_PROVEN);
   }
 
   @Test
   void nonceIsRefusedOnceItHasExpired() {
-    Credentials credentials = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials credentials = ofAlice(node.nonce());
     node.ticker.advance(TestNode.TIMEOUT.plusNanos(1));
 
-    assertRefused(credentials).withMessageStartingWith(NOT_PROVEN);
+    assertRefused(credentials).hasMessageStartingWith(NOT_PROVEN);
   }
 
   @Test
@@ -133,14 +108,13 @@ class ProofOfPossessionTest {
     TestNode recipient = new TestNode(TestNode.key(4).wallet(), NOW);
     String nonce = node.nonce();
 
-    assertRefused(recipient.sign(CallerKind.APP, ALICE, nonce)).withMessageStartingWith(NOT_PROVEN);
-    assertThat(node.proofs.verify(CallerKind.APP, node.sign(CallerKind.APP, ALICE, nonce)))
-        .isNotNull();
+    assertRefused(recipient.sign(CallerKind.APP, ALICE, nonce)).hasMessageStartingWith(NOT_PROVEN);
+    assertThat(verify(ofAlice(nonce))).isNotNull();
   }
 
   @Test
   void headersSwappedBetweenRequestsAreRefused() {
-    Credentials one = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials one = ofAlice(node.nonce());
     node.setTime(NOW.plusSeconds(1));
     Credentials other = node.sign(CallerKind.APP, MALLORY, node.nonce());
 
@@ -148,34 +122,32 @@ class ProofOfPossessionTest {
     assertRefused(new Credentials(one.signature(), one.nonce(), other.timestamp(), one.wallet()));
     assertRefused(new Credentials(one.signature(), one.nonce(), one.timestamp(), other.wallet()));
     assertRefused(new Credentials(other.signature(), one.nonce(), one.timestamp(), one.wallet()));
-    assertThat(node.proofs.verify(CallerKind.APP, one)).isNotNull();
-    assertThat(node.proofs.verify(CallerKind.APP, other)).isNotNull();
+    assertThat(verify(one)).isNotNull();
+    assertThat(verify(other)).isNotNull();
   }
 
   @Test
   void signatureOverSwappedHeadersSpeaksForNoKnownWallet() {
-    Credentials one = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials one = ofAlice(node.nonce());
     Credentials swapped =
         new Credentials(one.signature(), node.nonce(), one.timestamp(), Optional.empty());
 
     // Without a wallet to compare with, it has some signer: but not the one whose signature it was.
-    assertThat(node.proofs.verify(CallerKind.APP, swapped).wallet()).isNotEqualTo(ALICE.wallet());
-    assertThat(node.proofs.verify(CallerKind.APP, one).wallet()).isEqualTo(ALICE.wallet());
+    assertThat(verify(swapped).wallet()).isNotEqualTo(ALICE.wallet());
+    assertThat(verify(one).wallet()).isEqualTo(ALICE.wallet());
   }
 
   @Test
   void nextNonceOfAnotherCallerIsRefusedAndStaysValid() {
-    Proof alice =
-        node.proofs.verify(CallerKind.APP, node.sign(CallerKind.APP, ALICE, node.nonce()));
+    Proof alice = verify(ofAlice(node.nonce()));
     String next = node.nonces.issueNext(alice);
 
-    assertRefused(node.sign(CallerKind.APP, MALLORY, next)).withMessageStartingWith(NOT_PROVEN);
+    assertRefused(node.sign(CallerKind.APP, MALLORY, next)).hasMessageStartingWith(NOT_PROVEN);
     assertRefused(withWallet(node.sign(CallerKind.APP, MALLORY, next), null));
     assertThatExceptionOfType(KmsException.class)
         .isThrownBy(
             () -> node.proofs.verify(CallerKind.PEER, node.sign(CallerKind.PEER, ALICE, next)));
-    assertThat(node.proofs.verify(CallerKind.APP, node.sign(CallerKind.APP, ALICE, next)))
-        .isNotNull();
+    assertThat(verify(ofAlice(next))).isNotNull();
   }
 
   @ParameterizedTest
@@ -183,10 +155,7 @@ class ProofOfPossessionTest {
   void timeWithinTheTimeoutIsAccepted(long offset) {
     String timestamp = Long.toString(NOW.getEpochSecond() + offset);
 
-    assertThat(
-            node.proofs.verify(
-                CallerKind.APP, node.sign(CallerKind.APP, ALICE, node.nonce(), timestamp)))
-        .isNotNull();
+    assertThat(verify(node.sign(CallerKind.APP, ALICE, node.nonce(), timestamp))).isNotNull();
   }
 
   @ParameterizedTest
@@ -196,17 +165,16 @@ class ProofOfPossessionTest {
     String timestamp = Long.toString(NOW.getEpochSecond() + offset);
 
     assertRefused(node.sign(CallerKind.APP, ALICE, nonce, timestamp))
-        .withMessageContaining(
+        .hasMessageContaining(
             "x-app-timestamp is %d seconds %s this node's clock, which says 1767225600",
             Math.abs(offset), offset > 0 ? "ahead of" : "behind")
-        .withMessageContaining("at most 120 are allowed");
-    assertThat(node.proofs.verify(CallerKind.APP, node.sign(CallerKind.APP, ALICE, nonce)))
-        .isNotNull();
+        .hasMessageContaining("at most 120 are allowed");
+    assertThat(verify(ofAlice(nonce))).isNotNull();
   }
 
   @Test
   void fractionOfASecondBeyondTheTimeoutIsRefused() {
-    Credentials credentials = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials credentials = ofAlice(node.nonce());
     node.setTime(NOW.plus(TestNode.TIMEOUT).plus(Duration.ofMillis(1)));
 
     assertRefused(credentials);
@@ -253,8 +221,7 @@ class ProofOfPossessionTest {
         "000102030405060708090a0b0c0d0e0f"
       })
   void nonceOfAnotherLengthIsRefused(String nonce) {
-    assertRefused(node.sign(CallerKind.APP, ALICE, nonce))
-        .withMessage("x-app-nonce must be a nonce of GET /nonce as sent");
+    assertRefused(ofAlice(nonce)).hasMessage("x-app-nonce must be a nonce of GET /nonce as sent");
   }
 
   @Test
@@ -265,38 +232,37 @@ class ProofOfPossessionTest {
     String otherTail = nonce.replace("w==", "x==");
 
     for (String spelling : Set.of(unpadded, urlSafe, otherTail)) {
-      assertRefused(node.sign(CallerKind.APP, ALICE, spelling));
+      assertRefused(ofAlice(spelling));
     }
-    assertThat(node.proofs.verify(CallerKind.APP, node.sign(CallerKind.APP, ALICE, nonce)))
-        .isNotNull();
+    assertThat(verify(ofAlice(nonce))).isNotNull();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "0x", "0xzz", "0x00", "signature"})
   void malformedSignatureIsRefusedAndUsesNothingUp(String signature) {
-    Credentials good = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials good = ofAlice(node.nonce());
 
     assertRefused(new Credentials(signature, good.nonce(), good.timestamp(), good.wallet()))
-        .withMessageContaining("x-app-signature must be 65 bytes");
-    assertThat(node.proofs.verify(CallerKind.APP, good)).isNotNull();
+        .hasMessageContaining("x-app-signature must be 65 bytes");
+    assertThat(verify(good)).isNotNull();
   }
 
   @Test
   void signatureWithoutASignerIsRefusedLikeAnyOther() {
     // r = 5 is not the x of any point on the curve.
     String noPoint = "0x" + String.format("%064x", 5) + String.format("%064x", 1) + "1b";
-    Credentials good = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials good = ofAlice(node.nonce());
 
     assertRefused(new Credentials(noPoint, good.nonce(), good.timestamp(), Optional.empty()))
-        .withMessageStartingWith(NOT_PROVEN);
-    assertThat(node.proofs.verify(CallerKind.APP, good)).isNotNull();
+        .hasMessageStartingWith(NOT_PROVEN);
+    assertThat(verify(good)).isNotNull();
   }
 
   @Test
   void answersDoNotTellWhetherANonceExists() {
     Set<String> messages = new HashSet<>();
-    Credentials used = node.sign(CallerKind.APP, ALICE, node.nonce());
-    Proof alice = node.proofs.verify(CallerKind.APP, used);
+    Credentials used = ofAlice(node.nonce());
+    Proof alice = verify(used);
     String unknown = new TestNode(node.wallet, NOW).nonce();
     String unused = node.nonce();
     String next = node.nonces.issueNext(alice);
@@ -312,7 +278,7 @@ class ProofOfPossessionTest {
 
   private String refusal(Credentials credentials) {
     try {
-      node.proofs.verify(CallerKind.APP, credentials);
+      verify(credentials);
     } catch (KmsException e) {
       return e.kind() + " " + e.code() + " " + e.getMessage();
     }
@@ -321,26 +287,38 @@ class ProofOfPossessionTest {
 
   @Test
   void refusalTellsApartForWhatItWas() {
-    Credentials good = node.sign(CallerKind.APP, ALICE, node.nonce());
+    Credentials good = ofAlice(node.nonce());
 
-    assertThat(flaw(node.sign(CallerKind.APP, ALICE, "no nonce")))
-        .isEqualTo(UnprovenException.Flaw.MALFORMED);
+    assertThat(flaw(ofAlice("no nonce"))).isEqualTo(UnprovenException.Flaw.MALFORMED);
     assertThat(flaw(node.sign(CallerKind.APP, ALICE, node.nonce(), "1000000000")))
         .isEqualTo(UnprovenException.Flaw.WRONG_TIME);
     assertThat(flaw(withWallet(good, "no wallet"))).isEqualTo(UnprovenException.Flaw.NOT_PROVEN);
   }
 
+  private Credentials ofAlice(String nonce) {
+    return node.sign(CallerKind.APP, ALICE, nonce);
+  }
+
+  private Proof verify(Credentials credentials) {
+    return node.proofs.verify(CallerKind.APP, credentials);
+  }
+
+  private boolean passes(Credentials credentials) {
+    try {
+      return verify(credentials) != null;
+    } catch (KmsException e) {
+      return false;
+    }
+  }
+
   private UnprovenException.Flaw flaw(Credentials credentials) {
     UnprovenException refusal =
-        catchThrowableOfType(
-            UnprovenException.class, () -> node.proofs.verify(CallerKind.APP, credentials));
+        catchThrowableOfType(UnprovenException.class, () -> verify(credentials));
     return refusal.flaw();
   }
 
-  private ThrowableAssertAlternative<KmsException> assertRefused(Credentials credentials) {
-    return assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> node.proofs.verify(CallerKind.APP, credentials))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED));
+  private AbstractThrowableAssert<?, ?> assertRefused(Credentials credentials) {
+    return assertRefusedAs(KmsException.Kind.UNAUTHORIZED, () -> verify(credentials));
   }
 
   private static Credentials withWallet(Credentials credentials, String wallet) {

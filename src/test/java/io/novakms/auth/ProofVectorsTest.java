@@ -1,18 +1,19 @@
 package io.novakms.auth;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.Vectors;
 import io.novakms.crypto.Eip191;
+import io.novakms.crypto.Flip;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.tee.Tee;
 import io.novakms.testing.FakeTee;
-import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -67,7 +68,7 @@ class ProofVectorsTest {
             Hex.encode(signature),
             Hex.encode(signature).toUpperCase(Locale.ROOT),
             Hex.encodePrefixed(ethereum),
-            Hex.encodePrefixed(twin(signature)))
+            Hex.encodePrefixed(Flip.twinOf(signature)))
         .forEach(
             form -> {
               Proof proof = node(vector).proofs.verify(kind(vector), withSignature(vector, form));
@@ -81,7 +82,8 @@ class ProofVectorsTest {
     TestNode node = node(vector);
     byte[] signature = Hex.decode(vector.get("signature").asText());
     for (int bit = 0; bit < 8 * signature.length; bit++) {
-      assertRefused(node, vector, withSignature(vector, Hex.encodePrefixed(flip(signature, bit))));
+      assertRefused(
+          node, vector, withSignature(vector, Hex.encodePrefixed(Flip.oneBitOf(signature, bit))));
     }
 
     assertThat(node.proofs.verify(kind(vector), credentials(vector))).isNotNull();
@@ -95,7 +97,7 @@ class ProofVectorsTest {
     for (int bit = 0; bit < 8 * signature.length; bit++) {
       Credentials flipped =
           new Credentials(
-              Hex.encodePrefixed(flip(signature, bit)),
+              Hex.encodePrefixed(Flip.oneBitOf(signature, bit)),
               vector.get("nonce").asText(),
               vector.get("timestamp").asText(),
               Optional.empty());
@@ -205,26 +207,8 @@ class ProofVectorsTest {
   }
 
   private static void assertRefused(TestNode node, JsonNode vector, Credentials credentials) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> node.proofs.verify(kind(vector), credentials))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED));
-  }
-
-  /** The other signature of the same text by the same key: n - s, and the other point. */
-  private static byte[] twin(byte[] signature) {
-    BigInteger order =
-        new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141", 16);
-    byte[] twin = signature.clone();
-    byte[] upper = order.subtract(new BigInteger(1, signature, 32, 32)).toByteArray();
-    System.arraycopy(upper, upper.length - 32, twin, 32, 32);
-    twin[64] ^= 1;
-    return twin;
-  }
-
-  private static byte[] flip(byte[] bytes, int bit) {
-    byte[] flipped = bytes.clone();
-    flipped[bit / 8] ^= (byte) (1 << bit % 8);
-    return flipped;
+    assertRefusedAs(
+        KmsException.Kind.UNAUTHORIZED, () -> node.proofs.verify(kind(vector), credentials));
   }
 
   private static String flip(String text, int bit) {

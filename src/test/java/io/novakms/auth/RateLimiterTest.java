@@ -117,15 +117,6 @@ class RateLimiterTest {
   }
 
   private int passed(String address, int requests) {
-    int passed = 0;
-    for (int i = 0; i < requests; i++) {
-      try {
-        limiter.check(client(address));
-        passed++;
-      } catch (RateLimitedException e) {
-        // Counted by not counting.
-      }
-    }
-    return passed;
+    return Clients.passed(requests, () -> limiter.check(client(address)));
   }
 }

@@ -1,7 +1,9 @@
 package io.novakms.auth;
 
 import static io.novakms.auth.Clients.client;
+import static io.novakms.auth.Clients.passed;
 import static io.novakms.auth.Clients.shared;
+import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.Wallet;
@@ -63,22 +65,5 @@ class RateLimitsTest {
     ticker.advance(Duration.ofHours(2));
 
     assertThat(limits.known().contains(wallet(1))).isFalse();
-  }
-
-  private static Wallet wallet(int number) {
-    return new Wallet(String.format("0x%040x", number));
-  }
-
-  private static int passed(int requests, Runnable check) {
-    int passed = 0;
-    for (int i = 0; i < requests; i++) {
-      try {
-        check.run();
-        passed++;
-      } catch (RateLimitedException e) {
-        // Counted by not counting.
-      }
-    }
-    return passed;
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -70,9 +71,7 @@ class CanonicalJsonTest {
   @ParameterizedTest
   @ValueSource(strings = {"1.5", "1.0", "1e2", "-0.0", "[{\"a\":0.1}]"})
   void fractionsAreRefused(String json) {
-    assertThatThrownBy(() -> canonical(json))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.BAD_REQUEST));
+    assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> canonical(json));
   }
 
   @ParameterizedTest

@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,7 +36,14 @@ class CryptoProvidersTest {
 
   @ParameterizedTest
   @MethodSource("failures")
-  void bouncyCastleStandsInForWhatDoesNotLoad(Callable<Object> failing) {
+  void bouncyCastleStandsInForWhatDoesNotLoad(Throwable failure) {
+    Callable<Object> failing =
+        () -> {
+          if (failure instanceof Error error) {
+            throw error;
+          }
+          throw (Exception) failure;
+        };
     CryptoProviders providers =
         CryptoProviders.choose(() -> (Provider) failing.call(), () -> (Secp256k1) failing.call());
 
@@ -46,38 +52,14 @@ class CryptoProvidersTest {
     assertThat(WalletKey.generate(providers).wallet()).isNotNull();
   }
 
-  static Stream<Named<Callable<Object>>> failures() {
+  static Stream<Throwable> failures() {
     return Stream.of(
-        Named.of(
-            "the library is missing",
-            () -> {
-              throw new UnsatisfiedLinkError("no such library in java.library.path");
-            }),
-        Named.of(
-            "another class loader has it",
-            () -> {
-              throw new UnsatisfiedLinkError("already loaded in another classloader");
-            }),
-        Named.of(
-            "the classes are missing",
-            () -> {
-              throw new NoClassDefFoundError("fr/acinq/secp256k1/Secp256k1");
-            }),
-        Named.of(
-            "its initialisation fails",
-            () -> {
-              throw new ExceptionInInitializerError(new NullPointerException());
-            }),
-        Named.of(
-            "its self-test fails",
-            () -> {
-              throw new IllegalStateException("unhealthy");
-            }),
-        Named.of(
-            "it lacks an algorithm",
-            () -> {
-              throw new GeneralSecurityException("no ECDH");
-            }));
+        new UnsatisfiedLinkError("no such library in java.library.path"),
+        new UnsatisfiedLinkError("already loaded in another classloader"),
+        new NoClassDefFoundError("fr/acinq/secp256k1/Secp256k1"),
+        new ExceptionInInitializerError(new NullPointerException()),
+        new IllegalStateException("its self-test fails"),
+        new GeneralSecurityException("no ECDH"));
   }
 
   @Test

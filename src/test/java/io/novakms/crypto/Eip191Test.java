@@ -1,7 +1,7 @@
 package io.novakms.crypto;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
@@ -191,10 +191,7 @@ class Eip191Test {
   }
 
   private void assertRefused(String malformed) {
-    assertThatThrownBy(() -> eip191.recover(MESSAGE, malformed))
-        .isInstanceOfSatisfying(
-            KmsException.class,
-            e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED));
+    assertRefusedAs(KmsException.Kind.UNAUTHORIZED, () -> eip191.recover(MESSAGE, malformed));
   }
 
   private static String encoded(BigInteger r, BigInteger s, byte v) {

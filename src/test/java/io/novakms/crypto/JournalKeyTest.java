@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.AppId;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class JournalKeyTest {
@@ -14,7 +13,7 @@ class JournalKeyTest {
   private static final byte[] NONCE = new byte[FileCipher.NONCE_BYTES];
 
   private final CryptoProviders providers = CryptoProviders.portable();
-  private final KeyDerivation keys = secret(1).keys();
+  private final KeyDerivation keys = Providers.secret(1, providers).keys();
 
   @Test
   void fileKeyIsTheSecondStepOfHkdfUnderTheJournalKey() {
@@ -30,7 +29,7 @@ class JournalKeyTest {
     byte[] sealed = sealed(HEADER);
     assertThat(keys.journalKey().cipher(HEADER).open(NONCE, sealed)).isEqualTo(TEXT);
     assertRefused(keys.journalKey().cipher("b header".getBytes(StandardCharsets.UTF_8)), sealed);
-    assertRefused(secret(2).keys().journalKey().cipher(HEADER), sealed);
+    assertRefused(Providers.secret(2, providers).keys().journalKey().cipher(HEADER), sealed);
     byte[] otherNonce = NONCE.clone();
     otherNonce[0] = 1;
     assertThatExceptionOfType(DecryptionException.class)
@@ -41,11 +40,7 @@ class JournalKeyTest {
   void everyFlippedBitIsRefused() {
     byte[] sealed = sealed(HEADER);
     FileCipher cipher = keys.journalKey().cipher(HEADER);
-    for (int bit = 0; bit < 8 * sealed.length; bit++) {
-      byte[] flipped = sealed.clone();
-      flipped[bit / 8] ^= (byte) (1 << bit % 8);
-      assertRefused(cipher, flipped);
-    }
+    Flip.eachBitOf(sealed).forEach(flipped -> assertRefused(cipher, flipped));
   }
 
   @Test
@@ -63,11 +58,5 @@ class JournalKeyTest {
   private static void assertRefused(FileCipher cipher, byte[] sealed) {
     assertThatExceptionOfType(DecryptionException.class)
         .isThrownBy(() -> cipher.open(NONCE, sealed));
-  }
-
-  private MasterSecret secret(int seed) {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    Arrays.fill(bytes, (byte) seed);
-    return MasterSecret.of(bytes, providers);
   }
 }

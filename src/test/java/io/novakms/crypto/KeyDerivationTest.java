@@ -1,8 +1,9 @@
 package io.novakms.crypto;
 
+import static io.novakms.secret.TestSecrets.secret;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.model.AppId;
@@ -42,7 +43,8 @@ class KeyDerivationTest {
     String key = derive(keys, APP, "p", "c");
 
     assertThat(derive(keys, APP, "p", "c")).isEqualTo(key);
-    assertThat(derive(secret(1, CryptoProviders.portable()).keys(), APP, "p", "c")).isEqualTo(key);
+    assertThat(derive(Providers.secret(1, CryptoProviders.portable()).keys(), APP, "p", "c"))
+        .isEqualTo(key);
   }
 
   @ParameterizedTest
@@ -143,9 +145,9 @@ class KeyDerivationTest {
     keys.dataKey(APP);
     secret.destroy();
 
-    assertUnavailable(() -> keys.derive(APP, "p", "", 32));
-    assertUnavailable(() -> keys.dataKey(APP));
-    assertUnavailable(keys::syncMac);
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> keys.derive(APP, "p", "", 32));
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> keys.dataKey(APP));
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, keys::syncMac);
   }
 
   @Test
@@ -156,23 +158,7 @@ class KeyDerivationTest {
     assertThat(Parallel.results(() -> keys.dataKey(APP))).containsOnly(keys.dataKey(APP));
   }
 
-  private static void assertUnavailable(Runnable call) {
-    assertThatThrownBy(call::run)
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE));
-  }
-
   private static String derive(KeyDerivation keys, AppId app, String path, String context) {
     return Hex.encode(keys.derive(app, path, context, 32));
-  }
-
-  private static MasterSecret secret(int fill) {
-    return secret(fill, CryptoProviders.available());
-  }
-
-  private static MasterSecret secret(int fill, CryptoProviders providers) {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    Arrays.fill(bytes, (byte) fill);
-    return MasterSecret.of(bytes, providers);
   }
 }

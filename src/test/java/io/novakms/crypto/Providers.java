@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 
@@ -12,5 +13,12 @@ final class Providers {
     return Stream.of(
         Named.of("native", CryptoProviders.available()),
         Named.of("Bouncy Castle", CryptoProviders.portable()));
+  }
+
+  /** The master secret whose bytes are all {@code fill}, on {@code providers}. */
+  static MasterSecret secret(int fill, CryptoProviders providers) {
+    byte[] bytes = new byte[MasterSecret.BYTES];
+    Arrays.fill(bytes, (byte) fill);
+    return MasterSecret.of(bytes, providers);
   }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
-import java.util.Arrays;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -15,29 +14,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("io.novakms.crypto.Providers#both")
 class SecretSealingTest {
-  private final CryptoProviders providers;
   private final SecretSealing sealing;
   private final MasterSecret secret;
   private final P384KeyPair requester;
 
   SecretSealingTest(CryptoProviders providers) {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    Arrays.fill(bytes, (byte) 3);
-    this.providers = providers;
     this.sealing = new SecretSealing(providers);
-    this.secret = MasterSecret.of(bytes, providers);
+    this.secret = Providers.secret(3, providers);
     this.requester = sealing.requestKeys();
   }
 
   @Test
-  void requesterOpensIt() {
-    SealedSecret sealed = sealing.seal(requester.publicKey(), secret);
-
-    assertThat(sealing.open(requester, sealed)).isEqualTo(secret);
-  }
-
-  @Test
-  void otherLibrariesOpenIt() {
+  void requesterOpensItWithEitherLibrary() {
     SealedSecret sealed = sealing.seal(requester.publicKey(), secret);
     byte[] pkcs8 = InsecureSecretAccess.pkcs8(requester);
 

@@ -46,19 +46,6 @@ class SecretSharingTest {
   }
 
   @Test
-  void destroyedShareIsGone() {
-    SecretShare share = SecretShare.of(1, new byte[SecretShare.BYTES]);
-    assertThat(share.isDestroyed()).isFalse();
-
-    share.destroy();
-
-    assertThat(share.isDestroyed()).isTrue();
-    assertThatThrownBy(share::commitment).isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> InsecureSecretAccess.bytes(share))
-        .isInstanceOf(IllegalStateException.class);
-  }
-
-  @Test
   void bytesOfAShareAreThoseItWasMadeOf() {
     byte[] bytes = InsecureSecretAccess.bytes(secret);
 
@@ -146,11 +133,15 @@ class SecretSharingTest {
   @Test
   void destroyedShareIsOfNoUse() {
     List<SecretShare> shares = sharing.split(secret, 2, 2);
+    assertThat(shares.get(1).isDestroyed()).isFalse();
+
     shares.get(1).destroy();
 
     assertThat(shares.get(1).isDestroyed()).isTrue();
     assertThatThrownBy(() -> sharing.combine(shares)).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(shares.get(1)::commitment).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> InsecureSecretAccess.bytes(shares.get(1)))
+        .isInstanceOf(IllegalStateException.class);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.novakms.crypto;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,7 +10,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -33,9 +32,7 @@ class SigningKeyTest {
 
   SigningKeyTest(CryptoProviders providers) {
     this.providers = providers;
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    Arrays.fill(bytes, (byte) 0x5a);
-    this.secret = MasterSecret.of(bytes, providers);
+    this.secret = Providers.secret(0x5a, providers);
   }
 
   @Test
@@ -205,9 +202,7 @@ class SigningKeyTest {
   void destroyedSecretSignsNothing() {
     secret.destroy();
 
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> key(SigningAlgorithm.SECP256K1, "k"))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE));
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> key(SigningAlgorithm.SECP256K1, "k"));
   }
 
   private byte[] publicKey(AppId app, SigningAlgorithm algorithm, String name) {

@@ -18,10 +18,8 @@ class StoredValuesTest {
   private final KeyDerivation keys;
 
   StoredValuesTest(CryptoProviders providers) {
-    byte[] secret = new byte[MasterSecret.BYTES];
-    Arrays.fill(secret, (byte) 1);
     this.values = new StoredValues(providers);
-    this.keys = MasterSecret.of(secret, providers).keys();
+    this.keys = Providers.secret(1, providers).keys();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,9 +40,7 @@ class StrictJsonTest {
   @ParameterizedTest
   @ValueSource(strings = {"", " ", "1 2", "[] {}", "{\"a\":1,\"a\":1}", "nul", "\"", "[1"})
   void refusesWhatIsNotOneUnambiguousValue(String text) {
-    assertThatThrownBy(() -> StrictJson.value(text))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> StrictJson.value(text));
   }
 
   @ParameterizedTest
@@ -76,9 +75,7 @@ class StrictJsonTest {
         "{\"o\":[{\"a\":1,\"a\":null}]}"
       })
   void refusesWhatIsNotOneUnambiguousObject(String text) {
-    assertThatThrownBy(() -> StrictJson.object(text))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> StrictJson.object(text));
   }
 
   @Test

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
-import java.util.Arrays;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -24,8 +23,8 @@ class SyncMacTest {
           .put("encrypted_data", "cc");
 
   SyncMacTest(CryptoProviders providers) {
-    this.mac = secret(1, providers).keys().syncMac();
-    this.others = secret(2, providers).keys().syncMac();
+    this.mac = Providers.secret(1, providers).keys().syncMac();
+    this.others = Providers.secret(2, providers).keys().syncMac();
   }
 
   @Test
@@ -78,11 +77,5 @@ class SyncMacTest {
   @Test
   void manyThreadsShareOneObject() throws Exception {
     assertThat(Parallel.results(() -> mac.sign(envelope))).containsOnly(mac.sign(envelope));
-  }
-
-  private static MasterSecret secret(int fill, CryptoProviders providers) {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    Arrays.fill(bytes, (byte) fill);
-    return MasterSecret.of(bytes, providers);
   }
 }

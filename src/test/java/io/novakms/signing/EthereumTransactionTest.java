@@ -1,5 +1,6 @@
 package io.novakms.signing;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -258,9 +259,7 @@ class EthereumTransactionTest {
 
     fields.put("data", "0x" + "11".repeat(EthereumTransaction.MAX_BYTES));
 
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> EthereumTransaction.parse(fields))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.TOO_LARGE));
+    assertRefusedAs(Kind.TOO_LARGE, () -> EthereumTransaction.parse(fields));
   }
 
   /** Cut at a length, whatever a caller calls a field. */
@@ -272,10 +271,8 @@ class EthereumTransactionTest {
   }
 
   private static void assertRefused(ObjectNode fields, String words) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> EthereumTransaction.parse(fields))
-        .withMessageContaining(words)
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.BAD_REQUEST));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> EthereumTransaction.parse(fields))
+        .hasMessageContaining(words);
   }
 
   private static ObjectNode common() {

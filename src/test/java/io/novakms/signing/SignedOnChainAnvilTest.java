@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.crypto.StrictJson;
@@ -15,8 +14,8 @@ import io.novakms.devnet.RpcClient;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
+import io.novakms.secret.TestSecrets;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,19 +32,13 @@ class SignedOnChainAnvilTest {
 
   private final RpcClient chain;
   private final SigningKey key =
-      MasterSecret.of(filled())
+      TestSecrets.secret(0x5a)
           .keys()
           .signingKey(AppId.of(49), SigningAlgorithm.SECP256K1, "treasury");
   private final Wallet sender = key.address().orElseThrow();
 
   SignedOnChainAnvilTest(Anvil anvil) {
     this.chain = new RpcClient(anvil.url());
-  }
-
-  private static byte[] filled() {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    Arrays.fill(bytes, (byte) 0x5a);
-    return bytes;
   }
 
   @ParameterizedTest

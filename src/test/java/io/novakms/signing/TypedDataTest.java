@@ -1,7 +1,7 @@
 package io.novakms.signing;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -276,10 +276,8 @@ class TypedDataTest {
   }
 
   private static void assertRefused(JsonNode data, String words) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> TypedData.hash(data))
-        .withMessageContaining(words)
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.BAD_REQUEST));
+    assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> TypedData.hash(data))
+        .hasMessageContaining(words);
   }
 
   /** A message with the one member x. */

@@ -1,5 +1,6 @@
 package io.novakms.tee;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -84,10 +85,7 @@ class CapsuleTeeTest extends TeeContractTest {
   }
 
   private static void assertTooLarge(ThrowingCallable call) {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(call)
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.TOO_LARGE))
-        .withMessageContaining("10485760");
+    assertRefusedAs(KmsException.Kind.TOO_LARGE, call).hasMessageContaining("10485760");
   }
 
   @Override

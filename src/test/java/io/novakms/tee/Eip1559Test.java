@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Flip;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.WalletKey;
 import io.novakms.crypto.WalletSignature;
@@ -113,7 +114,7 @@ class Eip1559Test {
     int unsignedBytes = raw.length - 67;
 
     for (int bit = 0; bit < 8 * unsignedBytes; bit++) {
-      byte[] altered = TeeContractTest.flip(raw, bit);
+      byte[] altered = Flip.oneBitOf(raw, bit);
       assertThatIllegalArgumentException()
           .isThrownBy(() -> Eip1559.signatureOf(transaction, altered));
     }

@@ -1,8 +1,8 @@
 package io.novakms.tee;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -87,8 +87,6 @@ class EnvelopeTest {
   }
 
   private static void assertRefused(JsonNode body) {
-    assertThatThrownBy(() -> Envelope.parse(body))
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.BAD_REQUEST));
+    assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> Envelope.parse(body));
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.tee;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +10,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.Vectors;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.EnvelopeCipher;
+import io.novakms.crypto.Flip;
 import io.novakms.crypto.P384;
+import io.novakms.crypto.Parallel;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
@@ -18,14 +21,9 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
 import io.novakms.testing.ForwardingTee;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -34,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EnvelopesTest {
   private static final CryptoProviders PROVIDERS = CryptoProviders.available();
-  private static final int THREADS = 8;
 
   private final TeeKeys aliceKeys = TeeKeys.generate(PROVIDERS);
   private final TeePublicKey alice = aliceKeys.envelopeKeys().publicKey();
@@ -102,7 +99,7 @@ class EnvelopesTest {
   @Test
   void forgeryUsesUpNoNonce() {
     ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
-    byte[] altered = TeeContractTest.flip(Hex.decode(sealed.get(Envelope.FIELD).textValue()), 3);
+    byte[] altered = Flip.oneBitOf(Hex.decode(sealed.get(Envelope.FIELD).textValue()), 3);
     assertRefused(
         Kind.BAD_REQUEST, alice, sealed.deepCopy().put(Envelope.FIELD, Hex.encode(altered)));
 
@@ -115,8 +112,7 @@ class EnvelopesTest {
     for (String field : new String[] {"sender_tee_pubkey", "nonce", "encrypted_data"}) {
       byte[] bytes = Hex.decode(sealed.get(field).textValue());
       for (int bit = 0; bit < 8 * bytes.length; bit++) {
-        ObjectNode altered =
-            sealed.deepCopy().put(field, Hex.encode(TeeContractTest.flip(bytes, bit)));
+        ObjectNode altered = sealed.deepCopy().put(field, Hex.encode(Flip.oneBitOf(bytes, bit)));
         assertThatThrownBy(() -> bobEnvelopes.open(alice, altered))
             .isInstanceOf(KmsException.class);
       }
@@ -160,24 +156,11 @@ class EnvelopesTest {
   @Test
   void ofManyThreadsWithOneEnvelopeOneGetsIn() throws Exception {
     // None is past the TEE before all are in it: each has found the envelope to be new.
-    CyclicBarrier inTheTee = new CyclicBarrier(THREADS);
+    CyclicBarrier inTheTee = new CyclicBarrier(Parallel.THREADS);
     Envelopes forgetful = forgetful(inTheTee);
     ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
-    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    int opened = 0;
-    try {
-      List<Future<Boolean>> all = new ArrayList<>();
-      for (int i = 0; i < THREADS; i++) {
-        all.add(threads.submit(opens(forgetful, sealed)));
-      }
-      for (Future<Boolean> one : all) {
-        opened += one.get() ? 1 : 0;
-      }
-    } finally {
-      threads.shutdownNow();
-    }
 
-    assertThat(opened).isOne();
+    assertThat(Parallel.once(opens(forgetful, sealed))).containsOnlyOnce(true);
   }
 
   private Callable<Boolean> opens(Envelopes forgetful, ObjectNode sealed) {
@@ -242,8 +225,7 @@ class EnvelopesTest {
   }
 
   private void assertRefused(Kind kind, TeePublicKey sender, JsonNode envelope) {
-    assertThatThrownBy(() -> bobEnvelopes.open(sender, envelope))
-        .isInstanceOfSatisfying(KmsException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+    assertRefusedAs(kind, () -> bobEnvelopes.open(sender, envelope));
   }
 
   private static Envelopes envelopes(TeeKeys keys) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Flip;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.model.Hex;
 import io.novakms.testing.LogLines;
@@ -177,7 +178,7 @@ class KeystoreFileTest {
     byte[] honest = Files.readAllBytes(file);
     int refused = 0;
     for (int i = 0; i < honest.length; i += 5) {
-      Files.write(file, TeeContractTest.flip(honest, 8 * i + i % 8));
+      Files.write(file, Flip.oneBitOf(honest, 8 * i + i % 8));
       try {
         // A few bits mean nothing: a friendly name's case, for one.
         assertSameKeys(keystore(PASSWORD).loadOrCreate(), made);

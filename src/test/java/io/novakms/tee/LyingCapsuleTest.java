@@ -1,5 +1,6 @@
 package io.novakms.tee;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Flip;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
@@ -14,7 +16,6 @@ import io.novakms.model.Wallet;
 import io.novakms.transport.CapsuleHttp;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -217,12 +218,7 @@ class LyingCapsuleTest {
 
   @Test
   void signatureWithSInTheUpperHalfIsAsGood() {
-    byte[] twin = Hex.decode(honest.sign("text"));
-    BigInteger order =
-        new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141", 16);
-    byte[] upper = order.subtract(new BigInteger(1, twin, 32, 32)).toByteArray();
-    System.arraycopy(upper, upper.length - 32, twin, 32, 32);
-    twin[64] ^= 1;
+    byte[] twin = Flip.twinOf(Hex.decode(honest.sign("text")));
     capsule.answer(SIGN, signature(Hex.encode(twin)));
 
     assertThat(tee.sign("text")).isEqualTo("0x" + Hex.encode(twin));
@@ -253,12 +249,8 @@ class LyingCapsuleTest {
   void transactionWithSInTheUpperHalfFails() {
     byte[] raw = Hex.decode(honest.signTransaction(asked(7)).rawTransaction());
     WalletSignature signature = Eip1559.signatureOf(asked(7), raw);
-    byte[] rs = signature.rs().clone();
-    BigInteger order =
-        new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141", 16);
-    byte[] upper = order.subtract(new BigInteger(1, rs, 32, 32)).toByteArray();
-    System.arraycopy(upper, upper.length - 32, rs, 32, 32);
-    WalletSignature twin = new WalletSignature(rs, 1 - signature.yParity());
+    WalletSignature twin =
+        WalletSignature.parse(Hex.encode(Flip.twinOf(Hex.decode(signature.hex()))));
     capsule.answer(SIGN_TX, transaction(Eip1559.signed(asked(7), twin)));
 
     assertFails(tee -> tee.signTransaction(asked(7)));
@@ -278,7 +270,7 @@ class LyingCapsuleTest {
     SignedTransaction signed = honest.signTransaction(asked(7));
     byte[] raw = Hex.decode(signed.rawTransaction());
     for (int bit = 0; bit < 8 * raw.length; bit++) {
-      String altered = Hex.encodePrefixed(TeeContractTest.flip(raw, bit));
+      String altered = Hex.encodePrefixed(Flip.oneBitOf(raw, bit));
       capsule.answer(
           SIGN_TX, transaction(new SignedTransaction(altered, signed.transactionHash())));
       assertFails(tee -> tee.signTransaction(asked(7)));
@@ -329,14 +321,14 @@ class LyingCapsuleTest {
   void refusalToDecryptIsTheSendersFault(int status) {
     capsule.answer(DECRYPT, status, "");
 
-    assertThat(kindOfDecrypt()).isEqualTo(KmsException.Kind.BAD_REQUEST);
+    assertRefusedAs(KmsException.Kind.BAD_REQUEST, this::decrypt);
   }
 
   @Test
   void refusalForTheLengthIsNoFaultOfTheTee() {
     capsule.answer(DECRYPT, 413, "");
 
-    assertThat(kindOfDecrypt()).isEqualTo(KmsException.Kind.TOO_LARGE);
+    assertRefusedAs(KmsException.Kind.TOO_LARGE, this::decrypt);
   }
 
   @ParameterizedTest
@@ -344,7 +336,7 @@ class LyingCapsuleTest {
   void troubleWhileDecryptingIsTheTees(int status) {
     capsule.answer(DECRYPT, status, "");
 
-    assertThat(kindOfDecrypt()).isEqualTo(KmsException.Kind.UNAVAILABLE);
+    assertRefusedAs(KmsException.Kind.UNAVAILABLE, this::decrypt);
   }
 
   @Test
@@ -414,13 +406,8 @@ class LyingCapsuleTest {
     assertThat(Thread.interrupted()).isTrue();
   }
 
-  private KmsException.Kind kindOfDecrypt() {
-    try {
-      tee.decrypt(other.publicKey(), other.encrypt(honest.publicKey(), "text"));
-      throw new AssertionError("it was decrypted");
-    } catch (KmsException e) {
-      return e.kind();
-    }
+  private void decrypt() {
+    tee.decrypt(other.publicKey(), other.encrypt(honest.publicKey(), "text"));
   }
 
   private void assertFails(Consumer<CapsuleTee> call) {

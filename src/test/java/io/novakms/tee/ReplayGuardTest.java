@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
+import io.novakms.crypto.Parallel;
 import io.novakms.model.TeePublicKey;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplayGuardTest {
@@ -67,34 +64,15 @@ class ReplayGuardTest {
   @Test
   void ofManyThreadsWithOnePairOneGetsIn() throws Exception {
     ReplayGuard large = new ReplayGuard(PROVIDERS, 100_000);
-    AtomicInteger accepted = new AtomicInteger();
-    ExecutorService threads = Executors.newFixedThreadPool(8);
-    try {
-      List<Future<?>> all = new ArrayList<>();
-      for (int thread = 0; thread < 8; thread++) {
-        all.add(threads.submit(() -> rememberAll(large, accepted)));
-      }
-      for (Future<?> one : all) {
-        one.get();
-      }
-    } finally {
-      threads.shutdownNow();
-    }
+    Callable<Long> rememberAll =
+        () -> IntStream.range(0, 5_000).filter(i -> large.remember(sender, nonce(i))).count();
 
-    assertThat(accepted).hasValue(5_000);
+    assertThat(Parallel.once(rememberAll).stream().reduce(Long::sum)).contains(5_000L);
   }
 
   @Test
   void capacityOfNothingIsRefused() {
     assertThatIllegalArgumentException().isThrownBy(() -> new ReplayGuard(PROVIDERS, 0));
-  }
-
-  private void rememberAll(ReplayGuard large, AtomicInteger accepted) {
-    for (int i = 0; i < 5_000; i++) {
-      if (large.remember(sender, nonce(i))) {
-        accepted.incrementAndGet();
-      }
-    }
   }
 
   private static byte[] nonce(int number) {

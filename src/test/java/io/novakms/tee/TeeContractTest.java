@@ -1,13 +1,15 @@
 package io.novakms.tee;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.EnvelopeCipher;
+import io.novakms.crypto.Flip;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.Parallel;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
@@ -15,13 +17,9 @@ import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.SignatureException;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,10 +142,12 @@ abstract class TeeContractTest {
     Sealed sealed = sealedByOther(NONCE, "{\"a\":1}");
 
     for (int bit = 0; bit < 8 * sealed.nonce().length; bit++) {
-      assertRefused(other.publicKey(), new Sealed(flip(sealed.nonce(), bit), sealed.ciphertext()));
+      assertRefused(
+          other.publicKey(), new Sealed(Flip.oneBitOf(sealed.nonce(), bit), sealed.ciphertext()));
     }
     for (int bit = 0; bit < 8 * sealed.ciphertext().length; bit++) {
-      assertRefused(other.publicKey(), new Sealed(sealed.nonce(), flip(sealed.ciphertext(), bit)));
+      assertRefused(
+          other.publicKey(), new Sealed(sealed.nonce(), Flip.oneBitOf(sealed.ciphertext(), bit)));
     }
     assertThat(tee().decrypt(other.publicKey(), sealed)).isEqualTo("{\"a\":1}");
   }
@@ -179,18 +179,10 @@ abstract class TeeContractTest {
 
   @Test
   void manyThreadsShareOneTee() throws Exception {
-    ExecutorService threads = Executors.newFixedThreadPool(8);
-    try {
-      List<Future<Boolean>> calls = new ArrayList<>();
-      for (int i = 0; i < 64; i++) {
-        String text = "message " + i;
-        calls.add(threads.submit(() -> signsAndSealsRightly(text)));
-      }
-      for (Future<Boolean> call : calls) {
-        assertThat(call.get()).isTrue();
-      }
-    } finally {
-      threads.shutdownNow();
+    AtomicInteger messages = new AtomicInteger();
+    for (int round = 0; round < 8; round++) {
+      assertThat(Parallel.once(() -> signsAndSealsRightly("message " + messages.getAndIncrement())))
+          .containsOnly(true);
     }
   }
 
@@ -202,20 +194,11 @@ abstract class TeeContractTest {
   }
 
   private void assertRefused(TeePublicKey sender, Sealed sealed) {
-    KmsException refusal =
-        catchThrowableOfType(KmsException.class, () -> tee().decrypt(sender, sealed));
-    assertThat(refusal).isNotNull();
-    assertThat(refusal.kind()).isEqualTo(KmsException.Kind.BAD_REQUEST);
+    assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> tee().decrypt(sender, sealed));
   }
 
   private Sealed sealedByOther(byte[] nonce, String plaintext) {
     return new Sealed(nonce, others.encrypt(tee().publicKey(), nonce, utf8(plaintext)));
-  }
-
-  static byte[] flip(byte[] bytes, int bit) {
-    byte[] flipped = bytes.clone();
-    flipped[bit / 8] ^= (byte) (1 << bit % 8);
-    return flipped;
   }
 
   private static byte[] utf8(String text) {
