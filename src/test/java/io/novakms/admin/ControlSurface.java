@@ -8,10 +8,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** What scripts rely on that run {@code NodeControl}. */
 public final class ControlSurface {
@@ -25,7 +23,7 @@ public final class ControlSurface {
       ControlTool tool = ControlTool.compile(directory, Optional.empty());
       RemoteProcess node = new RemoteProcess(directory);
       try {
-        return runs(tool, node.address());
+        return runs(tool, node);
       } finally {
         node.close();
       }
@@ -41,20 +39,14 @@ public final class ControlSurface {
     }
   }
 
-  private static Map<String, Run> runs(ControlTool tool, String address) {
+  private static Map<String, Run> runs(ControlTool tool, RemoteProcess node) {
     Map<String, Run> runs = new LinkedHashMap<>();
     runs.put("without a command", tool.run(Map.of()));
-    runs.put("status of a node that serves", run(tool, address, "status"));
-    runs.put("drain of a node that no other lacks anything of", run(tool, address, "drain", "5"));
-    runs.put("status of a node that does not serve", run(tool, address, "status"));
-    runs.put("what the node refuses", run(tool, address, "drain", "301"));
+    runs.put("status of a node that serves", node.control(tool, "ops", "status"));
+    runs.put(
+        "drain of a node that no other lacks anything of", node.control(tool, "ops", "drain", "5"));
+    runs.put("status of a node that does not serve", node.control(tool, "ops", "status"));
+    runs.put("what the node refuses", node.control(tool, "ops", "drain", "301"));
     return runs;
-  }
-
-  private static Run run(ControlTool tool, String address, String... command) {
-    return tool.run(
-        Map.of("KMS_JMX_PASSWORD", RemoteProcess.PASSWORD),
-        Stream.concat(List.of("--url", address, "--user", "ops").stream(), Stream.of(command))
-            .toArray(String[]::new));
   }
 }

@@ -1,27 +1,23 @@
 package io.novakms.admin;
 
+import static io.novakms.admin.Shown.BOOLEAN;
+import static io.novakms.admin.Shown.INTEGER;
+import static io.novakms.admin.Shown.LONG;
+import static io.novakms.admin.Shown.SECONDS;
+import static io.novakms.admin.Shown.STRING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.management.Attribute;
-import javax.management.AttributeList;
-import javax.management.AttributeNotFoundException;
-import javax.management.DynamicMBean;
-import javax.management.MBeanInfo;
+import java.util.function.BiConsumer;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
-import javax.management.ReflectionException;
-import javax.management.openmbean.ArrayType;
-import javax.management.openmbean.CompositeData;
-import javax.management.openmbean.CompositeDataSupport;
-import javax.management.openmbean.CompositeType;
-import javax.management.openmbean.OpenDataException;
-import javax.management.openmbean.OpenType;
+import javax.management.openmbean.OpenMBeanParameterInfoSupport;
 import javax.management.openmbean.SimpleType;
 import javax.management.remote.JMXConnectorServer;
 import javax.management.remote.JMXConnectorServerFactory;
@@ -33,6 +29,42 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The tool for shells at a node of the first release, which tells less and can do less. */
 class FormerNodeControlTest {
+  private static final Shown<Object> STORE =
+      new Fields<>()
+          .with("namespaces", number(1))
+          .with("keys", number(3))
+          .with("tombstones", number(0))
+          .with("bytes", number(200))
+          .as("StoreData");
+  private static final Shown<Object> STEP =
+      new Fields<>()
+          .with("step", text("discover"))
+          .with("outcome", text("ok"))
+          .with("millis", number(3))
+          .with("detail", text(""))
+          .as("StepData");
+  private static final Shown<Object> TICK =
+      new Fields<>()
+          .with("number", number(7))
+          .with("startedAt", text("2026-01-01T00:00:00Z"))
+          .with("steps", one(STEP))
+          .as("TickData");
+  private static final Shown<Object> PEER =
+      new Fields<>()
+          .with("wallet", text("0x01"))
+          .with("url", text("https://b.example"))
+          .with("connection", text("available"))
+          .with("lag", number(0))
+          .as("PeerData");
+  private static final Shown<Object> DELIVERY =
+      new Fields<>()
+          .with("complete", BOOLEAN.of(any -> false))
+          .with("requestsEnded", BOOLEAN.of(any -> true))
+          .with("peers", INTEGER.of(any -> 1))
+          .with("lacking", one(text("0x01: down")))
+          .with("summary", text("1 of 1 other nodes are not known to have everything"))
+          .as("DeliveryData");
+
   @TempDir static Path directory;
 
   private static ControlTool tool;
@@ -42,7 +74,7 @@ class FormerNodeControlTest {
   static void start() throws Exception {
     tool = ControlTool.compile(directory, Optional.empty());
     MBeanServer server = MBeanServerFactory.newMBeanServer();
-    server.registerMBean(new FormerNode(), Registration.NAME);
+    server.registerMBean(formerNode(), Registration.NAME);
     connector =
         JMXConnectorServerFactory.newJMXConnectorServer(
             new JMXServiceURL("service:jmx:rmi://"), null, server);
@@ -93,113 +125,37 @@ class FormerNodeControlTest {
   }
 
   /** What JMX shows of a node of commit f8079c2, as far as the tool reads it. */
-  private static final class FormerNode implements DynamicMBean {
-    private final Map<String, Object> attributes = new HashMap<>();
-    private final CompositeData delivery;
+  private static OpenBean<Object> formerNode() {
+    OpenBean<Object> node = new OpenBean<>("a node", Object::new);
+    BiConsumer<String, Shown<Object>> shows = (name, value) -> node.attribute(name, name).is(value);
+    shows.accept("Serving", BOOLEAN.of(any -> true));
+    shows.accept("LeaseLeftSeconds", SECONDS.of(any -> Duration.ofSeconds(40)));
+    shows.accept("Since", text("2026-01-01T00:00:00Z"));
+    shows.accept("Wallet", text("0x02"));
+    shows.accept("Url", text("https://kms.example"));
+    shows.accept("Version", text("1.0-SNAPSHOT"));
+    shows.accept("SecretState", text("synced"));
+    shows.accept("ChainBlock", number(12));
+    shows.accept("ChainReadAgeSeconds", SECONDS.of(any -> Duration.ofMillis(1500)));
+    shows.accept("Store", STORE);
+    shows.accept("LastTick", TICK);
+    shows.accept("Peers", one(PEER));
+    shows.accept("RejectedInstances", Shown.all(STRING).of(any -> List.of()));
+    node.operation("pushNow", "pushes", DELIVERY, any -> "");
+    var seconds = new OpenMBeanParameterInfoSupport("seconds", "at most", SimpleType.INTEGER);
+    node.operation("drain", "drains", DELIVERY, any -> "", seconds);
+    return node;
+  }
 
-    FormerNode() throws OpenDataException {
-      delivery =
-          data(
-              "complete",
-              false,
-              "requestsEnded",
-              true,
-              "peers",
-              1,
-              "lacking",
-              new String[] {"0x01: down"},
-              "summary",
-              "1 of 1 other nodes are not known to have everything");
-      attributes.put("Serving", true);
-      attributes.put("LeaseLeftSeconds", 40.0);
-      attributes.put("Since", "2026-01-01T00:00:00Z");
-      attributes.put("Wallet", "0x02");
-      attributes.put("Url", "https://kms.example");
-      attributes.put("Version", "1.0-SNAPSHOT");
-      attributes.put("SecretState", "synced");
-      attributes.put("ChainBlock", 12L);
-      attributes.put("ChainReadAgeSeconds", 1.5);
-      attributes.put("Store", data("namespaces", 1L, "keys", 3L, "tombstones", 0L, "bytes", 200L));
-      CompositeData step = data("step", "discover", "outcome", "ok", "millis", 3L, "detail", "");
-      attributes.put(
-          "LastTick",
-          data(
-              "number",
-              7L,
-              "startedAt",
-              "2026-01-01T00:00:00Z",
-              "steps",
-              new CompositeData[] {step}));
-      CompositeData peer =
-          data("wallet", "0x01", "url", "https://b.example", "connection", "available", "lag", 0L);
-      attributes.put("Peers", new CompositeData[] {peer});
-      attributes.put("RejectedInstances", new String[0]);
-    }
+  private static Shown<Object> text(String text) {
+    return STRING.of(any -> text);
+  }
 
-    private static CompositeData data(Object... namesAndValues) throws OpenDataException {
-      int size = namesAndValues.length / 2;
-      String[] names = new String[size];
-      Object[] values = new Object[size];
-      OpenType<?>[] types = new OpenType<?>[size];
-      for (int i = 0; i < size; i++) {
-        names[i] = (String) namesAndValues[2 * i];
-        values[i] = namesAndValues[2 * i + 1];
-        types[i] = type(values[i]);
-      }
-      return new CompositeDataSupport(
-          new CompositeType("data", "data", names, names, types), names, values);
-    }
+  private static Shown<Object> number(long number) {
+    return LONG.of(any -> number);
+  }
 
-    private static OpenType<?> type(Object value) throws OpenDataException {
-      if (value instanceof String[]) {
-        return ArrayType.getArrayType(SimpleType.STRING);
-      }
-      if (value instanceof CompositeData[] all) {
-        return ArrayType.getArrayType(all[0].getCompositeType());
-      }
-      return value instanceof Boolean
-          ? SimpleType.BOOLEAN
-          : value instanceof Integer
-              ? SimpleType.INTEGER
-              : value instanceof Long ? SimpleType.LONG : SimpleType.STRING;
-    }
-
-    @Override
-    public Object getAttribute(String name) throws AttributeNotFoundException {
-      if (!attributes.containsKey(name)) {
-        throw new AttributeNotFoundException("No such attribute: " + name);
-      }
-      return attributes.get(name);
-    }
-
-    @Override
-    public Object invoke(String operation, Object[] parameters, String[] signature)
-        throws ReflectionException {
-      if (operation.equals("drain") || operation.equals("pushNow")) {
-        return delivery;
-      }
-      throw new ReflectionException(
-          new NoSuchMethodException(operation), "No such operation: " + operation);
-    }
-
-    @Override
-    public void setAttribute(Attribute attribute) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public AttributeList getAttributes(String[] names) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public AttributeList setAttributes(AttributeList list) {
-      throw new UnsupportedOperationException();
-    }
-
-    @Override
-    public MBeanInfo getMBeanInfo() {
-      return new MBeanInfo(FormerNode.class.getName(), "a node", null, null, null, null);
-    }
+  private static Shown<Object> one(Shown<Object> element) {
+    return Shown.all(element).of(any -> List.of(any));
   }
 }

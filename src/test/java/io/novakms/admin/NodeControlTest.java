@@ -7,7 +7,6 @@ import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
 import io.novakms.testing.Members;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,15 +76,7 @@ class NodeControlTest {
   void refusalIsToldInTheNodesWordsOnPayaraServerToo(@TempDir Path other) throws Exception {
     RemoteProcess wrapping = new RemoteProcess(other, WrappingBeans.class);
     try {
-      Run refused =
-          tool.run(
-              Map.of("KMS_JMX_PASSWORD", RemoteProcess.PASSWORD),
-              "--url",
-              wrapping.address(),
-              "--user",
-              "ops",
-              "drain",
-              "301");
+      Run refused = wrapping.control(tool, "ops", "drain", "301");
       assertThat(refused).isEqualTo(new Run(2, "seconds is 0 to 300"));
     } finally {
       wrapping.close();
@@ -116,10 +107,7 @@ class NodeControlTest {
     assertThat(as("ops", "explode").printed()).contains("there is no command explode");
   }
 
-  private static Run as(String user, String... command) throws Exception {
-    List<String> arguments = new ArrayList<>(List.of("--url", node.address(), "--user", user));
-    arguments.addAll(List.of(command));
-    return tool.run(
-        Map.of("KMS_JMX_PASSWORD", RemoteProcess.PASSWORD), arguments.toArray(String[]::new));
+  private static Run as(String user, String... command) {
+    return node.control(tool, user, command);
   }
 }

@@ -7,13 +7,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
+import io.novakms.testing.ControlTool;
+import io.novakms.testing.ControlTool.Run;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.management.MBeanServerBuilder;
 import javax.management.remote.JMXServiceURL;
@@ -72,6 +76,13 @@ final class RemoteProcess {
   /** {@code HOST:PORT} of its registry. */
   String address() {
     return "127.0.0.1:" + port;
+  }
+
+  /** Runs {@code tool} at this node, as {@code user}. */
+  Run control(ControlTool tool, String user, String... command) {
+    List<String> arguments = new ArrayList<>(List.of("--url", address(), "--user", user));
+    arguments.addAll(List.of(command));
+    return tool.run(Map.of("KMS_JMX_PASSWORD", PASSWORD), arguments.toArray(String[]::new));
   }
 
   /** Where a JMX client connects. */
