@@ -7,10 +7,13 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,18 +21,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The Dockerfile of each server, as a parser reads it. */
 class DockerfilesTest {
   private static final Pattern OWN_FILE = Pattern.compile("/opt/nova-kms/(server-config/[^\", ]+)");
+  private static final Map<String, Dockerfile> PARSED = new HashMap<>();
 
-  @ParameterizedTest
-  @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
-  void linterHasNothingToSay(String server) throws IOException, InterruptedException {
-    assertThat(parsed(server).reported()).isEmpty();
+  /** Once, since the parser is a process. */
+  @BeforeAll
+  static void parse() throws IOException, InterruptedException {
+    for (String server : ServerConfig.SERVERS) {
+      PARSED.put(server, Dockerfile.read("docker/Dockerfile." + server));
+    }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
-  void containerRunsWithoutRootAndIsToldToEnd(String server)
-      throws IOException, InterruptedException {
-    Dockerfile file = parsed(server);
+  void linterHasNothingToSay(String server) {
+    assertThat(PARSED.get(server).reported()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
+  void containerRunsWithoutRootAndIsToldToEnd(String server) {
+    Dockerfile file = PARSED.get(server);
 
     assertThat(file.all("USER")).containsExactly("10001:10001");
     assertThat(file.all("STOPSIGNAL")).containsExactly("SIGTERM");
@@ -44,8 +55,8 @@ class DockerfilesTest {
   /** OpenShift runs a container as a user that no image knows, in group 0. */
   @ParameterizedTest
   @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
-  void groupZeroMayDoWhatTheUserMay(String server) throws IOException, InterruptedException {
-    List<String> runs = parsed(server).all("RUN");
+  void groupZeroMayDoWhatTheUserMay(String server) {
+    List<String> runs = PARSED.get(server).all("RUN");
     List<String> owned =
         ServerConfig.read("docker/Dockerfile." + server)
             .lines()
@@ -66,8 +77,8 @@ class DockerfilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
-  void whatIsCopiedOrNamedIsThere(String server) throws IOException, InterruptedException {
-    Dockerfile file = parsed(server);
+  void whatIsCopiedOrNamedIsThere(String server) {
+    Dockerfile file = PARSED.get(server);
 
     assertThat(file.copied())
         .filteredOn(source -> source.startsWith("server-config/"))
@@ -81,14 +92,14 @@ class DockerfilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
-  void ignoreFileLetsInWhatIsCopied(String server) throws IOException, InterruptedException {
+  void ignoreFileLetsInWhatIsCopied(String server) throws IOException {
     List<PathMatcher> letIn =
         Files.readAllLines(Path.of(".dockerignore")).stream()
             .filter(line -> line.startsWith("!"))
             .map(line -> FileSystems.getDefault().getPathMatcher("glob:" + line.substring(1)))
             .toList();
 
-    assertThat(parsed(server).copied())
+    assertThat(PARSED.get(server).copied())
         .filteredOn(source -> source.startsWith("target/"))
         .isNotEmpty()
         .allMatch(source -> letIn.stream().anyMatch(one -> one.matches(Path.of(source))));
@@ -96,8 +107,8 @@ class DockerfilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
-  void noInstructionHoldsASecret(String server) throws IOException, InterruptedException {
-    Dockerfile file = parsed(server);
+  void noInstructionHoldsASecret(String server) {
+    Dockerfile file = PARSED.get(server);
 
     assertThat(Stream.of("ARG", "ENV").flatMap(keyword -> file.all(keyword).stream()))
         .noneMatch(line -> line.matches("(?i).*(password|token|secret).*"));
@@ -106,8 +117,7 @@ class DockerfilesTest {
 
   /** WildFly refuses a configuration that names a variable which is not there. */
   @Test
-  void wildFlyIsSetUpWithEveryVariableThatItsConfigurationNames()
-      throws IOException, InterruptedException {
+  void wildFlyIsSetUpWithEveryVariableThatItsConfigurationNames() {
     List<String> names =
         Pattern.compile("\\$\\{env\\.(\\w+)}")
             .matcher(ServerConfig.read("wildfly/server.cli"))
@@ -117,7 +127,7 @@ class DockerfilesTest {
             .toList();
 
     assertThat(names).isNotEmpty();
-    assertThat(parsed("wildfly").all("RUN"))
+    assertThat(PARSED.get("wildfly").all("RUN"))
         .filteredOn(line -> line.contains("jboss-cli.sh"))
         .isNotEmpty()
         .allSatisfy(line -> assertThat(names).allMatch(name -> line.contains(name + "=")));
@@ -147,9 +157,5 @@ class DockerfilesTest {
 
     assertThat(ServerConfig.read("docker/Dockerfile.payara-micro").lines())
         .contains("ARG PAYARA_MICRO_SHA256=" + sha256);
-  }
-
-  private static Dockerfile parsed(String server) throws IOException, InterruptedException {
-    return Dockerfile.read("docker/Dockerfile." + server);
   }
 }

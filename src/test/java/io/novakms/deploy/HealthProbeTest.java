@@ -7,13 +7,11 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.novakms.devnet.CertificateAuthority;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import javax.net.ssl.KeyManagerFactory;
+import java.time.Duration;
+import java.time.Instant;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +67,7 @@ class HealthProbeTest {
   private static Tool.Outcome probe(String url) throws IOException, InterruptedException {
     return Tool.run(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:TieredStopAtLevel=1",
         ServerConfig.ROOT.resolve("tools/HealthProbe.java").toString(),
         url);
   }
@@ -77,19 +76,8 @@ class HealthProbeTest {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
-  private static SSLContext certified(Path directory) throws Exception {
-    Path file = directory.resolve("tls.p12");
-    CertificateAuthority.create(directory.resolve("ca.pem")).issue(file);
-    KeyStore keys = KeyStore.getInstance("PKCS12");
-    char[] password = CertificateAuthority.PASSWORD.toCharArray();
-    try (InputStream in = Files.newInputStream(file)) {
-      keys.load(in, password);
-    }
-    KeyManagerFactory managers =
-        KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-    managers.init(keys, password);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(managers.getKeyManagers(), null, null);
-    return context;
+  private static SSLContext certified(Path directory) {
+    return CertificateAuthority.create(directory.resolve("ca.pem"))
+        .servingContext("localhost", Instant.now().plus(Duration.ofDays(1)));
   }
 }

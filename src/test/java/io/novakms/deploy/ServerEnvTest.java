@@ -35,6 +35,7 @@ class ServerEnvTest {
   @TempDir private Path directory;
 
   private String server;
+  private String javaHome = System.getProperty("java.home");
 
   @BeforeAll
   static void makeStores() throws Exception {
@@ -114,6 +115,7 @@ class ServerEnvTest {
 
   @Test
   void fileOfTheFirstReleaseHasNoPortForProbesAndIsTaken() throws Exception {
+    hideKeytool();
     server = "payara";
     String former = environment().replace("HEALTH_PORT=8081\n", "");
     assertThat(configure(former).printed()).contains("http-listener-1.port=8081\n");
@@ -124,6 +126,7 @@ class ServerEnvTest {
 
   @Test
   void frontHasAPortWhereOneIsGiven() throws Exception {
+    hideKeytool();
     Map<String, String> commands =
         Map.of("payara", "front-listener.port=", "wildfly", "socket-binding=front:add");
     for (Map.Entry<String, String> one : commands.entrySet()) {
@@ -138,12 +141,18 @@ class ServerEnvTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void portThatAnotherNodeHasIsReported() throws Exception {
+    hideKeytool();
     server = "payara";
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = Integer.toString(other.getLocalPort());
       assertThat(configure(environment().replace("8081", port)).printed())
           .contains("at port " + port + " already; another node on this machine needs another HEA");
     }
+  }
+
+  /** For tests that are not about the key store: each look at it starts a JVM. */
+  private void hideKeytool() {
+    javaHome = directory.resolve("none").toString();
   }
 
   private void assertTaken(String environment) throws Exception {
@@ -163,6 +172,8 @@ class ServerEnvTest {
   private Tool.Outcome configure(String environment) throws Exception {
     Path file = Files.writeString(stores.resolve("server.env"), environment);
     return Tool.run(
+        "env",
+        "JAVA_HOME=" + javaHome,
         "sh",
         ServerConfig.ROOT.resolve(server + "/configure.sh").toString(),
         directory.resolve(server).toString(),
