@@ -17,10 +17,8 @@ import io.novakms.tool.NodeClient;
 import io.novakms.tool.ProcessTerminal;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
-import java.io.IOException;
+import io.novakms.tool.ToolFiles;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
@@ -103,7 +101,7 @@ public final class CustodianTool {
   }
 
   private int newKey(Arguments arguments) {
-    String name = arguments.word(1).orElseThrow(() -> new ToolException("NAME is needed"));
+    String name = arguments.word(1, "NAME");
     Path file = arguments.path(2, "KEYFILE");
     if (!Custodian.isName(name)) {
       throw new ToolException("a custodian's name is " + Custodian.NAMES);
@@ -134,7 +132,7 @@ public final class CustodianTool {
   private int attest(Arguments arguments) {
     NodeClient node = new NodeClient(arguments.url(NODE), Optional.empty());
     Report report = new Report(terminal.out());
-    NodeClient.Said reported = node.status();
+    NodeClient.ReportedIdentity reported = node.status();
     report.line("node", reported.wallet());
     report.line("teePubkey", reported.key().hex());
     return proof(arguments, report).show(node, reported).isPresent() ? DONE : REFUSED;
@@ -168,16 +166,8 @@ public final class CustodianTool {
 
   private CustodyFile file(Arguments arguments) {
     Path path = arguments.path(1, "FILE");
-    try {
-      if (Files.size(path) > CustodyFileReader.MAX_COPY_BYTES) {
-        throw new ToolException(path + " is too long for a custody file");
-      }
-      return new CustodyFileReader(crypto).read(Files.readAllBytes(path));
-    } catch (NoSuchFileException e) {
-      throw new ToolException(path + " is not there");
-    } catch (IOException e) {
-      throw new ToolException(path + " can't be read");
-    }
+    byte[] bytes = ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file");
+    return new CustodyFileReader(crypto).read(bytes);
   }
 
   private CustodianKey key(Arguments arguments) {

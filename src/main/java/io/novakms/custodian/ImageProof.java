@@ -49,7 +49,7 @@ final class ImageProof {
    * @throws ToolException where the node does not answer, its proof is none, or it does not run the
    *     image that is wanted
    */
-  Optional<Attestation> show(NodeClient node, NodeClient.Said reported) {
+  Optional<Attestation> show(NodeClient node, NodeClient.ReportedIdentity reported) {
     Optional<Attestation> proven = ask(node, reported);
     if (proven.isEmpty()) {
       report.line("image", "NOT PROVEN: the node is in no enclave, or older than such proofs");
@@ -64,7 +64,7 @@ final class ImageProof {
     return proven;
   }
 
-  private Optional<Attestation> ask(NodeClient node, NodeClient.Said reported) {
+  private Optional<Attestation> ask(NodeClient node, NodeClient.ReportedIdentity reported) {
     byte[] nonce = new byte[NONCE_BYTES];
     random.nextBytes(nonce);
     NodeClient.Content answer =
@@ -83,7 +83,8 @@ final class ImageProof {
     return Optional.of(verified(answer.bytes(), nonce, reported));
   }
 
-  private Attestation verified(byte[] document, byte[] nonce, NodeClient.Said reported) {
+  private Attestation verified(
+      byte[] document, byte[] nonce, NodeClient.ReportedIdentity reported) {
     Attestation proven;
     try {
       proven = verifier.verify(document);

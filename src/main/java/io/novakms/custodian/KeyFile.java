@@ -5,8 +5,8 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.P384KeyPair;
-import io.novakms.tool.OwnerOnlyFile;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -116,7 +116,7 @@ final class KeyFile {
 
   /** The key as it is in the file, whatever else is there. */
   private EncryptedPrivateKeyInfo encrypted() {
-    byte[] file = OwnerOnlyFile.readKey(path);
+    byte[] file = ToolFiles.readKey(path);
     try {
       List<Pem> blocks = Pem.blocks(file);
       Optional<byte[]> found =
@@ -177,6 +177,6 @@ final class KeyFile {
 
   private void write(byte[] der) {
     String body = Base64.getMimeEncoder(LINE_CHARS, new byte[] {'\n'}).encodeToString(der);
-    OwnerOnlyFile.create(path, BEGIN + "\n" + body + "\n" + END + "\n");
+    ToolFiles.createForOwner(path, BEGIN + "\n" + body + "\n" + END + "\n");
   }
 }

@@ -81,7 +81,7 @@ final class ShareDelivery {
 
   /** The registered key of the node, which has to be the one that it says it has. */
   private TeePublicKey receiver() {
-    NodeClient.Said reported = node.status();
+    NodeClient.ReportedIdentity reported = node.status();
     Member member =
         registry
             .node(reported.wallet())

@@ -6,8 +6,8 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.tx.OwnerCalls;
 import io.novakms.tool.Arguments;
-import io.novakms.tool.OwnerOnlyFile;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +69,7 @@ final class Deployment {
             OwnerCalls.deployKmsRegistry(Contracts.KMS_REGISTRY.code(), apps));
     AppId app = known.orElseGet(() -> register(apps, kms));
     owner.send(Change.call("its app", kms, OwnerCalls.setKmsAppId(app)));
-    OwnerOnlyFile.create(file, ClusterSettings.text(rpc, apps, kms, app));
+    ToolFiles.createForOwner(file, ClusterSettings.text(rpc, apps, kms, app));
     owner.line("done", file + " has what nodes and this tool have to know");
   }
 

@@ -8,8 +8,8 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
-import io.novakms.tool.OwnerOnlyFile;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ final class OwnerKeyFile {
               ECKeyPair.create(new BigInteger(1, secret)),
               SCRYPT_N,
               SCRYPT_P);
-      OwnerOnlyFile.create(path, JSON.writeValueAsString(file) + "\n");
+      ToolFiles.createForOwner(path, JSON.writeValueAsString(file) + "\n");
       return key;
     } catch (CipherException | JsonProcessingException e) {
       throw new IllegalStateException("this Java can't encrypt a key", e);
@@ -84,7 +84,7 @@ final class OwnerKeyFile {
    * @throws ToolException where there is none, or the password is another; it says which
    */
   WalletKey read(Supplier<char[]> password) {
-    String text = TypedText.of(OwnerOnlyFile.readKey(path));
+    String text = TypedText.of(ToolFiles.readKey(path));
     Matcher bare = BARE.matcher(TypedText.unquoted(text));
     byte[] secret = bare.matches() ? Hex.decode(bare.group(1)) : decrypted(text, password);
     try {

@@ -55,7 +55,7 @@ final class Registrations {
   }
 
   private void enroll() {
-    String name = word(1, "NAME");
+    String name = arguments.word(1, "NAME");
     byte[] measurement =
         arguments
             .value("--measurement", text -> Hex.decode(text, MEASUREMENT_BYTES))
@@ -141,7 +141,7 @@ final class Registrations {
   }
 
   private void remove() {
-    Wallet wallet = ClusterSettings.typed(word(1, "WALLET"));
+    Wallet wallet = ClusterSettings.typed(arguments.word(1, "WALLET"));
     requireOwner();
     Instance known = registered(wallet);
     change(
@@ -151,8 +151,8 @@ final class Registrations {
   }
 
   private void fund() {
-    String receiver = word(1, "WALLET");
-    BigInteger wei = Ether.parse(word(2, "AMOUNT"));
+    String receiver = arguments.word(1, "WALLET");
+    BigInteger wei = Ether.parse(arguments.word(2, "AMOUNT"));
     List<Wallet> wallets =
         receiver.equals("all") ? members() : List.of(ClusterSettings.typed(receiver));
     List<Change> payments =
@@ -278,10 +278,6 @@ final class Registrations {
   private String registeredUrl() {
     URI url = arguments.url(arguments.value("--url").isPresent() ? "--url" : "--node");
     return url.toString().replaceFirst("/+$", "");
-  }
-
-  private String word(int index, String name) {
-    return arguments.word(index).orElseThrow(() -> new ToolException(name + " is needed"));
   }
 
   private <T> T needed(String option, Function<String, T> parser) {

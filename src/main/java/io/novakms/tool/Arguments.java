@@ -79,6 +79,15 @@ public record Arguments(List<String> words, Map<String, String> values, Set<Stri
   }
 
   /**
+   * The word at {@code index}, which the usage calls {@code name}.
+   *
+   * @throws ToolException where there are fewer
+   */
+  public String word(int index, String name) {
+    return word(index).orElseThrow(() -> new ToolException(name + " is needed"));
+  }
+
+  /**
    * Refuses what nobody would read: its user may take it for done.
    *
    * @throws ToolException where there are more words than {@code count}
@@ -143,7 +152,7 @@ public record Arguments(List<String> words, Map<String, String> values, Set<Stri
    * @throws ToolException where it is not given, or none
    */
   public Path path(int index, String name) {
-    String typed = word(index).orElseThrow(() -> new ToolException(name + " is needed"));
+    String typed = word(index, name);
     try {
       return TypedPath.parse(typed);
     } catch (IllegalArgumentException e) {

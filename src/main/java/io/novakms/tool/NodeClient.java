@@ -37,7 +37,7 @@ public final class NodeClient {
   private final World world;
 
   /** What a node reports of itself. */
-  public record Said(Wallet wallet, TeePublicKey key) {}
+  public record ReportedIdentity(Wallet wallet, TeePublicKey key) {}
 
   /** What a node answered: the status and the body. */
   public record Answer(int status, ObjectNode body) {
@@ -77,11 +77,11 @@ public final class NodeClient {
    *
    * @throws ToolException where it does not say
    */
-  public Said status() {
+  public ReportedIdentity status() {
     Answer answer = get("/status");
     try {
       ObjectNode body = answer.body();
-      return new Said(
+      return new ReportedIdentity(
           Wallet.parse(body.at("/node/tee_wallet").asText()),
           TeePublicKey.parse(body.at("/node/tee_pubkey").asText()));
     } catch (IllegalArgumentException e) {

@@ -12,11 +12,11 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Files that only their owner may read, where the file system knows owners. */
-public final class OwnerOnlyFile {
-  private static final long MOST_BYTES = 16_384;
+/** Reads and makes the files of a tool, and says in words why that fails. */
+public final class ToolFiles {
+  private static final long MOST_KEY_BYTES = 16_384;
 
-  private OwnerOnlyFile() {}
+  private ToolFiles() {}
 
   /**
    * What is in the key file {@code path}.
@@ -24,9 +24,14 @@ public final class OwnerOnlyFile {
    * @throws ToolException where it is not there, can't be read, or is too long for a key
    */
   public static byte[] readKey(Path path) {
+    return read(path, MOST_KEY_BYTES, "a key");
+  }
+
+  /** As {@link #readKey}, of a file that holds {@code what} in {@code mostBytes} at most. */
+  public static byte[] read(Path path, long mostBytes, String what) {
     try {
-      if (Files.size(path) > MOST_BYTES) {
-        throw new ToolException(path + " is too long for a key");
+      if (Files.size(path) > mostBytes) {
+        throw new ToolException(path + " is too long for " + what);
       }
       return Files.readAllBytes(path);
     } catch (NoSuchFileException e) {
@@ -37,11 +42,12 @@ public final class OwnerOnlyFile {
   }
 
   /**
-   * Makes the file {@code path} with {@code text}.
+   * Makes the file {@code path} with {@code text}. Only its owner may read it, where the file
+   * system knows owners.
    *
    * @throws ToolException where it is there already, and stays as it is, or can't be written
    */
-  public static void create(Path path, String text) {
+  public static void createForOwner(Path path, String text) {
     boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
     FileAttribute<?>[] ownerOnly =
         posix
