@@ -82,7 +82,7 @@ final class NodeBean {
             "Drained",
             "Whether an operator drained this node, be there another reason to be closed or not")
         .is(BOOLEAN.of(now -> now.gate().isDrained()));
-    bean.attribute("Wallet", "The wallet of this node; null until its TEE told it")
+    bean.attribute("Wallet", "The wallet of this node; null until its TEE reported it")
         .is(WALLET.maybe(now -> now.identity().map(TeeIdentity::wallet)));
     bean.attribute("Url", "Where this node listens, as set or as registered")
         .is(STRING.maybe(NodeSnapshot::url));
@@ -134,15 +134,14 @@ final class NodeBean {
         .is(all(STRING).of(now -> rejected(now.members())));
     bean.attribute(
             "Vouching",
-            "Whether this node vouches that what it does not have was not written; 404 needs a majority")
+            "Whether this node has caught up, so that what it does not have was not written; 404 needs a majority")
         .is(BOOLEAN.of(now -> now.replication().catchUp().isCaughtUp()));
     bean.attribute(
-            "AwaitedMembers",
-            "The wallets of the members that this node waits for before it vouches")
+            "AwaitedMembers", "The wallets of the members that this node waits for to catch up")
         .is(all(WALLET).of(now -> now.replication().catchUp().waitingFor()));
     bean.attribute(
             "LostMembers",
-            "The wallets of the members of which an operator said that what they held is lost")
+            "The wallets of the members of which an operator declared that what they held is lost")
         .is(all(WALLET).of(now -> now.replication().catchUp().lost()));
     bean.attribute(
             "Replication",
@@ -192,7 +191,7 @@ final class NodeBean {
     bean.operation(
         "declareLost",
         "Says that what other members held, and no member that answers holds, is lost: this node then"
-            + " waits for them no more before it vouches, or opens. Counts until it restarts. Answers"
+            + " waits for them no more to catch up, or to open. Counts until it restarts. Answers"
             + " for which members it still waits",
         all(WALLET),
         wallets -> node.declareLost((String) wallets),

@@ -145,7 +145,7 @@ final class NodeFields {
           .with("attestation", STRING.maybe(OtherNode::program))
           .with(
               "vouches",
-              BOOLEAN.maybe(peer -> peer.status().flatMap(said -> said.details().isCaughtUp())))
+              BOOLEAN.maybe(peer -> peer.status().flatMap(status -> status.details().isCaughtUp())))
           .with("position", LONG.maybe(peer -> peer.push().map(PeerProgress::position)))
           .with("lag", LONG.maybe(peer -> peer.push().map(PeerProgress::lag)))
           .with(

@@ -200,7 +200,7 @@ public class NodeOperations {
     audit.write(
         new AuditEvent(
             action,
-            Operators.current(),
+            JmxCaller.current(),
             Optional.ofNullable(target),
             outcome,
             Optional.of(detail),

@@ -74,8 +74,8 @@ public record KmsConfig(
   }
 
   /**
-   * For how long this node may have been away and vouch for what its journal gives back; empty
-   * where it never may: in an enclave the host can show it an old journal.
+   * For how long this node may have been away and count as caught up by what its journal gives
+   * back; empty where it never may: in an enclave the host can show it an old journal.
    */
   public Optional<Duration> longestAway() {
     return inEnclave ? Optional.empty() : Optional.of(store.tombstoneRetention());
@@ -123,7 +123,7 @@ public record KmsConfig(
       Checks.positive(maxBatch, "the batch limit");
       Checks.positive(timeout, "the chain's time-out");
       Checks.positive(resubmitAfter, "the time until a transaction is sent again");
-      Checks.positive(registryCacheTtl, "the life of a cached permission");
+      Checks.positive(registryCacheTtl, "the lifetime of a cached permission");
     }
 
     /** The contracts, and of the URLs no more than their servers: the rest often is a key. */
@@ -289,7 +289,7 @@ public record KmsConfig(
     /** Checks that spans are positive. */
     public Peers {
       Checks.present(caCertificates);
-      Checks.positive(cacheTtl, "the life of a probe");
+      Checks.positive(cacheTtl, "the lifetime of a probe");
       Checks.positive(connectTimeout, "the time-out of connecting");
       Checks.positive(requestTimeout, "the time-out of a request");
     }
@@ -357,7 +357,7 @@ public record KmsConfig(
       Checks.positive(maxAppBytes, "the limit of an app's storage");
       Checks.positive(maxStoreBytes, "the limit of the store");
       Checks.positive(maxValueBytes, "the limit of a value");
-      Checks.positive(tombstoneRetention, "the life of a tombstone");
+      Checks.positive(tombstoneRetention, "the lifetime of a tombstone");
       Checks.that(
           maxClockSkew != null && !maxClockSkew.isNegative(),
           "the allowed clock skew must not be negative");
@@ -392,7 +392,7 @@ public record KmsConfig(
       boolean plainAuditNames) {
     /** Checks that limits are positive, and copies the list. */
     public Auth {
-      Checks.positive(popTimeout, "the life of a nonce");
+      Checks.positive(popTimeout, "the lifetime of a nonce");
       Checks.positive(maxNonces, "the limit of nonces");
       Checks.positive(rateLimitPerMinute, "the rate limit");
       Checks.positive(nonceRateLimitPerMinute, "the rate limit of nonces");

@@ -30,7 +30,8 @@ final class References {
   /**
    * The text of the property {@code name}; empty where it is not set, or set to nothing.
    *
-   * @throws Mistake where it refers to a property that is not there; the message names that
+   * @throws InvalidValueException where it refers to a property that is not there; the message
+   *     names that
    */
   Optional<String> text(String name) {
     return text(name, 0);

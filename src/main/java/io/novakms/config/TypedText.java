@@ -101,7 +101,8 @@ public final class TypedText {
    * The entries of a list, which commas separate, in order. One that is empty, such as that behind
    * a comma at the end, is none.
    *
-   * @throws Mistake where there is no entry, or {@code parser} refuses one; it says which
+   * @throws InvalidValueException where there is no entry, or {@code parser} refuses one; it says
+   *     which
    */
   static <T> List<T> entries(String text, Function<String, T> parser) {
     List<String> entries =

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  *
  * @param allowed what is allowed, in words that follow "allowed:"
  * @param parser reads the text; throws IllegalArgumentException for what is not allowed, a {@link
- *     Mistake} where it can say why
+ *     InvalidValueException} where it can say why
  * @param cleaner takes off what surrounds the text and is not meant
  */
 record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<String> cleaner) {

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 /**
  * The journals that nodes with other wallets wrote to this directory under the same master secret:
  * those of this node before its TEE made new keys, as it does at each start in an enclave. Their
- * records are read like its own. Their incarnations are not: they say nothing of what this node
- * vouches for.
+ * records are read like its own. Their incarnations are not: they say nothing of whether this node
+ * has caught up.
  *
  * <p>A journal goes once its records are in the present one, and its wallet has been no member for
  * two minutes: another node that shares the directory may be alive. Nothing is ever written to one.

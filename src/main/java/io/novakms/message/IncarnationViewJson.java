@@ -18,13 +18,13 @@ import java.util.Optional;
  */
 final class IncarnationViewJson {
   /** The field with the sender's incarnation. */
-  static final String LIFE = "life";
+  static final String INCARNATION = "life";
 
   /** The field with the incarnations that it knows of. */
-  static final String LIVES = "lives";
+  static final String INCARNATIONS = "lives";
 
   /** The field that says whether the sender has caught up. */
-  static final String VOUCHES = "vouches";
+  static final String CAUGHT_UP = "vouches";
 
   /** The largest number that every JSON parser reads exactly. */
   private static final long MAX_INCARNATION = (1L << 53) - 1;
@@ -35,8 +35,8 @@ final class IncarnationViewJson {
 
   /** Adds the fields to {@code body}. */
   static void write(ObjectNode body, IncarnationView view) {
-    body.put(LIFE, view.incarnation());
-    ObjectNode incarnations = body.putObject(LIVES);
+    body.put(INCARNATION, view.incarnation());
+    ObjectNode incarnations = body.putObject(INCARNATIONS);
     view.known()
         .byWallet()
         .forEach((wallet, incarnation) -> incarnations.put(wallet.address(), incarnation));
@@ -45,13 +45,13 @@ final class IncarnationViewJson {
   /** Adds the fields of a whole memory to {@code body}. */
   static void write(ObjectNode body, MemoryState memory) {
     write(body, memory.view());
-    body.put(VOUCHES, memory.isCaughtUp());
+    body.put(CAUGHT_UP, memory.isCaughtUp());
   }
 
   /** What {@code body} says of the memory of {@code member}, unknown where that is nothing. */
   static MemoryState memory(JsonNode body, Wallet member) {
     return read(body, member)
-        .map(view -> new MemoryState(view, body.path(VOUCHES).asBoolean(false)))
+        .map(view -> new MemoryState(view, body.path(CAUGHT_UP).asBoolean(false)))
         .orElseGet(() -> MemoryState.unknown(member));
   }
 
@@ -60,16 +60,16 @@ final class IncarnationViewJson {
    * another form are ignored.
    */
   static Optional<IncarnationView> read(JsonNode body, Wallet member) {
-    if (!isIncarnation(body.path(LIFE))) {
+    if (!isIncarnation(body.path(INCARNATION))) {
       return Optional.empty();
     }
     Map<Wallet, Long> known = new HashMap<>();
-    body.path(LIVES).properties().stream()
+    body.path(INCARNATIONS).properties().stream()
         .limit(MAX_INCARNATIONS)
         .filter(entry -> isIncarnation(entry.getValue()))
         .forEach(entry -> add(known, entry.getKey(), entry.getValue().longValue()));
     return Optional.of(
-        new IncarnationView(member, body.path(LIFE).longValue(), new Incarnations(known)));
+        new IncarnationView(member, body.path(INCARNATION).longValue(), new Incarnations(known)));
   }
 
   private static void add(Map<Wallet, Long> known, String wallet, long incarnation) {

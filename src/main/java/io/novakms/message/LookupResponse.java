@@ -23,7 +23,7 @@ public record LookupResponse(MemoryState memory, int whole, RecordData data) {
    * does not tell then, so this node does not count as caught up.
    */
   public static void claim(ObjectNode answer) {
-    answer.put(IncarnationViewJson.VOUCHES, false).put(CLAIMED, true);
+    answer.put(IncarnationViewJson.CAUGHT_UP, false).put(CLAIMED, true);
   }
 
   /** Whether {@code answer} says so. */

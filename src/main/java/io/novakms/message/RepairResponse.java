@@ -36,7 +36,7 @@ public record RepairResponse(
    * Whether both hold the same.
    *
    * @param ranges where they don't, the sum of each range
-   * @param memory what was compared, as it was before, where the sender told its own
+   * @param memory what was compared, as it was before, where the sender reported its own
    * @param isCaughtUp whether that has caught up
    */
   public record Comparison(
@@ -104,7 +104,7 @@ public record RepairResponse(
             ? Optional.of(Hashes.read(answer.path(RANGES), RepairRequest.RANGES))
             : Optional.empty(),
         Optional.of(IncarnationViewJson.memory(answer, peer)),
-        answer.path(IncarnationViewJson.VOUCHES).asBoolean(false));
+        answer.path(IncarnationViewJson.CAUGHT_UP).asBoolean(false));
   }
 
   private static List<Hashes> buckets(JsonNode answer, RepairRequest request) {
@@ -144,7 +144,7 @@ public record RepairResponse(
           json.put(EQUAL, compared.ranges().isEmpty());
           compared.ranges().ifPresent(sums -> json.put(RANGES, sums.toString()));
           compared.memory().ifPresent(state -> IncarnationViewJson.write(json, state));
-          json.put(IncarnationViewJson.VOUCHES, compared.isCaughtUp());
+          json.put(IncarnationViewJson.CAUGHT_UP, compared.isCaughtUp());
         });
     buckets.forEach(sums -> json.withArrayProperty(BUCKETS).add(sums.toString()));
     exchange.ifPresent(

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param nextCursor where the next page begins; empty on the last one
  * @param epoch the epoch of the memory that they are of, where the peer gives it
- * @param memory that memory, as it was before they were read, where the sender told its own
+ * @param memory that memory, as it was before they were read, where the sender reported its own
  */
 public record SnapshotPageResponse(
     RecordData data,

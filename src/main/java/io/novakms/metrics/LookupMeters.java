@@ -16,7 +16,7 @@ final class LookupMeters implements LookupListener {
     this.ended =
         meters.timers(
             "lookup.duration",
-            "How long reads of what is not here took until other members had said what they hold",
+            "How long reads of what is not here took until other members had reported what they hold",
             Result.class);
     meters.counter("lookup.requests", "Requests to other members for such reads", requests::sum);
     meters.counter("lookup.keys", "Keys in those requests", keys::sum);

@@ -84,7 +84,7 @@ public final class NodeMetrics implements AutoCloseable {
     return chain;
   }
 
-  /** To be told how lookups end. */
+  /** To be notified of how lookups end. */
   public LookupListener lookups() {
     return lookups;
   }
@@ -94,16 +94,16 @@ public final class NodeMetrics implements AutoCloseable {
     meters.gauge("lookups.waiting", "Reads that wait for other members", reads::waiting);
     meters.flag(
         "vouching",
-        "Whether this node vouches that what it does not have was not written",
+        "Whether this node has caught up, so that what it does not have was not written",
         () -> catchUp.status().isCaughtUp());
     meters.gauge(
         "vouching.awaited.members",
-        "Members that this node waits for before it vouches",
+        "Members that this node waits for to catch up",
         () -> catchUp.status().waitingFor().size());
     return this;
   }
 
-  /** To be told how writes of apps end. */
+  /** To be notified of how writes of apps end. */
   public WriteListener writes() {
     return writes;
   }

@@ -30,8 +30,8 @@ import java.util.function.UnaryOperator;
  * drained.
  *
  * <p>Requests of other nodes are admitted while the gate is closed, too, as long as the secret is
- * verified: a deployed node of another kind never repeats a refused push, and nodes that waited for
- * each other's data would never give the secret away.
+ * verified: a legacy node never repeats a refused push, and nodes that waited for each other's data
+ * would never give the secret away.
  */
 public final class Gate {
   private static final System.Logger LOG = LogContext.logger("io.novakms.gate");

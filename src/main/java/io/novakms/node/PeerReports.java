@@ -28,12 +28,12 @@ record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
     return any(PeerStatus::servesPeers);
   }
 
-  /** Whether one does that does not say that it lacks something; those of other kinds never do. */
+  /** Whether one does that does not say that it lacks something; legacy members never do. */
   boolean anyServesAll() {
     return any(status -> status.servesPeers() && status.details().isCaughtUp().orElse(true));
   }
 
-  /** How many of {@code those} vouch that they have everything that a majority acknowledged. */
+  /** How many of {@code those} report that they have everything that a majority acknowledged. */
   long caughtUp(Set<Wallet> those) {
     return members.peers().stream()
         .filter(peer -> those.contains(peer.wallet()))

@@ -36,7 +36,7 @@ import java.util.function.Function;
  *       another member serves that does not say that it lacks something.
  *   <li>It starts with a journal that is older than that: the node may have run without it
  *       meanwhile. So it is with one of a former wallet, once this one is registered. The journal
- *       is set aside where so many others vouch that they hold everything that a majority
+ *       is set aside where so many others report that they hold everything that a majority
  *       acknowledged.
  * </ul>
  *
@@ -180,7 +180,7 @@ public final class StaleData {
       return beginEmpty(secret, since);
     }
     return others.anyServes()
-        ? keep(since + ", and keeps what it has: no other member vouches that it has everything")
+        ? keep(since + ", and keeps what it has: no other member reports that it has everything")
         : awaiting(since + ": this node takes the data of another member, and none serves yet");
   }
 
@@ -193,7 +193,7 @@ public final class StaleData {
     Set<Wallet> askable = parts.catchUp().members().map(Members::askable).orElse(Set.of());
     return others.caughtUp(askable) >= new Majority(askable.size() + 1).recovery()
         ? beginEmpty(secret, age)
-        : keep(age + ", and is used, as too few others vouch that they have everything");
+        : keep(age + ", and is used, as too few others report that they have everything");
   }
 
   private Optional<NotReady> beginEmpty(VerifiedSecret secret, String why) {

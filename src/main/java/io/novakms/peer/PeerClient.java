@@ -57,9 +57,9 @@ public final class PeerClient implements PeerTransport {
    *
    * @param requestTime {@code PEER_REQUEST_TIMEOUT_SECONDS}: of one HTTP request, body included
    * @param maxAnswerBytes {@code MAX_SYNC_PAYLOAD_BYTES}: of the body of an answer of {@code /sync}
-   * @param nonceLife how long a nonce that came with an answer is kept
+   * @param nonceTtl how long a nonce that came with an answer is kept
    */
-  public record Limits(Duration requestTime, int maxAnswerBytes, Duration nonceLife) {
+  public record Limits(Duration requestTime, int maxAnswerBytes, Duration nonceTtl) {
     /**
      * The limits that the settings give. A nonce is kept for three quarters of the time that it
      * would be valid here; another node's setting may differ, and a refused nonce is replaced.
@@ -84,7 +84,7 @@ public final class PeerClient implements PeerTransport {
    * @param limits the limits on a peer
    * @param scheduler signs and seals, and counts the time; the threads of {@code http} open
    * @param ticker measures the age of kept nonces
-   * @param clocks is told the peers' times
+   * @param clocks receives the peers' times
    */
   public PeerClient(
       PeerHttp http,
@@ -102,7 +102,7 @@ public final class PeerClient implements PeerTransport {
     this.ticker = ticker;
     this.clocks = clocks;
     this.answers = new PeerAnswers(envelopes, binding);
-    this.nonces = new NextNonces(limits.nonceLife(), ticker);
+    this.nonces = new NextNonces(limits.nonceTtl(), ticker);
   }
 
   @Override

@@ -30,10 +30,10 @@ public final class PeerClocks {
 
   private final Clock clock;
   private final Ticker ticker;
-  private final Map<Wallet, Said> latest = new ConcurrentHashMap<>();
+  private final Map<Wallet, ReportedTime> latest = new ConcurrentHashMap<>();
 
   /** The peer's time at a moment of the monotonic clock. */
-  private record Said(long epochMs, long nanos) {}
+  private record ReportedTime(long epochMs, long nanos) {}
 
   /**
    * No readings yet.
@@ -62,7 +62,7 @@ public final class PeerClocks {
             reported ->
                 latest.put(
                     peer,
-                    new Said(
+                    new ReportedTime(
                         reported.toEpochMilli() + HALF_A_SECOND_MS, asked + (now - asked) / 2)));
   }
 

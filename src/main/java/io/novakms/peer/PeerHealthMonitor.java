@@ -178,7 +178,7 @@ public final class PeerHealthMonitor {
         .orElseGet(() -> wanted.mayBePeer(peer.wallet()));
   }
 
-  /** What a node said that is registered anew since may be another release's word. */
+  /** What a node reported that is registered anew since may be another release's word. */
   private static boolean isSameNode(Peer now, Peer asked) {
     return Registration.of(now).equals(Registration.of(asked));
   }

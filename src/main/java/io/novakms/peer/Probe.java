@@ -12,7 +12,7 @@ import java.util.OptionalInt;
  * @param httpCode the status of its HTTP answer; empty where none came
  * @param took from the start of the request to its end, good or bad
  * @param checkedAt when it ended, by this node's clock
- * @param status what it said; empty where that was nothing of use
+ * @param status what it reported; empty where that was nothing of use
  * @param fault what was wrong; empty where nothing was
  */
 public record Probe(

@@ -64,7 +64,7 @@ public final class CatchUp {
    *
    * @param isCaughtUp whether this node has caught up
    * @param waitingFor the members that are to be accounted for before it does; none where it does
-   * @param lost the members of which an operator said that what they held is lost
+   * @param lost the members of which an operator declared that what they held is lost
    */
   public record Status(boolean isCaughtUp, Set<Wallet> waitingFor, Set<Wallet> lost) {
     /** Copies, in the order of the wallets. */
@@ -116,7 +116,7 @@ public final class CatchUp {
    * Everything that a member held is merged here.
    *
    * @param begun this node's {@link #incarnation} when that began; where it is over, nothing counts
-   * @param given the member's memory, as it said before it gave the first of it, or the last
+   * @param given the member's memory, as it reported before it gave the first of it, or the last
    */
   public synchronized void merged(long begun, MemoryState given) {
     refresh();
@@ -149,7 +149,7 @@ public final class CatchUp {
     settle();
   }
 
-  /** Whether an operator said so of each of {@code named}. */
+  /** Whether an operator declared so of each of {@code named}. */
   public synchronized boolean isLost(Collection<Wallet> named) {
     refresh();
     return lost.containsAll(named);
@@ -173,8 +173,8 @@ public final class CatchUp {
   }
 
   /**
-   * As {@link #state}, to be told to a member that may count it in a quorum: returns once a restart
-   * of this node does not forget what it states.
+   * As {@link #state}, to be reported to a member that may count it in a quorum: returns once a
+   * restart of this node does not forget what it states.
    *
    * @throws KmsException UNAVAILABLE where the journal is not read, or does not take it
    */
@@ -209,7 +209,7 @@ public final class CatchUp {
     return incarnations.reported();
   }
 
-  /** Remembers which incarnations a member knows of; see {@link KnownIncarnations#heard}. */
+  /** Remembers which incarnations a member knows of; see {@link KnownIncarnations#learn}. */
   public void learn(IncarnationView view) {
     incarnations.learn(view);
   }

@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which members count together, as holders of a write or as vouching that a key has no value: no
+ * Which members count together, as holders of a write or as confirming that a key has no value: no
  * statement counts that was made in an incarnation which another of them knows to be over. Without
  * that rule a member which acknowledged a record, lost its memory, and recovered from members that
- * had not heard of the record yet would be counted twice. A legacy member tells no incarnation: its
- * statements count as they come.
+ * had not received the record yet would be counted twice. A legacy member reports no incarnation:
+ * its statements count as they come.
  *
  * <p>Source: Michael, Ports, Sharma, Szekeres, "Recovering Shared Objects Without Stable Storage",
  * DISC 2017.
@@ -37,9 +37,9 @@ public final class CrashConsistentQuorum {
   }
 
   /**
-   * Whether it is known that a key has no value: a majority of the members that can be asked vouch
-   * for it. What a member that can't be asked holds may have been merged here instead: it counts as
-   * one that has caught up, and a majority of all members is needed, too.
+   * Whether it is known that a key has no value: a majority of the members that can be asked
+   * confirm it. What a member that can't be asked holds may have been merged here instead: it
+   * counts as one that has caught up, and a majority of all members is needed, too.
    *
    * @param self this node, where it has caught up
    * @param answers of other members that have caught up and have no value

@@ -4,10 +4,10 @@ import io.novakms.model.Wallet;
 import java.util.Objects;
 
 /**
- * The incarnation in which a member said something (that it stored a record, gave its snapshot, or
- * has no value of a key), and the incarnations that it knew of by then.
+ * The incarnation in which a member reported something (that it stored a record, gave its snapshot,
+ * or has no value of a key), and the incarnations that it knew of by then.
  *
- * @param member who said it
+ * @param member who reported it
  * @param incarnation in which incarnation; 0 for a legacy member, which tells none
  * @param known the incarnations that it knew of
  */
@@ -15,7 +15,7 @@ public record IncarnationView(Wallet member, long incarnation, Incarnations know
   /** Checks the parts. */
   public IncarnationView {
     Objects.requireNonNull(member, "member");
-    Objects.requireNonNull(known, "heard");
+    Objects.requireNonNull(known, "known");
     if (incarnation < 0) {
       throw new IllegalArgumentException("an incarnation is not negative");
     }

@@ -24,12 +24,12 @@ import java.util.function.Supplier;
  * former incarnation.
  *
  * <p>With a journal, the incarnation goes on where that journal was read whole, and the node was
- * not away for too long: all that it ever said of what it stores is true of what was read. So what
- * decides that is written to the journal: the incarnation, the incarnations known, and whether the
- * memory is complete. Before the journal was read there is no incarnation, and nothing may be
+ * not away for too long: all that it ever reported of what it stores is true of what was read. So
+ * what decides that is written to the journal: the incarnation, the incarnations known, and whether
+ * the memory is complete. Before the journal was read there is no incarnation, and nothing may be
  * stated.
  *
- * <p>Only authenticated members are to be heard. Incarnations of wallets that are no members are
+ * <p>Only reports of authenticated members count. Incarnations of wallets that are no members are
  * dropped, so that it never holds more than there are members. Safe for use by many threads.
  */
 public final class KnownIncarnations implements IncarnationKeeper {
@@ -40,7 +40,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
 
   /**
    * How far in the future an incarnation may lie that one member says of another. No clock gave a
-   * later one; heard once, it would be passed on for ever, and no incarnation could follow it.
+   * later one; received once, it would be passed on for ever, and no incarnation could follow it.
    */
   private static final Duration FARTHEST = Duration.ofDays(365);
 
@@ -60,7 +60,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
   /**
    * Begins an incarnation that ends with the process. No other has been known yet.
    *
-   * @param self the wallet of this node; not asked for before something is heard or stated
+   * @param self the wallet of this node; not asked for before something is received or reported
    * @param memory the epoch of the store: another one means that the store was emptied
    * @param isOtherMember whether a wallet is that of another member
    * @param clock gives the number of an incarnation
@@ -134,8 +134,8 @@ public final class KnownIncarnations implements IncarnationKeeper {
   }
 
   /**
-   * Remembers the incarnation of the member that said something, and the incarnations that it knew
-   * of.
+   * Remembers the incarnation of the member that reported something, and the incarnations that it
+   * knew of.
    */
   public void learn(IncarnationView view) {
     Wallet wallet = self.get();

@@ -11,10 +11,10 @@ import java.util.Set;
 
 /**
  * Whether this node has caught up: whether it knows everything that a majority can have
- * acknowledged. An incarnation begins without that. It vouches once it has merged the snapshots of
- * enough members that have caught up themselves ({@link Majority#recovery}), or once every other
- * member is accounted for: its snapshot was merged, whether it has caught up or not, or an operator
- * said that what it held is lost. Not thread-safe.
+ * acknowledged. An incarnation begins without that. It has caught up once it has merged the
+ * snapshots of enough members that have caught up themselves ({@link Majority#recovery}), or once
+ * every other member is accounted for: its snapshot was merged, whether it has caught up or not, or
+ * an operator declared that what it held is lost. Not thread-safe.
  */
 public final class MemoryRecovery {
   private final Map<Wallet, IncarnationView> catchUp = new HashMap<>();

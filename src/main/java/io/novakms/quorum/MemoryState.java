@@ -13,7 +13,7 @@ import java.util.Objects;
 public record MemoryState(IncarnationView view, boolean isCaughtUp) {
   /** Checks that a member which tells no incarnation has not caught up. */
   public MemoryState {
-    Objects.requireNonNull(view, "said");
+    Objects.requireNonNull(view, "view");
     if (isCaughtUp && view.incarnation() == 0) {
       throw new IllegalArgumentException("a memory that has caught up has an incarnation");
     }

@@ -23,7 +23,7 @@ public final class MasterSecretReconciler {
   private final SecretBootstrap bootstrap;
   private final SecretSeal seal;
   private final SecretFetch fetch;
-  private final Predicate<Peer> saysItHasOne;
+  private final Predicate<Peer> reportsSecret;
   private final SecretListener listener;
 
   /**
@@ -33,21 +33,22 @@ public final class MasterSecretReconciler {
    * @param bootstrap what to do while the chain shows no hash
    * @param seal keeps the secret over a restart
    * @param fetch how to ask peers
-   * @param saysItHasOne whether a peer said, when it was last asked, that it holds a master secret
-   * @param listener is told the outcome of each attempt
+   * @param reportsSecret whether a peer reported, when it was last asked, that it holds a master
+   *     secret
+   * @param listener receives the outcome of each attempt
    */
   public MasterSecretReconciler(
       MasterSecretHolder holder,
       SecretBootstrap bootstrap,
       SecretSeal seal,
       SecretFetch fetch,
-      Predicate<Peer> saysItHasOne,
+      Predicate<Peer> reportsSecret,
       SecretListener listener) {
     this.holder = holder;
     this.bootstrap = bootstrap;
     this.seal = seal;
     this.fetch = fetch;
-    this.saysItHasOne = saysItHasOne;
+    this.reportsSecret = reportsSecret;
     this.listener = listener;
   }
 
@@ -107,7 +108,7 @@ public final class MasterSecretReconciler {
             || outcome.unanswered() > 0
             || peers.peers().stream()
                 .filter(peer -> !outcome.wrong().contains(peer.wallet()))
-                .anyMatch(saysItHasOne);
+                .anyMatch(reportsSecret);
     SecretCheck.NotYet why;
     if (peers.allowsNone(outcome.notAllowed())) {
       why = notAllowed(peers);

@@ -16,8 +16,8 @@ import java.util.Optional;
  * that what it acknowledged before is lost ({@link SyncExtensions#DELTA_EPOCH}).
  *
  * <p>Where the request tells the sender's incarnation and the incarnations that it knows of, they
- * are remembered, and the answer tells those of this node ({@link SyncExtensions#LIVES}): its
- * incarnation from before the records were merged, and what it knew of by the time they were.
+ * are remembered, and the answer tells those of this node ({@link SyncExtensions#INCARNATIONS}):
+ * its incarnation from before the records were merged, and what it knew of by the time they were.
  */
 public final class DeltaHandler implements SyncHandler {
   private final RecordIntake intake;
@@ -45,7 +45,7 @@ public final class DeltaHandler implements SyncHandler {
     delta.view().ifPresent(incarnations::learn);
     long incarnation = incarnations.durable().incarnation();
     MergeStats stats = intake.take(request.secret(), delta.data(), request.caller());
-    // What was heard meanwhile counts as heard before: that can only make an answer count less.
+    // What was received meanwhile counts as known before: that only makes an answer count less.
     IncarnationView now = incarnations.durable();
     return stats
         .toResponse(

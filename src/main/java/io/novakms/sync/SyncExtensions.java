@@ -20,7 +20,7 @@ public final class SyncExtensions {
   public static final String DELTA_EPOCH = "delta_epoch";
 
   /** The fields {@code life} and {@code lives} in a {@code delta}; see {@link DeltaRequest}. */
-  public static final String LIVES = "lives";
+  public static final String INCARNATIONS = "lives";
 
   /** The member {@code bound} of requests and answers; see {@link io.novakms.auth.Binding}. */
   public static final String BOUND_ANSWER = PeerClient.BOUND_ANSWER;
@@ -55,7 +55,14 @@ public final class SyncExtensions {
   /** All of them, for {@code node.protocol} in {@code /status}. */
   public static final List<String> NAMES =
       List.of(
-          SNAPSHOT_PAGE, DELTA_EPOCH, LIVES, BOUND_ANSWER, REPAIR, LOOKUP, CLAIMS, ATTESTED_SECRET);
+          SNAPSHOT_PAGE,
+          DELTA_EPOCH,
+          INCARNATIONS,
+          BOUND_ANSWER,
+          REPAIR,
+          LOOKUP,
+          CLAIMS,
+          ATTESTED_SECRET);
 
   /**
    * Whether a node that names {@code protocol} is one of this kind: it can be asked for what it

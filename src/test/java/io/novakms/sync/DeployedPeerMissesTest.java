@@ -139,7 +139,7 @@ class DeployedPeerMissesTest {
 
     assertThatThrownBy(() -> find("k"))
         .isInstanceOf(UndecidedException.class)
-        .hasMessageContaining("1 of another kind may hold more");
+        .hasMessageContaining("1 of the legacy members may hold more");
   }
 
   @Test

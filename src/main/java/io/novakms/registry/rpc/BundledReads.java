@@ -25,7 +25,7 @@ final class BundledReads {
   private static final int MOST_ALONE = 1_000;
 
   private final JsonRpc rpc;
-  private final BatchLimit limit;
+  private final ProviderBatchLimit limit;
 
   /** Reads that fail without a word in a bundle, and so are asked by themselves. */
   private final Set<ContractRead> alone = ConcurrentHashMap.newKeySet();
@@ -35,7 +35,7 @@ final class BundledReads {
 
   BundledReads(JsonRpc rpc) {
     this.rpc = rpc;
-    this.limit = new BatchLimit(MOST, rpc.ticker());
+    this.limit = new ProviderBatchLimit(MOST, rpc.ticker());
   }
 
   /**

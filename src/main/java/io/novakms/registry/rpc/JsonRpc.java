@@ -43,8 +43,8 @@ public final class JsonRpc implements AutoCloseable {
   private final String host;
   private final RpcTransport http;
   private final Duration timeout;
-  private final BatchLimit limit;
-  private final CallPace pace;
+  private final ProviderBatchLimit limit;
+  private final ProviderRateLimit rateLimit;
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final ChainListener listener;
@@ -67,8 +67,8 @@ public final class JsonRpc implements AutoCloseable {
     this.host = ProviderNames.host(url);
     this.http = transports.to(url, config.timeout(), MAX_ANSWER_BYTES);
     this.timeout = config.timeout();
-    this.limit = new BatchLimit(config.maxBatch(), ticker);
-    this.pace = new CallPace(ticker);
+    this.limit = new ProviderBatchLimit(config.maxBatch(), ticker);
+    this.rateLimit = new ProviderRateLimit(ticker);
     this.scheduler = scheduler;
     this.ticker = ticker;
     this.listener = listener;
@@ -279,7 +279,7 @@ public final class JsonRpc implements AutoCloseable {
 
   /** How many calls may go into one request without being too many for the provider. */
   int atOnce() {
-    return pace.atOnce();
+    return rateLimit.atOnce();
   }
 
   /** Blocks for {@code time}. */
@@ -302,7 +302,7 @@ public final class JsonRpc implements AutoCloseable {
   }
 
   private List<RpcResponse> send(List<RpcCall> calls) {
-    pause(pace.reserve(calls.size()));
+    pause(rateLimit.reserve(calls.size()));
     long start = ticker.nanos();
     Outcome outcome = Outcome.UNREACHABLE;
     try (InputStream answer = http.post(RpcCodec.write(calls))) {
@@ -322,7 +322,7 @@ public final class JsonRpc implements AutoCloseable {
   private List<RpcResponse> refusals(IOException failure, int calls) {
     if (failure instanceof RpcTransport.RefusedException refused) {
       if (refused.isTooMany()) {
-        pace.refused();
+        rateLimit.refused();
       }
       Optional<List<RpcResponse>> each = RpcCodec.refusals(refused.body(), calls);
       if (each.isPresent()) {
@@ -338,9 +338,9 @@ public final class JsonRpc implements AutoCloseable {
             .filter(answer -> answer instanceof RpcResponse.Failure failure && failure.isLimit())
             .count();
     if (limited == answers.size() && limited > 0) {
-      pace.refused();
+      rateLimit.refused();
     } else {
-      pace.answered((int) (answers.size() - limited));
+      rateLimit.answered((int) (answers.size() - limited));
     }
   }
 

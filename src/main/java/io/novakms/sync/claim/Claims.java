@@ -148,7 +148,7 @@ public final class Claims {
     };
   }
 
-  /** Answers lookups, but vouches for no key for which a proposal waits here. */
+  /** Answers lookups, but confirms the absence of no key for which a proposal waits here. */
   public SyncHandler lookups(SyncHandler plain) {
     return request -> {
       // Before the store is read: a proposal goes there from here.

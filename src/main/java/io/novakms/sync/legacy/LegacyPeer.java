@@ -53,7 +53,7 @@ final class LegacyPeer {
   }
 
   /**
-   * The state of a peer that said {@code status}.
+   * The state of a peer that reported {@code status}.
    *
    * @param before its state before, or null
    * @param values how many values this node has
@@ -76,7 +76,7 @@ final class LegacyPeer {
     return Optional.of(known);
   }
 
-  /** It said {@code latest} of itself. */
+  /** It reported {@code latest} of itself. */
   void reported(PeerStatus latest) {
     status = latest;
     if (!serves()) {
@@ -95,13 +95,13 @@ final class LegacyPeer {
   }
 
   /** It does not answer. */
-  void outOfSight() {
+  void markUnreachable() {
     wasAway = true;
   }
 
   /** It did not answer when it was asked for what it has: it is left alone for a moment. */
-  void silent(long now) {
-    outOfSight();
+  void backOff(long now) {
+    markUnreachable();
     restsUntil = now + SILENCE.toNanos();
   }
 

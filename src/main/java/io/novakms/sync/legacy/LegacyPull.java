@@ -215,7 +215,7 @@ public final class LegacyPull {
             .ifPresentOrElse(
                 known -> peers.put(peer.wallet(), known), () -> peers.remove(peer.wallet()));
       } else if (probe.isPresent() && before != null) {
-        before.outOfSight();
+        before.markUnreachable();
       }
     }
     peers.values().forEach(peer -> peer.lookIn(incarnation));
@@ -438,7 +438,7 @@ public final class LegacyPull {
     long now = context.ticker().nanos();
     LegacyPeer peer = attempt.from;
     if (!answers) {
-      peer.silent(now);
+      peer.backOff(now);
       if (now - attempt.begun >= PATIENCE.toNanos()) {
         hanging.put(attempt.wallet(), now);
       }

@@ -41,8 +41,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Says whether a key that has no live value here has one at all. It has none where a majority of
- * the members that can be asked vouch for it, this node included where it has caught up ({@link
- * Vouching}); a value that one of them holds is merged and returned. A tombstone here decides
+ * the members that can be asked confirm that, this node included where it has caught up ({@link
+ * CatchUp}); a value that one of them holds is merged and returned. A tombstone here decides
  * nothing: there may be a later value. Safe for use by many threads.
  *
  * <p>A member that gave no status the last time is asked first what it is ({@link LegacyMembers}).
@@ -160,7 +160,7 @@ public final class AbsentReads {
     List<Peer> asked = new ArrayList<>();
     List<Peer> all = peers.peers();
     Set<Wallet> unseen = peers.silent(all);
-    // Others may have said since the last tick what they are.
+    // Others may have reported since the last tick what they are.
     peers.classify();
     Set<Wallet> others = new HashSet<>(legacy());
     others.removeAll(unseen);

@@ -91,7 +91,7 @@ final class KeyLookup {
     awaited.remove(member);
   }
 
-  /** How far what {@code member}, which is of another kind, holds is merged here by now. */
+  /** How far what {@code member}, a legacy one, holds is merged here by now. */
   void covered(Wallet member, Coverage coverage) {
     covered.put(member, coverage);
     awaited.remove(member);
@@ -103,7 +103,7 @@ final class KeyLookup {
    * @param self this node, where it has caught up; has to be asked for before {@code held}
    * @param held the value that is here now
    * @param members the other members, where they are known
-   * @param isLost whether an operator said of a member that what it held is lost
+   * @param isLost whether an operator declared of a member that what it held is lost
    */
   void settle(
       Optional<IncarnationView> self,
@@ -114,7 +114,7 @@ final class KeyLookup {
     if (held.isPresent()) {
       result.complete(new Answer(true, held));
     } else if (!unseen.isEmpty()) {
-      // One of another kind may hold it, and say so nowhere else.
+      // A legacy member may hold it, and say so nowhere else.
       return;
     } else if (members.filter(known -> isAbsent(self, known, isLost)).isPresent()) {
       result.complete(new Answer(true, Optional.empty()));
@@ -165,10 +165,10 @@ final class KeyLookup {
     return "nothing is found here, and whether there is a value is not known: "
         + members
             .map(Members::majority)
-            .map(all -> known + " of " + all.members() + " members vouch, of " + all.size())
+            .map(all -> known + " of " + all.members() + " members confirm it, of " + all.size())
             .orElse("the members are not known yet")
         + (unanswered == 0
             ? ""
-            : "; " + unanswered + " of another kind may hold more than is here");
+            : "; " + unanswered + " of the legacy members may hold more than is here");
   }
 }

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Says what this node holds under some keys, and whether it vouches that this is all: answers a
- * {@link LookupRequest}. A tombstone and an expired value are told like any record.
+ * Says what this node holds under some keys, and whether it has caught up: answers a {@link
+ * LookupRequest}. A tombstone and an expired value are reported like any record.
  */
 public final class LookupHandler implements SyncHandler {
   private final DataStore store;
@@ -43,7 +43,7 @@ public final class LookupHandler implements SyncHandler {
   @Override
   public ObjectNode answer(SyncRequest request) {
     LookupRequest asked = LookupRequest.of(request.inner(), request.caller());
-    // The sender's incarnation first, then what this node vouches for, then what it holds.
+    // The sender's incarnation first, then whether this node has caught up, then what it holds.
     catchUp.learn(asked.memory().view());
     MemoryState memory = catchUp.durableState(request.secret().hash());
     RecordsUnderSecret stored = store.under(request.secret().hash());

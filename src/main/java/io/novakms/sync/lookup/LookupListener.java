@@ -10,7 +10,7 @@ public interface LookupListener {
     FOUND,
     /** It is known that there is no value. */
     ABSENT,
-    /** Too few members vouched for that in time. */
+    /** Too few members confirmed that in time. */
     UNDECIDED
   }
 

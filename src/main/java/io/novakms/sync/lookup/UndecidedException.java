@@ -4,7 +4,7 @@ import io.novakms.model.KmsException;
 import java.time.Duration;
 
 /**
- * Whether there is a value can't be said now: too few members vouch that there is none (protocol,
+ * Whether there is a value can't be said now: too few members confirm that there is none (protocol,
  * section 6).
  */
 public final class UndecidedException extends KmsException {

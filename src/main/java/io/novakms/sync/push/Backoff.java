@@ -39,7 +39,7 @@ final class Backoff {
     await(now, Math.min(doubled, LONGEST.toNanos()));
   }
 
-  /** After the peer said that it is not ready: nothing is wrong, and the wait does not grow. */
+  /** After the peer reported that it is not ready: nothing is wrong, and the wait does not grow. */
   void closed(long now) {
     await(now, CLOSED.toNanos());
   }

@@ -168,7 +168,7 @@ final class PeerReplicator {
             protocol.filter(names -> !SyncExtensions.isOfThisKind(names)).isPresent(),
             protocol.filter(SyncExtensions::forgets).isPresent(),
             supports(SyncExtensions.DELTA_EPOCH),
-            supports(SyncExtensions.LIVES));
+            supports(SyncExtensions.INCARNATIONS));
     batch = new BatchPush(order, tools, signer, now);
     return batch;
   }

@@ -85,7 +85,7 @@ final class PendingWrite {
   }
 
   /**
-   * {@code said.member()} acknowledged {@code record}, which has the same key.
+   * A member acknowledged {@code record}, which has the same key.
    *
    * @param claimedMs until which time that member counts no write of the key as held
    */

@@ -186,7 +186,7 @@ public final class ReplicatedWrites {
     if (storedBytes > most) {
       throw new KmsException(
           Kind.TOO_LARGE,
-          "too few members of the cluster can take this value: beside nodes of another kind, one"
+          "too few members of the cluster can take this value: beside legacy nodes, one"
               + " under this key may have "
               + Math.max(0, most - StoredValues.OVERHEAD_BYTES)
               + " bytes");

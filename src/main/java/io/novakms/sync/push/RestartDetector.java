@@ -21,13 +21,13 @@ final class RestartDetector {
 
   private Optional<String> epoch = Optional.empty();
   private Probe last;
-  private boolean outOfSight;
+  private boolean wasAway;
   private long keys;
   private boolean fewer;
   private Instant guessedAt = Instant.EPOCH;
 
   /**
-   * Learns from a probe; the same one counts once, as an answer may have told something newer
+   * Learns from a probe; the same one counts once, as an answer may have reported something newer
    * since.
    *
    * @return whether what the peer acknowledged before may be gone
@@ -43,27 +43,27 @@ final class RestartDetector {
       // A peer with epochs that is unreachable now gives its epoch when it is back.
       return status.isPresent() && becomes(reported);
     }
-    boolean up = status.filter(told -> told.serviceAvailable() && told.hasSecret()).isPresent();
+    boolean up = status.filter(now -> now.serviceAvailable() && now.hasSecret()).isPresent();
     if (!up) {
-      outOfSight = true;
+      wasAway = true;
       return false;
     }
     boolean lostKeys = lostKeys(status.get().details().keys().orElse(keys), probe.checkedAt());
-    return backInSight() || lostKeys;
+    return cameBack() || lostKeys;
   }
 
   /**
-   * Learns from an answer to a delta, of which {@code told} is the epoch.
+   * Learns from an answer to a delta, of which {@code reported} is the epoch.
    *
    * @return whether what the peer acknowledged before this answer may be gone
    */
   boolean answered(Optional<String> reported) {
-    return reported.isPresent() ? becomes(reported) : epoch.isEmpty() && backInSight();
+    return reported.isPresent() ? becomes(reported) : epoch.isEmpty() && cameBack();
   }
 
-  /** The peer could not be reached, or said that it is closed. */
+  /** The peer could not be reached, or reported that it is closed. */
   void lost() {
-    outOfSight = true;
+    wasAway = true;
   }
 
   /** Whether no epoch of the peer is known. */
@@ -89,13 +89,13 @@ final class RestartDetector {
   private boolean becomes(Optional<String> now) {
     boolean another = !now.equals(epoch);
     epoch = now;
-    outOfSight = false;
+    wasAway = false;
     return another;
   }
 
-  private boolean backInSight() {
-    boolean was = outOfSight;
-    outOfSight = false;
+  private boolean cameBack() {
+    boolean was = wasAway;
+    wasAway = false;
     return was;
   }
 }

@@ -26,9 +26,9 @@ import java.util.function.Predicate;
  * Gives all records page by page, however large the store ({@link SyncExtensions#SNAPSHOT_PAGE}). A
  * record that changes between two pages comes again on a later one, and none is missed.
  *
- * <p>Where the request tells the sender's incarnation, that is heard first, and the page says which
- * memory it is from. The memory that the last page names gave everything: a page that is asked for
- * with the cursor of another epoch begins anew.
+ * <p>Where the request reports the sender's incarnation, that is recorded first, and the page says
+ * which memory it is from. The memory that the last page names gave everything: a page that is
+ * asked for with the cursor of another epoch begins anew.
  */
 public final class SnapshotPageHandler implements SyncHandler {
   private final ChangeFeed feed;

@@ -37,7 +37,8 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>The registry lists no other member.
  *   <li>{@code KMS_OPEN_WITHOUT_SNAPSHOT} says so: it tries for one tick, and opens.
- *   <li>An operator said of every other member that what it held is lost ({@link CatchUp#lost}).
+ *   <li>An operator declared of every other member that what it held is lost ({@link
+ *       CatchUp#lost}).
  *   <li>It did not fetch its secret, but made it or was given it, every member could be asked, and
  *       none claims to serve other nodes. A cluster of seeded nodes that start together could not
  *       open otherwise, as each would wait for another. Where a peer does serve, this node was

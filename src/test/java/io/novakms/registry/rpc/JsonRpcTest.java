@@ -412,7 +412,7 @@ class JsonRpcTest {
     assertEchoes(rpc.call(calls(30)), 30);
     assertThat(node.batches()).map(JsonNode::size).containsExactlyInAnyOrder(8, 8, 8, 6);
     node.behave();
-    ticker.advance(BatchLimit.MEMORY);
+    ticker.advance(ProviderBatchLimit.MEMORY);
     assertThat(rpc.call(calls(30)).requests()).isEqualTo(1);
   }
 

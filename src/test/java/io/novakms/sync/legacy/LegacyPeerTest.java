@@ -136,7 +136,7 @@ class LegacyPeerTest {
     assertThat(former.isDue(NOW)).as("it may be open by now").isTrue();
 
     former.started(NOW);
-    former.silent(NOW);
+    former.backOff(NOW);
 
     assertThat(former.isDue(NOW + Duration.ofSeconds(4).toNanos() - 1)).isFalse();
     assertThat(former.isDue(NOW + Duration.ofSeconds(4).toNanos())).isTrue();
@@ -152,7 +152,7 @@ class LegacyPeerTest {
     assertThat(peer.isDue(NOW)).isTrue();
 
     pull(Duration.ZERO);
-    peer.outOfSight();
+    peer.markUnreachable();
     assertThat(peer.isDue(later)).as("it does not answer").isFalse();
     look(status(true, KEYS), peer, KEYS);
     assertThat(peer.isDue(NOW)).isTrue();

@@ -96,7 +96,7 @@ class AbsentReadsTest {
 
     assertThatThrownBy(() -> find(a, "never"))
         .isInstanceOf(UndecidedException.class)
-        .hasMessageContaining("1 of 3 members vouch");
+        .hasMessageContaining("1 of 3 members confirm");
     assertOneLookupEnded(Result.UNDECIDED);
 
     c.up = true;

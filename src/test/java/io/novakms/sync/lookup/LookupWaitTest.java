@@ -132,11 +132,11 @@ class LookupWaitTest {
             cluster.time.advance(TIMEOUT.dividedBy(2));
           }
           if (reads.waiting() <= 2 * WaitingRequests.MOST_STALLED) {
-            assertThat(assertUndecided("another")).contains("members vouch");
+            assertThat(assertUndecided("another")).contains("members confirm");
           }
         };
 
-    assertThat(assertUndecided("first")).contains("members vouch");
+    assertThat(assertUndecided("first")).contains("members confirm");
   }
 
   @Test

@@ -7,7 +7,7 @@ import java.time.Duration;
  * How many calls a provider takes in one batch: as configured, or fewer where it has shown that it
  * takes fewer. What it showed is forgotten after a while. Safe for use by many threads.
  */
-final class BatchLimit {
+final class ProviderBatchLimit {
   /** How long what a provider showed counts. */
   static final Duration MEMORY = Duration.ofMinutes(10);
 
@@ -16,7 +16,7 @@ final class BatchLimit {
   private int observed;
   private long shownAt;
 
-  BatchLimit(int configured, Ticker ticker) {
+  ProviderBatchLimit(int configured, Ticker ticker) {
     this.configured = configured;
     this.ticker = ticker;
     this.observed = configured;

@@ -15,12 +15,12 @@ import javax.security.auth.Subject;
  * Who calls an operation, as far as the server's JMX connector tells: that of the JDK tells the
  * name that the operator logged in with, and the address.
  */
-final class Operators {
-  private Operators() {}
+final class JmxCaller {
+  private JmxCaller() {}
 
   /** The caller on this thread. */
   static Actor current() {
-    return Actor.operator(subject().flatMap(Operators::name), address());
+    return Actor.operator(subject().flatMap(JmxCaller::name), address());
   }
 
   private static Optional<String> name(Subject subject) {

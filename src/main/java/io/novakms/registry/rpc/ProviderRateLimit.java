@@ -10,7 +10,7 @@ import java.util.Deque;
  * from then on as many as it had answered in the second before. What it showed is forgotten after a
  * while. Safe for use by many threads.
  */
-final class CallPace {
+final class ProviderRateLimit {
   /** How long what a provider showed counts. */
   static final Duration MEMORY = Duration.ofMinutes(2);
 
@@ -31,7 +31,7 @@ final class CallPace {
   /** So many calls, at one time. */
   private record Answered(long at, int calls) {}
 
-  CallPace(Ticker ticker) {
+  ProviderRateLimit(Ticker ticker) {
     this.ticker = ticker;
   }
 
