@@ -1,6 +1,7 @@
 package io.novakms.journal;
 
 import java.io.IOException;
+import java.util.Arrays;
 
 /** Reads the frames of one file through a window, which is as long as the longest frame. */
 final class FrameReader {
@@ -9,7 +10,7 @@ final class FrameReader {
   private final DiskFile file;
   private final FrameCodec codec;
   private final long limit;
-  private byte[] window = new byte[WINDOW_BYTES];
+  private byte[] window;
   private long start;
   private int filled;
 
@@ -22,6 +23,7 @@ final class FrameReader {
     this.file = file;
     this.codec = codec;
     this.limit = limit;
+    this.window = new byte[(int) Math.min(WINDOW_BYTES, limit)];
   }
 
   /** The frame that begins at {@code offset}; null where there is none with a right checksum. */
@@ -45,6 +47,9 @@ final class FrameReader {
     for (long at = offset; at < limit; at += length) {
       length = (int) Math.min(WINDOW_BYTES, limit - at);
       load(at, length);
+      if (isZero(index(at), length)) {
+        continue;
+      }
       for (int i = 0; i < length; i++) {
         if (window[index(at) + i] != 0) {
           end = at + i + 1;
@@ -63,6 +68,12 @@ final class FrameReader {
       }
     }
     return null;
+  }
+
+  /** Whether the first byte is zero, and each equals the next: the JVM compares many at once. */
+  private boolean isZero(int from, int length) {
+    int to = from + length;
+    return window[from] == 0 && Arrays.equals(window, from, to - 1, window, from + 1, to);
   }
 
   private int index(long offset) {
