@@ -18,6 +18,8 @@ class SimulationTest {
   /** In half a minute the optimizing compiler takes as much time as it saves. */
   private static final String QUICK = "-XX:TieredStopAtLevel=1";
 
+  private static final String MIXED = "-Dsim.releases=true";
+
   @TempDir private Path directory;
 
   @Test
@@ -51,19 +53,17 @@ class SimulationTest {
 
   @Test
   void noPromiseIsBrokenAmongMixedReleases() throws Exception {
-    assertThat(mixedReleases(3)).contains("violating seeds    []");
+    assertThat(simulated(QUICK, MIXED, "-Dsim.seeds=3", "-Dsim.hours=0.05"))
+        .contains("violating seeds    []");
   }
 
   @Tag("soak")
   @Test
   void noPromiseIsBrokenInTwoHundredClustersOfMixedReleases() throws Exception {
     for (int i = 0; i < 10; i++) {
-      assertThat(mixedReleases(20)).contains("violating seeds    []");
+      assertThat(simulated(MIXED, "-Dsim.seeds=20", "-Dsim.hours=0.05"))
+          .contains("violating seeds    []");
     }
-  }
-
-  private String mixedReleases(int seeds) throws IOException, InterruptedException {
-    return simulated("-Dsim.releases=true", "-Dsim.seeds=" + seeds, "-Dsim.hours=0.05");
   }
 
   /** What is printed, whether or not a promise was broken. */
