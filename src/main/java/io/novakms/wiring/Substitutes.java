@@ -8,9 +8,8 @@ import io.novakms.sync.SyncHandler;
 import java.util.Map;
 
 /**
- * Puts other parts in the place of a node's own, so that a test of one entry can say what the chain
- * and the peers answer, and what a tick does, without a second graph. Each method is given the real
- * part.
+ * Puts other parts in the place of a node's own, so that a test can say what the chain and the
+ * peers answer, and what a tick does, without a second graph. Each method is given the real part.
  */
 public interface Substitutes {
   /** Leaves every part as it is. */

@@ -70,7 +70,7 @@ public interface World {
     return false;
   }
 
-  /** Replacements for parts of the node: none, except in tests of single entry points. */
+  /** Replacements for parts of the node: none, except in tests. */
   default Substitutes substitutes() {
     return Substitutes.NONE;
   }
