@@ -269,6 +269,11 @@ record Mutant(String name, List<Edit> edits) {
             "      if (isReplaced || past.sinceMs() >= Math.min(sentMs, record.updatedAtMs())) {",
             "      if (isReplaced && timeMs < 0) {"),
         new Mutant(
+            "one clock decides that a value has expired",
+            CLAIM + "Found.java",
+            "isSettled && !hasExpired",
+            "isSettled"),
+        new Mutant(
             "a value that is proposed once more lives longer",
             CLAIM + "Found.java",
             "Math.max(1, found.expiresAtMs() - timeMs)",

@@ -82,6 +82,16 @@ record Found(Optional<DataRecord> record, RecentWrites past, VectorClock clock, 
     return one.isPresent() && (other.isEmpty() || one.get().isLaterThan(other.get()));
   }
 
+  /**
+   * The same, but not settled where the value has expired at {@code nowMs}. That is a change like
+   * any other, which a majority has to accept: else a proposal that started from the value could
+   * still be decided, or a slower clock show the value again, after it was reported absent.
+   */
+  Found asOf(long nowMs) {
+    boolean hasExpired = record.filter(found -> found.isExpired(nowMs)).isPresent();
+    return new Found(record, past, clock, isSettled && !hasExpired);
+  }
+
   /** The value that is valid at {@code nowMs}. */
   Optional<DataRecord> live(long nowMs) {
     return record.filter(found -> found.isLive(nowMs));

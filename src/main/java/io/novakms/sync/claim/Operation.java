@@ -295,11 +295,10 @@ final class Operation {
     return () -> network.later(now, next);
   }
 
-  private void decide(Found found, Optional<Ballot> ballot, long sent) {
+  private void decide(Found answered, Optional<Ballot> ballot, long sent) {
     long timeMs = ballot.map(Ballot::timeMs).orElseGet(network::nowMs);
-    boolean hasEnded = found.record().filter(record -> record.isExpired(timeMs)).isPresent();
-    // That a value has expired is nothing to say by one clock alone.
-    boolean mayEnd = ballot.isPresent() || found.isSettled() && !hasEnded;
+    Found found = answered.asOf(timeMs);
+    boolean mayEnd = ballot.isPresent() || found.isSettled();
     Step step = wish.decide(found, timeMs, network.clock(found.clock(), timeMs), sent);
     if (step instanceof End end && mayEnd) {
       // Else it is what one member accepted, maybe: nobody may see that yet.

@@ -3,11 +3,15 @@ package io.novakms.sync.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.message.Ballot;
+import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.quorum.IncarnationView;
+import io.novakms.quorum.Incarnations;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.claim.Operation.Round;
 import io.novakms.testing.Members;
@@ -17,18 +21,43 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OperationTest {
+  private static final long NOW_MS = 1_000;
+
   private final List<Wallet> members =
       List.of(Members.wallet(1), Members.wallet(2), Members.wallet(3), Members.wallet(4));
   private Round asked;
+  private Optional<Proposal> proposed;
+  private final Operation operation =
+      new Operation(
+          TestSecrets.verified(1),
+          new RecordKey(AppId.of(2), "key"),
+          new ChangeFunction.Read(),
+          new SilentNetwork());
+
+  @Test
+  void expiredValueIsAbsentOnlyOnceAMajorityAcceptedItsDeletion() {
+    DataRecord expired = new DataRecord("key", new byte[28], VectorClock.EMPTY, 1, 1);
+    Found.Answer has = new Found.Answer(Optional.of(expired), Proposal.NONE, 0);
+    operation.claim();
+
+    majorityAnswers(has);
+    assertThat(operation.result()).isNotDone();
+    assertThat(proposed.flatMap(Proposal::record)).map(DataRecord::isTombstone).contains(true);
+
+    majorityAnswers(has);
+    assertThat(operation.result()).isCompleted();
+  }
+
+  private void majorityAnswers(Found.Answer has) {
+    Round round = asked;
+    for (Wallet member : members.subList(0, 3)) {
+      IncarnationView view = new IncarnationView(member, 1, Incarnations.NONE);
+      operation.take(round, member, new Operation.Reply(view, Verdict.DONE, 0, Optional.of(has)));
+    }
+  }
 
   @Test
   void operationThatCannotEndNamesEveryMemberThatDidNotAgree() {
-    Operation operation =
-        new Operation(
-            TestSecrets.verified(1),
-            new RecordKey(AppId.of(2), "key"),
-            new ChangeFunction.Read(),
-            new SilentNetwork());
     operation.claim();
 
     // Two of four are enough to know that there is no majority.
@@ -46,7 +75,7 @@ class OperationTest {
 
     @Override
     public Ballot ballot(VerifiedSecret secret, RecordKey place, long latestMs, long mostMs) {
-      return new Ballot(1, 1);
+      return new Ballot(NOW_MS, 1);
     }
 
     @Override
@@ -56,7 +85,7 @@ class OperationTest {
 
     @Override
     public long nowMs() {
-      return 1;
+      return NOW_MS;
     }
 
     @Override
@@ -67,6 +96,7 @@ class OperationTest {
         Optional<Ballot> ballot,
         Optional<Proposal> proposal) {
       asked = round;
+      proposed = proposal;
     }
 
     @Override

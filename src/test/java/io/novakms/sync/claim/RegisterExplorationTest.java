@@ -13,6 +13,12 @@ class RegisterExplorationTest {
     assertThat(RegisterExploration.search(1, 3_000)).isEmpty();
   }
 
+  /** In this history a read finds a value expired, while one member has accepted its successor. */
+  @Test
+  void valueThatWasReadAsExpiredIsNotReplacedAfterwards() {
+    assertThat(RegisterExploration.search(1_110_659, 1)).isEmpty();
+  }
+
   @Test
   void sixWritersAtSlowMembersAreAllAnsweredInTime() {
     for (int seed = 1; seed <= 10; seed++) {
