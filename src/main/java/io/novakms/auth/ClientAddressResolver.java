@@ -22,6 +22,10 @@ public final class ClientAddressResolver {
   private static final Pattern IPV4_WITH_PORT = Pattern.compile("([0-9.]+):[0-9]{1,5}");
   private static final InetAddress UNKNOWN = AddressBlock.parseAddress("0.0.0.0");
 
+  // Where every request comes from in an enclave: read once.
+  private static final String FRONT = "127.0.0.1";
+  private static final InetAddress FRONT_ADDRESS = AddressBlock.parseAddress(FRONT);
+
   private final List<AddressBlock> trustedProxies;
   private final boolean inEnclave;
 
@@ -91,6 +95,9 @@ public final class ClientAddressResolver {
   }
 
   private static Optional<InetAddress> hop(String text) {
+    if (FRONT.equals(text)) {
+      return Optional.of(FRONT_ADDRESS);
+    }
     try {
       return Optional.of(AddressBlock.parseAddress(withoutPort(text)));
     } catch (IllegalArgumentException e) {
@@ -101,6 +108,9 @@ public final class ClientAddressResolver {
   private static String withoutPort(String text) {
     if (text == null) {
       return "";
+    }
+    if (text.indexOf(':') < 0 && !text.startsWith("[")) {
+      return withoutZone(text);
     }
     Matcher bracketed = BRACKETED.matcher(text);
     if (bracketed.matches()) {

@@ -5,6 +5,7 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,8 +71,9 @@ public final class ProofOfPossession {
    * @throws KmsException of kind UNAUTHORIZED where they prove nothing
    */
   public Proof verify(CallerKind kind, Credentials credentials) {
-    Wallet signer = signer(kind, credentials);
-    if (!nonces.use(nonce(kind, credentials), kind, signer)) {
+    Nonce nonce = nonce(kind, credentials);
+    Wallet signer = signer(kind, credentials, nonce);
+    if (!nonces.use(nonce, kind, signer)) {
       throw notProven(null);
     }
     return new Proof(kind, signer, credentials.signature());
@@ -84,13 +86,16 @@ public final class ProofOfPossession {
    * @throws KmsException as above
    */
   Wallet signer(CallerKind kind, Credentials credentials) {
-    Nonce nonce = nonce(kind, credentials);
+    return signer(kind, credentials, nonce(kind, credentials));
+  }
+
+  private Wallet signer(CallerKind kind, Credentials credentials, Nonce nonce) {
     checkTimestamp(kind, credentials);
-    checkForm(kind, credentials);
+    WalletSignature signature = signature(kind, credentials);
     if (!nonces.isUsable(nonce, kind)) {
       throw notProven(null);
     }
-    Wallet signer = recovered(kind, credentials);
+    Wallet signer = recovered(kind, credentials, signature);
     if (credentials.wallet().isPresent() && !claims(credentials.wallet(), signer)) {
       throw notProven(null);
     }
@@ -150,9 +155,9 @@ public final class ProofOfPossession {
     }
   }
 
-  private static void checkForm(CallerKind kind, Credentials credentials) {
+  private static WalletSignature signature(CallerKind kind, Credentials credentials) {
     try {
-      WalletSignature.parse(credentials.signature());
+      return WalletSignature.parse(credentials.signature());
     } catch (IllegalArgumentException e) {
       throw new UnprovenException(
           Flaw.MALFORMED,
@@ -161,11 +166,11 @@ public final class ProofOfPossession {
     }
   }
 
-  private Wallet recovered(CallerKind kind, Credentials credentials) {
+  private Wallet recovered(CallerKind kind, Credentials credentials, WalletSignature signature) {
     String message = message(kind, credentials.nonce(), self.get(), credentials.timestamp());
     try {
-      return signatures.recover(message, credentials.signature());
-    } catch (KmsException e) {
+      return signatures.recover(Eip191.hash(message.getBytes(StandardCharsets.UTF_8)), signature);
+    } catch (IllegalArgumentException e) {
       throw notProven(e);
     }
   }

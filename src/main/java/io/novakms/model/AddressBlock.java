@@ -1,5 +1,6 @@
 package io.novakms.model;
 
+import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -92,6 +93,9 @@ public record AddressBlock(InetAddress network, int prefix) {
   }
 
   private static InetAddress masked(InetAddress address, int prefix) {
+    if (prefix == 32 && address instanceof Inet4Address) {
+      return address;
+    }
     byte[] bytes = address.getAddress();
     for (int i = 0; i < bytes.length; i++) {
       int kept = Math.max(0, Math.min(8, prefix - 8 * i));

@@ -1,5 +1,6 @@
 package io.novakms.model;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
@@ -7,18 +8,24 @@ import java.util.HexFormat;
  * with or without it.
  */
 public final class Hex {
-  private static final HexFormat LOWER = HexFormat.of();
+  // A request passes through a kilobyte of hex. HexFormat of Java 17 appends digit by digit.
+  private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
   private Hex() {}
 
   /** Lower-case hex of {@code bytes}, without a prefix. */
   public static String encode(byte[] bytes) {
-    return LOWER.formatHex(bytes);
+    byte[] text = new byte[Math.multiplyExact(2, bytes.length)];
+    for (int i = 0; i < bytes.length; i++) {
+      text[2 * i] = DIGITS[bytes[i] >> 4 & 0xf];
+      text[2 * i + 1] = DIGITS[bytes[i] & 0xf];
+    }
+    return new String(text, StandardCharsets.ISO_8859_1);
   }
 
   /** Lower-case hex of {@code bytes}, with {@code 0x} in front. */
   public static String encodePrefixed(byte[] bytes) {
-    return "0x" + LOWER.formatHex(bytes);
+    return "0x" + encode(bytes);
   }
 
   /**
@@ -32,12 +39,24 @@ public final class Hex {
       throw new IllegalArgumentException("hex is missing");
     }
     int from = text.startsWith("0x") || text.startsWith("0X") ? 2 : 0;
-    try {
-      return LOWER.parseHex(text, from, text.length());
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(
-          "not hex: an even number of the digits 0-9 and a-f is needed");
+    if (text.length() % 2 != 0) {
+      throw notHex();
     }
+    byte[] bytes = new byte[(text.length() - from) / 2];
+    try {
+      for (int i = 0, at = from; i < bytes.length; i++, at += 2) {
+        int high = HexFormat.fromHexDigit(text.charAt(at));
+        bytes[i] = (byte) (high << 4 | HexFormat.fromHexDigit(text.charAt(at + 1)));
+      }
+    } catch (NumberFormatException e) {
+      throw notHex();
+    }
+    return bytes;
+  }
+
+  private static IllegalArgumentException notHex() {
+    return new IllegalArgumentException(
+        "not hex: an even number of the digits 0-9 and a-f is needed");
   }
 
   /**

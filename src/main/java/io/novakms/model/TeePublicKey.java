@@ -37,9 +37,11 @@ public final class TeePublicKey {
   private static final BigInteger THREE = BigInteger.valueOf(3);
 
   private final byte[] spki;
+  private final String hex;
 
   private TeePublicKey(byte[] spki) {
     this.spki = spki;
+    this.hex = Hex.encode(spki);
   }
 
   /**
@@ -79,6 +81,9 @@ public final class TeePublicKey {
    * @throws IllegalArgumentException as {@link #of}
    */
   public static TeePublicKey parse(String hex, TeePublicKey known) {
+    if (known.hex.equals(hex)) {
+      return known;
+    }
     byte[] bytes = Hex.decode(hex);
     boolean same =
         Arrays.equals(bytes, known.spki)
@@ -98,7 +103,7 @@ public final class TeePublicKey {
 
   /** The SubjectPublicKeyInfo in hex, as it is sent. */
   public String hex() {
-    return Hex.encode(spki);
+    return hex;
   }
 
   @Override

@@ -2,8 +2,7 @@ package io.novakms.tee;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.crypto.StrictJson;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.novakms.model.KmsException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -40,7 +39,8 @@ final class CapsuleClient {
    * @throws CapsuleRefusal where the status is not 200
    */
   CapsuleResponse get(String path) {
-    return json(path, content(path, http.send(path, Optional.empty(), SMALL_ANSWER_BYTES)));
+    return CapsuleResponse.parse(
+        path, content(path, http.send(path, Optional.empty(), SMALL_ANSWER_BYTES)));
   }
 
   /**
@@ -48,7 +48,7 @@ final class CapsuleClient {
    * with a {@link KmsException} of kind TOO_LARGE, before anything is sent, where {@code body} is
    * over {@link #MAX_BODY_BYTES}.
    */
-  CapsuleResponse post(String path, JsonNode body, long limit) {
+  CapsuleResponse post(String path, String body, long limit) {
     return begin(path, body, limit).get();
   }
 
@@ -56,9 +56,9 @@ final class CapsuleClient {
    * As {@link #post}, for an answer that is needed later: the TEE works meanwhile. It is to be
    * asked for once, and fails then.
    */
-  Supplier<CapsuleResponse> begin(String path, JsonNode body, long limit) {
+  Supplier<CapsuleResponse> begin(String path, String body, long limit) {
     CapsuleTransport.Pending sent = http.send(path, Optional.of(utf8(body)), limit);
-    return () -> json(path, content(path, sent));
+    return () -> CapsuleResponse.parse(path, content(path, sent));
   }
 
   /**
@@ -66,12 +66,12 @@ final class CapsuleClient {
    *
    * @return at most {@link #SMALL_ANSWER_BYTES}
    */
-  byte[] document(String path, JsonNode body) {
+  byte[] document(String path, String body) {
     return content(path, http.send(path, Optional.of(utf8(body)), SMALL_ANSWER_BYTES));
   }
 
-  private static byte[] utf8(JsonNode body) {
-    byte[] json = body.toString().getBytes(UTF_8);
+  private static byte[] utf8(String body) {
+    byte[] json = body.getBytes(UTF_8);
     if (json.length > MAX_BODY_BYTES) {
       throw tooLarge(null);
     }
@@ -86,12 +86,9 @@ final class CapsuleClient {
         cause);
   }
 
-  private static CapsuleResponse json(String path, byte[] content) {
-    try {
-      return new CapsuleResponse(path, StrictJson.value(new String(content, UTF_8)));
-    } catch (KmsException e) {
-      throw new TeeException("the TEE's answer to " + path + " is not JSON", e);
-    }
+  /** {@code text} as a string of JSON, for a body. */
+  static String quoted(String text) {
+    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
   }
 
   private byte[] content(String path, CapsuleTransport.Pending sent) {

@@ -85,7 +85,7 @@ public final class CapsuleTee implements Tee {
         JSON.objectNode()
             .put("nonce", Base64.getEncoder().encodeToString(nonce))
             .put("public_key", new Pem("PUBLIC KEY", publicKey.spki()).text());
-    return Optional.of(capsule.document("/v1/attestation", request));
+    return Optional.of(capsule.document("/v1/attestation", request.toString()));
   }
 
   @Override
@@ -110,7 +110,7 @@ public final class CapsuleTee implements Tee {
     Supplier<CapsuleResponse> asked =
         capsule.begin(
             "/v1/eth/sign",
-            JSON.objectNode().put("message", message).put("include_attestation", false),
+            "{\"message\":" + CapsuleClient.quoted(message) + ",\"include_attestation\":false}",
             CapsuleClient.SMALL_ANSWER_BYTES);
     return () -> watched(() -> signature(message, verified, asked.get()));
   }
@@ -130,7 +130,7 @@ public final class CapsuleTee implements Tee {
     CapsuleResponse answer =
         capsule.post(
             "/v1/eth/sign-tx",
-            request,
+            request.toString(),
             2L * transaction.data().length + CapsuleClient.SMALL_ANSWER_BYTES);
     SignedTransaction signed =
         answer.read("raw_transaction", raw -> checked(transaction, Hex.decode(raw)));
@@ -158,10 +158,13 @@ public final class CapsuleTee implements Tee {
     CapsuleResponse answer =
         capsule.post(
             "/v1/encryption/encrypt",
-            JSON.objectNode().put("plaintext", plaintext).put("client_public_key", receiver.hex()),
+            "{\"plaintext\":"
+                + CapsuleClient.quoted(plaintext)
+                + (",\"client_public_key\":\"" + receiver.hex() + "\"}"),
             2L * length + CapsuleClient.SMALL_ANSWER_BYTES);
     // Sealed under another key, the receiver would take it for a forgery.
-    TeePublicKey sender = answer.read("enclave_public_key", TeePublicKey::parse);
+    TeePublicKey sender =
+        answer.read("enclave_public_key", hex -> TeePublicKey.parse(hex, publicKey()));
     answer.check("enclave_public_key", sender, publicKey()::equals);
     byte[] nonce = answer.read("nonce", text -> Hex.decode(text, NONCE_BYTES));
     byte[] ciphertext = answer.read("encrypted_data", text -> Hex.decode(text, length + TAG_BYTES));
@@ -179,10 +182,9 @@ public final class CapsuleTee implements Tee {
       CapsuleResponse answer =
           capsule.post(
               "/v1/encryption/decrypt",
-              JSON.objectNode()
-                  .put("nonce", Hex.encode(sealed.nonce()))
-                  .put("client_public_key", sender.hex())
-                  .put("encrypted_data", Hex.encode(sealed.ciphertext())),
+              ("{\"nonce\":\"" + Hex.encode(sealed.nonce()))
+                  + ("\",\"client_public_key\":\"" + sender.hex())
+                  + ("\",\"encrypted_data\":\"" + Hex.encode(sealed.ciphertext()) + "\"}"),
               LONGEST_ESCAPE * length + CapsuleClient.SMALL_ANSWER_BYTES);
       String plaintext = answer.read("plaintext", text -> text);
       return answer.check(

@@ -1,11 +1,9 @@
 package io.novakms.tee;
 
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.HmacSha256;
+import io.novakms.crypto.Sha256;
 import io.novakms.model.TeePublicKey;
 import java.nio.ByteBuffer;
-import javax.crypto.SecretKey;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Remembers which (sender, nonce) pairs of envelopes can't be opened any more: at least the latest
@@ -22,27 +20,25 @@ public final class ReplayGuard {
   /** A capacity for a node: at most 16 MiB. */
   public static final int DEFAULT_CAPACITY = 1 << 19;
 
+  private static final int KEY_BYTES = 32;
+
   private final int capacity;
-  private final HmacSha256 hmac;
-  private final SecretKey key;
+  private final byte[] key = new byte[KEY_BYTES];
   private LongSet younger = new LongSet();
   private LongSet older = new LongSet();
 
   /**
    * An empty guard.
    *
-   * @param providers the library that hashes
+   * @param providers draws the key of the hash
    * @param capacity how many pairs to remember at least; 1 or more
    */
   public ReplayGuard(CryptoProviders providers, int capacity) {
     if (capacity < 1) {
       throw new IllegalArgumentException("a replay guard remembers 1 pair or more");
     }
-    byte[] bytes = new byte[HmacSha256.BYTES];
-    providers.random().nextBytes(bytes);
+    providers.random().nextBytes(key);
     this.capacity = capacity;
-    this.hmac = new HmacSha256(providers);
-    this.key = new SecretKeySpec(bytes, "HmacSHA256");
   }
 
   /** Whether the pair is remembered. */
@@ -72,7 +68,8 @@ public final class ReplayGuard {
     }
   }
 
+  /** No hash is ever shown, so none can be extended: the key in front does what an HMAC would. */
   private long hash(TeePublicKey sender, byte[] nonce) {
-    return ByteBuffer.wrap(hmac.mac(key, sender.sec1(), nonce)).getLong();
+    return ByteBuffer.wrap(Sha256.of(key, sender.sec1(), nonce)).getLong();
   }
 }

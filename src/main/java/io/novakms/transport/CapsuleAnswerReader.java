@@ -143,7 +143,7 @@ final class CapsuleAnswerReader {
 
   /** The next line, without its end. */
   private String line() throws IOException {
-    StringBuilder line = new StringBuilder();
+    String line = "";
     while (true) {
       if (next == filled && !fill()) {
         throw new EOFException("the connection ended within an answer's head");
@@ -152,7 +152,8 @@ final class CapsuleAnswerReader {
       while (next < filled && buffer[next] != '\n') {
         next++;
       }
-      line.append(new String(buffer, from, next - from, StandardCharsets.ISO_8859_1));
+      String part = new String(buffer, from, next - from, StandardCharsets.ISO_8859_1);
+      line = line.isEmpty() ? part : line + part;
       if (line.length() > MAX_LINE_BYTES) {
         throw unreadable("a line of such a length");
       }

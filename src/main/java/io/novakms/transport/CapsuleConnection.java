@@ -1,7 +1,6 @@
 package io.novakms.transport;
 
 import io.novakms.tee.CapsuleTransport.Answer;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -10,6 +9,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -89,16 +89,17 @@ final class CapsuleConnection {
    */
   void write(byte[] head, Optional<byte[]> json, long end) {
     this.end = end;
-    ByteArrayOutputStream request = new ByteArrayOutputStream(TAKEN_AT_ONCE);
-    request.writeBytes(head);
-    if (json.isPresent()) {
-      int length = json.get().length;
-      String rest = "Content-Type: application/json\r\nContent-Length: " + length + "\r\n";
-      request.writeBytes(rest.getBytes(StandardCharsets.US_ASCII));
-    }
-    request.write('\r');
-    request.write('\n');
-    json.ifPresent(request::writeBytes);
+    byte[] body = json.orElse(new byte[0]);
+    String rest =
+        json.isEmpty()
+            ? "\r\n"
+            : "Content-Type: application/json\r\nContent-Length: " + body.length + "\r\n\r\n";
+    byte[] request =
+        ByteBuffer.allocate(head.length + rest.length() + body.length)
+            .put(head)
+            .put(rest.getBytes(StandardCharsets.US_ASCII))
+            .put(body)
+            .array();
     try {
       write(request);
     } catch (IOException e) {
@@ -106,9 +107,9 @@ final class CapsuleConnection {
     }
   }
 
-  private void write(ByteArrayOutputStream request) throws IOException {
-    if (request.size() <= TAKEN_AT_ONCE) {
-      request.writeTo(socket.getOutputStream());
+  private void write(byte[] request) throws IOException {
+    if (request.length <= TAKEN_AT_ONCE) {
+      socket.getOutputStream().write(request);
       return;
     }
     AsyncTimeout watch =
@@ -122,7 +123,7 @@ final class CapsuleConnection {
     watch.enter();
     IOException failure = null;
     try {
-      request.writeTo(socket.getOutputStream());
+      socket.getOutputStream().write(request);
     } catch (IOException e) {
       failure = e;
     }

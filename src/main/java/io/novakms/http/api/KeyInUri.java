@@ -3,13 +3,10 @@ package io.novakms.http.api;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -86,35 +83,35 @@ final class KeyInUri {
     if (query == null) {
       return Optional.empty();
     }
-    List<String> values =
-        Arrays.stream(query.split("&"))
-            .map(parameter -> parameter.split("=", 2))
-            .filter(parameter -> decoded(parameter[0], true).equals(name))
-            .map(parameter -> parameter.length == 1 ? "" : decoded(parameter[1], true))
-            .toList();
-    if (values.size() > 1) {
-      throw refused("?" + name + "= is there more than once: say it once");
+    Optional<String> value = Optional.empty();
+    for (String parameter : query.split("&")) {
+      String[] parts = parameter.split("=", 2);
+      if (decoded(parts[0], true).equals(name)) {
+        if (value.isPresent()) {
+          throw refused("?" + name + "= is there more than once: say it once");
+        }
+        value = Optional.of(parts.length == 1 ? "" : decoded(parts[1], true));
+      }
     }
-    return values.stream().findFirst();
+    return value;
   }
 
   /** Decodes percent signs strictly; in a {@code form}, a plus sign stands for a space. */
   private static String decoded(String text, boolean form) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
+    ByteBuffer bytes = ByteBuffer.allocate(text.length());
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
       if (c == '%') {
-        bytes.write(octet(text, i + 1));
+        bytes.put((byte) octet(text, i + 1));
         i += 2;
       } else if (c <= ' ' || c > '~') {
         throw malformed();
       } else {
-        bytes.write(form && c == '+' ? ' ' : c);
+        bytes.put((byte) (form && c == '+' ? ' ' : c));
       }
     }
     try {
-      ByteBuffer utf8 = ByteBuffer.wrap(bytes.toByteArray());
-      return StandardCharsets.UTF_8.newDecoder().decode(utf8).toString();
+      return StandardCharsets.UTF_8.newDecoder().decode(bytes.flip()).toString();
     } catch (CharacterCodingException e) {
       throw malformed();
     }

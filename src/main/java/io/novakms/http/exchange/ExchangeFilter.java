@@ -86,6 +86,14 @@ public class ExchangeFilter extends HttpFilter {
     this.locks = locks;
   }
 
+  /** Runs in a container, after all that is injected. */
+  @Inject
+  void keepBeans() {
+    config = new Lazy<>(config);
+    budget = new Lazy<>(budget);
+    clients = new Lazy<>(clients);
+  }
+
   @Override
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain rest)

@@ -2,6 +2,7 @@ package io.novakms.http.exchange;
 
 import io.novakms.model.KmsException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,9 @@ import java.util.Optional;
  */
 final class HeldBytes {
   private static final int PIECE = 8192;
+
+  /** How long the first piece is at first: enough for most requests and answers. */
+  private static final int SHORT = 1536;
 
   private final MemoryBudget.Reservation memory;
   private final long limit;
@@ -37,11 +41,19 @@ final class HeldBytes {
     while (left > 0 && hasRoom()) {
       int at = length % PIECE;
       int now = Math.min(left, PIECE - at);
-      System.arraycopy(from, next, pieces.get(length / PIECE), at, now);
+      System.arraycopy(from, next, lastPiece(at + now), at, now);
       next += now;
       left -= now;
       length += now;
     }
+  }
+
+  private byte[] lastPiece(int least) {
+    int last = pieces.size() - 1;
+    if (pieces.get(last).length < least) {
+      pieces.set(last, Arrays.copyOf(pieces.get(last), PIECE));
+    }
+    return pieces.get(last);
   }
 
   private boolean hasRoom() {
@@ -49,7 +61,7 @@ final class HeldBytes {
       try {
         // A request has room for the first from its beginning: a short answer always finds some.
         memory.add(pieces.isEmpty() ? 0 : PIECE);
-        pieces.add(new byte[PIECE]);
+        pieces.add(new byte[pieces.isEmpty() ? SHORT : PIECE]);
       } catch (KmsException e) {
         refusal = Optional.of(e);
       }

@@ -282,11 +282,15 @@ public class MemoryBudget {
 
     private Optional<Object> sharedAddress() {
       synchronized (MemoryBudget.this) {
-        return charged.stream()
-            .filter(owner -> owner.share == Share.OF_SHARED_ADDRESS)
-            .map(owner -> owner.key)
-            .findFirst();
+        return shared().map(owner -> owner.key);
       }
+    }
+
+    /** An address comes before all other owners. */
+    private Optional<Owner> shared() {
+      return !charged.isEmpty() && charged.get(0).share == Share.OF_SHARED_ADDRESS
+          ? Optional.of(charged.get(0))
+          : Optional.empty();
     }
 
     /**
@@ -322,9 +326,7 @@ public class MemoryBudget {
     }
 
     private void waitForClient() {
-      charged.stream()
-          .filter(owner -> owner.share == Share.OF_SHARED_ADDRESS)
-          .forEach(owner -> owner.waitedFor.add(this));
+      shared().ifPresent(owner -> owner.waitedFor.add(this));
     }
 
     /** The request is here, and handled from now on: nobody waits for its client meanwhile. */
@@ -346,7 +348,7 @@ public class MemoryBudget {
         if (!closed) {
           handled = true;
           change(ITSELF + answer - held);
-          charged.stream().filter(o -> !o.share.toTheEnd).forEach(o -> o.requests--);
+          charged.forEach(owner -> owner.requests -= owner.share.toTheEnd ? 0 : 1);
           waitForClient();
         }
       }

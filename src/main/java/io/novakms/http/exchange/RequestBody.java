@@ -105,7 +105,7 @@ final class RequestBody {
 
   /** As {@link #readWhileReady}; throws an {@link IOException} however the server fails. */
   private boolean read(InputStream in, Ready ready) throws IOException {
-    byte[] buffer = new byte[BUFFER];
+    byte[] buffer = new byte[declared > 0 ? (int) Math.min(declared, BUFFER) : BUFFER];
     // A server may say that a body is finished while bytes of it are unread: its length counts.
     try {
       while (!isDone() && ready.now()) {
