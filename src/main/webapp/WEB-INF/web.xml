@@ -34,10 +34,10 @@
     <dispatcher>ASYNC</dispatcher>
   </filter-mapping>
 
-  <!-- The id and the measure of a request, and the headers of every answer. -->
+  <!-- The id and the measure of a request, the headers of every answer, and the direct routes. -->
   <filter>
     <filter-name>request-context</filter-name>
-    <filter-class>io.novakms.http.guard.RequestContextFilter</filter-class>
+    <filter-class>io.novakms.http.RequestContextFilter</filter-class>
     <async-supported>true</async-supported>
   </filter>
   <filter-mapping>

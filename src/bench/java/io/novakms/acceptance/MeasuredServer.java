@@ -28,12 +28,13 @@ public final class MeasuredServer implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The JVM takes its options last, so that they win over those of the driver. The secret is set,
-   * so that the node serves again after a restart.
+   * The JVM takes its options last, so that they win over those of the driver; the time of a
+   * compiler's thread that ended would count as the node's. The secret is set, so that the node
+   * serves again after a restart.
    */
   private static final Map<String, String> SETTINGS =
       Map.of(
-          "_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4",
+          "_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4 -XX:-UseDynamicNumberOfCompilerThreads",
           "KMS_BOOTSTRAP", "wait",
           "MASTER_SECRET_HEX", "17".repeat(MasterSecret.BYTES),
           "KMS_ALLOW_SEED", "true",

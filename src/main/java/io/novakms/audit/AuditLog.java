@@ -11,6 +11,7 @@ import io.github.bucket4j.Bucket;
 import io.novakms.auth.TickerMeter;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.Ticker;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -18,6 +19,8 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 
 /**
  * Writes the audit log: each event as one line of JSON to the logger {@value #LOGGER}, at the level
@@ -45,6 +48,7 @@ public final class AuditLog {
   private static final ObjectWriter ASCII =
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build().writer();
 
+  private final Logger logger;
   private final boolean plainNames;
   private final Clock clock;
   private final Bucket unregistered;
@@ -59,6 +63,19 @@ public final class AuditLog {
    * @param ticker measures how many there are
    */
   public AuditLog(boolean plainNames, Clock clock, Ticker ticker) {
+    this(LOG, plainNames, clock, ticker);
+  }
+
+  /** As above, but its lines are formatted and go nowhere. */
+  public static AuditLog discarding(boolean plainNames, Clock clock, Ticker ticker) {
+    Logger nowhere = Logger.getAnonymousLogger();
+    nowhere.setUseParentHandlers(false);
+    nowhere.addHandler(new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter()));
+    return new AuditLog(nowhere, plainNames, clock, ticker);
+  }
+
+  private AuditLog(Logger logger, boolean plainNames, Clock clock, Ticker ticker) {
+    this.logger = logger;
     this.plainNames = plainNames;
     this.clock = clock;
     this.unregistered =
@@ -83,7 +100,7 @@ public final class AuditLog {
       return;
     }
     if (event.actor().isKnown() || unregistered.tryConsume(1)) {
-      LOG.logp(Level.INFO, LOGGER, null, text(line(event)));
+      logger.logp(Level.INFO, LOGGER, null, text(line(event)));
     } else {
       leftOut.incrementAndGet();
     }

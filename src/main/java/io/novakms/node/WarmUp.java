@@ -35,7 +35,8 @@ public final class WarmUp {
   }
 
   /**
-   * A warm-up that no one practises for yet: then the node opens without.
+   * A warm-up that has no {@link Practice} yet: the first tick may come before the server has made
+   * one.
    *
    * @param most how long it may keep the node closed; zero for not at all
    * @param whenOver has the gate opened
@@ -47,24 +48,29 @@ public final class WarmUp {
     this.isOver = most.isZero();
   }
 
-  /** From now on {@code practice} is asked for requests. */
-  public synchronized void with(Practice practising) {
-    practice = practising;
+  /** Has {@code practising} send the requests; at once where the node waits for them already. */
+  public void with(Practice practising) {
+    synchronized (this) {
+      practice = practising;
+      if (!isBegun || !goesOn()) {
+        return;
+      }
+    }
+    practising.start(this::goesOn, this::end);
   }
 
   /** What a node waits for that is ready otherwise; begins where it has not. */
   Optional<NotReady> missing() {
+    Optional<Practice> known;
     synchronized (this) {
-      if (isOver || practice == null) {
-        return Optional.empty();
-      }
-      if (isBegun) {
+      if (isOver || isBegun) {
         return goesOn() ? Optional.of(notReady()) : Optional.empty();
       }
       isBegun = true;
       begunAt = ticker.nanos();
+      known = Optional.ofNullable(practice);
     }
-    practice.start(this::goesOn, this::end);
+    known.ifPresent(practising -> practising.start(this::goesOn, this::end));
     return Optional.of(notReady());
   }
 

@@ -43,7 +43,7 @@ public record PeerSet(
     Optional<ChainBlock> block,
     Optional<Instant> refreshedAt) {
   /** Before the chain was read for the first time: no member. */
-  static final PeerSet NONE =
+  public static final PeerSet NONE =
       new PeerSet(
           Map.of(),
           Map.of(),

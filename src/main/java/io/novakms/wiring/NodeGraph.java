@@ -60,6 +60,7 @@ import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.AppAuthorizer;
+import io.novakms.registry.AppDirectory;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.registry.Web3Chain;
 import io.novakms.secret.HolderSearch;
@@ -178,6 +179,7 @@ public class NodeGraph implements AutoCloseable {
   // Replication.
   private final KnownIncarnations incarnations;
   private final CatchUp catchUp;
+  private final SyncContext context;
   private final LegacyMembers legacy;
   private final AbsentReads absent;
   private final SyncService sync;
@@ -324,7 +326,7 @@ public class NodeGraph implements AutoCloseable {
             transport, scheduler, ticker, clock, config.peers().cacheTtl(), PROBES_AT_ONCE);
 
     this.catchUp = new CatchUp(incarnations);
-    SyncContext context =
+    this.context =
         new SyncContext(
             tee::wallet,
             transport,
@@ -649,6 +651,16 @@ public class NodeGraph implements AutoCloseable {
   @Singleton
   public Backups backups() {
     return backups;
+  }
+
+  /** What the parts need that ask peers. */
+  SyncContext context() {
+    return context;
+  }
+
+  /** Asks the registry for a caller, without a cache. */
+  public AppDirectory directory() {
+    return chain;
   }
 
   /** Decides which apps may call. */

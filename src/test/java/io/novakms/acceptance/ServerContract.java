@@ -7,6 +7,7 @@ import io.novakms.devnet.CapsuleIdentity;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.Directories;
 import io.novakms.http.BadInputContract;
+import io.novakms.http.DirectRoutesContract;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class ServerContract
     implements OpeningContract,
+        DirectRoutesContract,
         PublicRoutesContract,
         ConsoleContract,
         BadInputContract,

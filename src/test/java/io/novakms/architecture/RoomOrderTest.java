@@ -62,7 +62,14 @@ class RoomOrderTest {
 
   /** The rooms inside an entry, in their order. */
   private static final List<String> HTTP_ROOMS =
-      List.of("http.message", "http.exchange", "http.guard", "http.api", "http.console", "http");
+      List.of(
+          "http.message",
+          "http.exchange",
+          "http.guard",
+          "http.api",
+          "http.warmup",
+          "http.console",
+          "http");
 
   private static final Pattern IMPORT =
       Pattern.compile("^import (?:static )?io\\.novakms\\.([a-z.]+)\\.[A-Z]", Pattern.MULTILINE);

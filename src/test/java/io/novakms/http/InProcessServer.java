@@ -7,13 +7,13 @@ import io.novakms.auth.RateLimits;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.api.AppData;
+import io.novakms.http.api.DirectRoutes;
 import io.novakms.http.exchange.ExchangeFilter;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
-import io.novakms.http.guard.OwnRequests;
-import io.novakms.http.guard.RequestContextFilter;
 import io.novakms.http.guard.RequestGuard;
+import io.novakms.http.warmup.OwnRequests;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.node.Gate;
 import io.novakms.node.Heartbeat;
@@ -31,6 +31,7 @@ import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.server.LockWatchdog;
 import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
 import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URI;
@@ -64,6 +65,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   private volatile MemoryBudget memory;
   private volatile LockWatchdog locks;
   private volatile OwnRequests own;
+  private volatile boolean wasDirect;
 
   InProcessServer() {
     this.inPlaceOfRoutes = Optional.empty();
@@ -87,6 +89,11 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
     URI url = URI.create("http://127.0.0.1:" + tomcat.getConnector().getLocalPort() + "/");
     this.own = new OwnRequests(node.graph, node.world, () -> Optional.of(url));
     return new RawHttp(url, LiveAnswers.OF_THIS_BUILD);
+  }
+
+  /** Whether the last request reached its resource without JAX-RS. */
+  boolean wasDirect() {
+    return wasDirect;
   }
 
   /** What the node sends itself. */
@@ -125,7 +132,8 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                   ClassNotFoundException,
                   NoSuchMethodException {
             if (name.equals(RequestContextFilter.class.getName())) {
-              return new RequestContextFilter(() -> node.metrics, () -> node.clients, () -> own);
+              return new RequestContextFilter(
+                  InProcessServer.this::routes, () -> node.metrics, () -> node.clients, () -> own);
             }
             return name.equals(ExchangeFilter.class.getName())
                 ? new ExchangeFilter(
@@ -181,20 +189,32 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> node.metrics).to(NodeMetrics.class);
                 bindFactory(() -> node.sync).to(SyncService.class);
                 bindFactory(InProcessServer.this::guard).to(RequestGuard.class);
-                bindFactory(
-                        () ->
-                            new AppData(
-                                node.store,
-                                node.values,
-                                node.writes,
-                                node.absent,
-                                node.repair,
-                                node.graph.claims(),
-                                node.graph.catchUp(),
-                                node.config))
-                    .to(AppData.class);
+                bindFactory(InProcessServer.this::data).to(AppData.class);
               }
             });
+  }
+
+  private DirectRoutes routes() {
+    return new DirectRoutes(guard(), data(), node.sync, node.nonces, node.limits, node.metrics) {
+      @Override
+      public Optional<Route> of(HttpServletRequest request) {
+        Optional<Route> route = super.of(request).filter(any -> inPlaceOfRoutes.isEmpty());
+        wasDirect = route.isPresent();
+        return route;
+      }
+    };
+  }
+
+  private AppData data() {
+    return new AppData(
+        node.store,
+        node.values,
+        node.writes,
+        node.absent,
+        node.repair,
+        node.graph.claims(),
+        node.graph.catchUp(),
+        node.config);
   }
 
   private RequestGuard guard() {

@@ -1,33 +1,30 @@
 package io.novakms.http;
 
-import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.auth.CallerKind;
-import io.novakms.secret.TestSecrets;
 import io.novakms.testing.AuditLines;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
-import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests that a node sends itself to be warm when it opens. */
-class OwnRequestsTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
+class OwnRequestsTest extends ServedApp {
+  private static final int MANY = 5;
 
-  private static final int MANY = 40;
-
-  private final TestNode node = TestNode.serving(TestSecrets.verified(7));
-  private final RawHttp http = server.serve(node);
-
-  @Test
-  void areAnsweredWithoutATrace() throws Exception {
+  /** A key that is written once would be decided with the other members. */
+  @ParameterizedTest
+  @ValueSource(strings = {"wallet/", "w"})
+  void areAnsweredWithoutATrace(String writtenOnce) throws Exception {
+    restart(Map.of("KMS_CREATE_ONLY_KEYS", writtenOnce, "RATE_LIMIT_PER_MINUTE", "1"));
+    node.heart.gate().drain();
     CompletableFuture<Void> over = new CompletableFuture<>();
     AtomicInteger left = new AtomicInteger(MANY);
     AuditLines log = new AuditLines();
@@ -43,16 +40,25 @@ class OwnRequestsTest {
     }
     assertThat(node.store.totals().values()).isZero();
     assertThat(node.store.totals().namespaces()).isZero();
+    assertThat(node.nonces.size()).isZero();
     assertThat(http.send("GET", "/prometheus").body())
+        .doesNotContain("/nonce")
+        .doesNotContainPattern("(?m)^\\w*signatures\\S* [1-9]")
         .doesNotContain("/kms/derive")
         .doesNotContain("/kms/data");
   }
 
   @Test
-  void nobodyElseIsTakenForTheNode() {
-    TestCaller stranger = new TestCaller(CallerKind.APP, node);
-    TestApp app = new TestApp(stranger, http.with("X-KMS-Own-Request: 1"));
+  void nobodyElseIsTakenForTheNodeMeanwhile() {
+    TestApp other = new TestApp(app.caller(), http.with("X-KMS-Own-Request: 1"));
+    node.heart.gate().drain();
+    List<Integer> statuses = new ArrayList<>();
 
-    assertRefused(app.get(DATA).answer(), 403, "forbidden");
+    server
+        .own()
+        .start(
+            () -> statuses.add(other.get(DATA).answer().status()) && statuses.size() < 3, () -> {});
+
+    assertThat(statuses).containsExactly(503, 503, 503);
   }
 }

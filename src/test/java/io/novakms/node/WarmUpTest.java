@@ -63,7 +63,19 @@ class WarmUpTest {
   }
 
   @Test
-  void nodeThatCantAskItselfOpensAtOnce() {
+  void nodeThatIsReadyBeforeItsServerWarmsUpAllTheSame() {
+    assertThat(warmUp.missing()).isPresent();
+
+    warmUp.with(practice);
+
+    assertThat(practice.begun).isEqualTo(1);
+  }
+
+  @Test
+  void nodeThatCantAskItselfOpensInTime() {
+    warmUp.missing();
+    time.advance(MOST);
+
     assertThat(warmUp.missing()).isEmpty();
   }
 

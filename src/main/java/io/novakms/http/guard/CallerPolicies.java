@@ -8,6 +8,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
+import io.novakms.node.GatePermit;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
@@ -34,10 +35,28 @@ public class CallerPolicies {
    */
   @Inject
   public CallerPolicies(AppAuthorizer apps, PeerCache peers, RateLimits limits, KmsConfig config) {
+    this(Gate::enter, apps, peers, limits, config);
+  }
+
+  /**
+   * As above, for the node's own requests: whom {@code apps} knows is admitted as soon as the
+   * secret is verified.
+   */
+  public static CallerPolicies whileClosedToApps(
+      AppAuthorizer apps, PeerCache peers, RateLimits limits, KmsConfig config) {
+    return new CallerPolicies(Gate::enterAsPeer, apps, peers, limits, config);
+  }
+
+  private CallerPolicies(
+      Function<Gate, GatePermit> enterAsApp,
+      AppAuthorizer apps,
+      PeerCache peers,
+      RateLimits limits,
+      KmsConfig config) {
     this.apps =
         new CallerPolicy<>(
             CallerKind.APP,
-            Gate::enter,
+            enterAsApp,
             request -> limits.requests().check(request.client()),
             (request, wallet) -> limits.checkProven(request.client(), wallet),
             noting(apps::authorize, limits.known()),

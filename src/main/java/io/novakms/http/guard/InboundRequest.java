@@ -49,7 +49,7 @@ public final class InboundRequest {
     if (!values.isEmpty() && values.get(0).length() > MAX_HEADER_CHARS) {
       throw new KmsException(Kind.UNAUTHORIZED, "the header " + name + " is too long");
     }
-    return values.stream().findFirst();
+    return values.isEmpty() ? Optional.empty() : Optional.of(values.get(0));
   }
 
   /** The client's address, as far as this node can tell. */
@@ -82,7 +82,7 @@ public final class InboundRequest {
    */
   public void requireJsonType() {
     String type = request.getContentType();
-    if (type != null && !isJson(type)) {
+    if (type != null && !type.equals(MediaType.APPLICATION_JSON) && !isJson(type)) {
       throw new NotSupportedException();
     }
   }

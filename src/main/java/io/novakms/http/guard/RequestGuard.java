@@ -113,22 +113,18 @@ public class RequestGuard {
    * @throws KmsException where the request is refused before the registry knows the caller
    */
   public Response answerApp(HttpServletRequest request, String action, Handler<AppCaller> handler) {
-    return audited(apps(request), request, action, true, handler);
+    return audited(callers.apps(), request, action, true, handler);
   }
 
   /** As {@link #answerApp}, of a request whose body, if it has one, is not read. */
   public Response answerAppWithoutBody(
       HttpServletRequest request, String action, Handler<AppCaller> handler) {
-    return audited(apps(request), request, action, false, handler);
+    return audited(callers.apps(), request, action, false, handler);
   }
 
   /** As {@link #answerApp}, of a request of a peer. */
   public Response answerPeer(HttpServletRequest request, String action, Handler<Peer> handler) {
     return audited(callers.peers(), request, action, true, handler);
-  }
-
-  private CallerPolicy<AppCaller> apps(HttpServletRequest request) {
-    return OwnCaller.of(request).map(OwnCaller::policy).orElseGet(callers::apps);
   }
 
   private <C> Response audited(
@@ -139,9 +135,6 @@ public class RequestGuard {
       Handler<C> handler) {
     InboundRequest request = new InboundRequest(received);
     RequestAudit audit = RequestAudit.begin(log, Actor.Kind.of(policy.kind()), request, action);
-    if (OwnCaller.of(received).isPresent()) {
-      audit.onlyFailures();
-    }
     return audit.of(() -> answer(policy, request, audit, hasBody, handler));
   }
 

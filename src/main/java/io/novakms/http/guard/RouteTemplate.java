@@ -42,7 +42,7 @@ public class RouteTemplate implements ContainerRequestFilter {
    * The route that {@code request} took: a template such as {@code /kms/data/{key}}, or the pattern
    * of a servlet other than JAX-RS's, or that there is none.
    */
-  static String of(HttpServletRequest request) {
+  public static String of(HttpServletRequest request) {
     if (request.getAttribute(ATTRIBUTE) instanceof String template) {
       return template;
     }

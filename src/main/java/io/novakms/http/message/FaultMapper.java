@@ -19,6 +19,10 @@ public class FaultMapper implements ExceptionMapper<Throwable> {
 
   @Override
   public Response toResponse(Throwable fault) {
+    return answer(request, fault);
+  }
+
+  static Response answer(HttpServletRequest request, Throwable fault) {
     request.setAttribute(FAULT, fault);
     return Errors.fault(fault);
   }

@@ -13,6 +13,12 @@ public final class OwnListener {
 
   private OwnListener() {}
 
+  /** Whether the server is known to be still on its way to the application's first request. */
+  public static boolean isStarting() {
+    boolean isPayara = System.getProperty("com.sun.aas.instanceRoot") != null;
+    return isPayara ? !Boolean.getBoolean(PayaraListening.DEPLOYED) : WildFlyCheck.isBooting();
+  }
+
   /** Empty where it takes none, or does not tell. */
   public static Optional<URI> url() {
     return ofPayara().or(OwnListener::ofWildFly);

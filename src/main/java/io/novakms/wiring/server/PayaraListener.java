@@ -53,25 +53,24 @@ record PayaraListener(String name, boolean http2, boolean bodyOfDelete, String p
   }
 
   /**
-   * The URL of a listener on this machine that speaks plain HTTP, by its address; empty where there
-   * is none.
+   * The URL of a listener on this machine that speaks plain HTTP, by its address: that of a front
+   * before that of the probes. Empty where there is none.
    */
   static Optional<URI> plainUrl(PayaraServices payara) throws ReflectiveOperationException {
     Class<?> type = payara.type(DOM + "NetworkListener");
+    Optional<URI> found = Optional.empty();
     for (Object listener : configured(payara)) {
       String port = (String) get(type, "getPort", listener);
       Object protocol = get(type, "findHttpProtocol", listener);
       boolean isPlain =
           !Boolean.parseBoolean(
               (String) get(payara.type(DOM + "Protocol"), "getSecurityEnabled", protocol));
-      if (isPlain
-          && isPort(port)
-          && !ADMIN.equals(get(type, "getName", listener))
-          && Boolean.parseBoolean((String) get(type, "getEnabled", listener))) {
-        return Optional.of(url((String) get(type, "getAddress", listener), port));
+      Optional<PayaraListener> open = isPlain ? of(payara, listener) : Optional.empty();
+      if (open.isPresent() && (found.isEmpty() || open.get().isForAll())) {
+        found = Optional.of(url((String) get(type, "getAddress", listener), port));
       }
     }
-    return Optional.empty();
+    return found;
   }
 
   private static URI url(String address, String port) {

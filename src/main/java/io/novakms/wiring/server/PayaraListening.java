@@ -23,7 +23,7 @@ final class PayaraListening {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
 
   /** What those listeners have as their {@code enabled}, as a variable. */
-  private static final String DEPLOYED = "kms.deployed";
+  static final String DEPLOYED = "kms.deployed";
 
   private static final String OWN = "${" + DEPLOYED + "}";
 

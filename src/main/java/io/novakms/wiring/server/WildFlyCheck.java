@@ -47,6 +47,17 @@ final class WildFlyCheck implements NotificationListener {
     }
   }
 
+  /** Whether the server is WildFly, and has not started yet. */
+  static boolean isBooting() {
+    try {
+      MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+      return BOOTING.equals(beans.getAttribute(new ObjectName(STATE), "ProcessState"));
+    } catch (JMException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "the server does not tell whether it has started", e);
+      return false;
+    }
+  }
+
   @Override
   public void handleNotification(Notification change, Object unused) {
     lookIfStarted();
@@ -63,8 +74,7 @@ final class WildFlyCheck implements NotificationListener {
 
   private void lookIfStarted() {
     try {
-      if (!BOOTING.equals(beans.getAttribute(state, "ProcessState"))
-          && done.compareAndSet(false, true)) {
+      if (!isBooting() && done.compareAndSet(false, true)) {
         look();
       }
     } catch (JMException | RuntimeException e) {

@@ -1,10 +1,17 @@
-package io.novakms.http.guard;
+package io.novakms.http;
 
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.RepeatedLines;
+import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.DirectRoutes.Route;
+import io.novakms.http.exchange.Lazy;
+import io.novakms.http.guard.RouteTemplate;
 import io.novakms.http.message.RequestId;
 import io.novakms.http.message.ResponseHeaders;
+import io.novakms.http.message.ResponseWriter;
+import io.novakms.http.warmup.OwnRequests;
+import io.novakms.http.warmup.ScratchEntry;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RequestMeters;
 import jakarta.inject.Inject;
@@ -19,15 +26,18 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.Optional;
 
 /**
  * Wraps the handling of every request that reaches this application: gives it its id, with which
- * every log line begins meanwhile, sets the headers that every answer has, and measures it.
+ * every log line begins meanwhile, sets the headers that every answer has, and measures it. Hands
+ * it to its resource at once where {@link DirectRoutes} knows that, and else to JAX-RS.
  */
 public class RequestContextFilter implements Filter {
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
 
   private final RepeatedLines repeated = new RepeatedLines(System::nanoTime);
+  @Inject private Provider<DirectRoutes> routes;
   @Inject private Provider<NodeMetrics> metrics;
   @Inject private Provider<ClientAddressResolver> clients;
   @Inject private Provider<OwnRequests> own;
@@ -37,12 +47,23 @@ public class RequestContextFilter implements Filter {
 
   /** For use without a container. */
   public RequestContextFilter(
+      Provider<DirectRoutes> routes,
       Provider<NodeMetrics> metrics,
       Provider<ClientAddressResolver> clients,
       Provider<OwnRequests> own) {
+    this.routes = routes;
     this.metrics = metrics;
     this.clients = clients;
     this.own = own;
+  }
+
+  /** Runs in a container, after all that is injected. */
+  @Inject
+  void keepBeans() {
+    routes = new Lazy<>(routes);
+    metrics = new Lazy<>(metrics);
+    clients = new Lazy<>(clients);
+    own = new Lazy<>(own);
   }
 
   @Override
@@ -58,10 +79,10 @@ public class RequestContextFilter implements Filter {
     Runnable leave = LogContext.request(RequestId.of(asked, clients.get()), repeated).enter();
     try {
       ResponseHeaders.set(asked, answer);
-      if (request.getDispatcherType() == DispatcherType.REQUEST && !own.get().have(asked)) {
+      if (request.getDispatcherType() == DispatcherType.REQUEST) {
         measured(asked, answer, rest);
       } else {
-        // The node's own request, or the error page of one that is measured already.
+        // The error page of a request that is measured already.
         rest.doFilter(request, response);
       }
     } finally {
@@ -71,16 +92,22 @@ public class RequestContextFilter implements Filter {
 
   private void measured(HttpServletRequest request, HttpServletResponse response, FilterChain rest)
       throws IOException, ServletException {
-    RequestMeters meters = metrics.get().requests();
+    Optional<ScratchEntry> scratch = own.get().entryOf(request);
+    RequestMeters meters = scratch.map(ScratchEntry::metrics).orElse(metrics.get()).requests();
     long start = meters.now();
-    boolean answered = false;
+    Optional<Route> route = scratch.map(ScratchEntry::routes).orElse(routes.get()).of(request);
+    // The server answers an uncaught exception so.
+    int status = HttpServletResponse.SC_INTERNAL_SERVER_ERROR;
     try {
-      rest.doFilter(request, response);
-      answered = true;
+      if (route.isPresent()) {
+        ResponseWriter.write(route.get().method(), request, response);
+      } else {
+        rest.doFilter(request, response);
+      }
+      status = response.getStatus();
     } finally {
-      // The server answers an uncaught exception with 500.
-      int status = answered ? response.getStatus() : HttpServletResponse.SC_INTERNAL_SERVER_ERROR;
-      meters.record(request.getMethod(), RouteTemplate.of(request), status, start);
+      String template = route.isPresent() ? route.get().template() : RouteTemplate.of(request);
+      meters.record(request.getMethod(), template, status, start);
     }
   }
 }

@@ -1,0 +1,128 @@
+package io.novakms.http.warmup;
+
+import io.novakms.diagnostics.LogContext;
+import io.novakms.model.KmsException;
+import io.novakms.node.GatePermit;
+import io.novakms.node.WarmUp;
+import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.NodeScoped;
+import io.novakms.wiring.World;
+import io.novakms.wiring.server.OwnListener;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.Initialized;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Sends this node requests over its own listener while it {@linkplain WarmUp warms up}. They go to
+ * a {@link ScratchEntry}, so they are in no store, no metric of requests and no audit log.
+ * Thread-safe.
+ */
+@NodeScoped
+public class OwnRequests implements WarmUp.Practice {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.http");
+
+  /** After so many, more of them make the next ones hardly quicker. */
+  private static final int ENOUGH = 3000;
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private final NodeGraph node;
+  private final World world;
+  private final Supplier<Optional<URI>> listener;
+  private volatile Optional<ScratchEntry> entry = Optional.empty();
+
+  /** Requests to {@code node} through the server that it runs on. */
+  @Inject
+  public OwnRequests(NodeGraph node, World world) {
+    this(node, world, OwnListener::url);
+  }
+
+  /** As above; {@code listener} says where, or that there is no way. */
+  public OwnRequests(NodeGraph node, World world, Supplier<Optional<URI>> listener) {
+    this.node = node;
+    this.world = world;
+    this.listener = listener;
+  }
+
+  /** Offers them to the node as soon as the application is there. */
+  void offer(@Observes @Initialized(ApplicationScoped.class) Object application) {
+    node.warmUp().with(this);
+  }
+
+  /** Where {@code request} goes if this node itself sent it; else empty. */
+  public Optional<ScratchEntry> entryOf(HttpServletRequest request) {
+    return entry.filter(scratch -> scratch.caller().sent(request));
+  }
+
+  @Override
+  public void start(BooleanSupplier goesOn, Runnable whenOver) {
+    world.scheduler().execute(this::askRegistry);
+    world.scheduler().execute(() -> attempt(goesOn, whenOver));
+  }
+
+  /** A node that restarts is often ready before its server listens. */
+  private void attempt(BooleanSupplier goesOn, Runnable whenOver) {
+    try {
+      if (goesOn.getAsBoolean() && !isDone(goesOn)) {
+        world.scheduler().after(PAUSE, () -> attempt(goesOn, whenOver));
+        return;
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.log(Level.INFO, "this node can't send itself requests: it opens without", e);
+    }
+    entry = Optional.empty();
+    whenOver.run();
+  }
+
+  private boolean isDone(BooleanSupplier goesOn) throws IOException {
+    if (entry.isEmpty()) {
+      try (GatePermit permit = node.gate().enterAsPeer()) {
+        entry = Optional.of(ScratchEntry.of(node, world, permit.secret()));
+      }
+    }
+    if (OwnListener.isStarting()) {
+      return false;
+    }
+    Optional<URI> url = listener.get();
+    if (url.isEmpty()) {
+      LOG.log(Level.INFO, "the server takes no plain HTTP: this node opens without a warm-up");
+      return true;
+    }
+    OwnClient client = new OwnClient(node, entry.orElseThrow().caller(), url.get());
+    if (!client.isAnswered()) {
+      return false;
+    }
+    send(client, goesOn);
+    return true;
+  }
+
+  private void send(OwnClient client, BooleanSupplier goesOn) throws IOException {
+    long begun = world.ticker().nanos();
+    for (int round = 0; client.answered() < ENOUGH && goesOn.getAsBoolean(); round++) {
+      client.round(round);
+    }
+    LOG.log(
+        Level.INFO,
+        "answered {0} requests of its own in {1} ms, to be quick for apps",
+        client.answered(),
+        Duration.ofNanos(world.ticker().nanos() - begun).toMillis());
+  }
+
+  /** What a new caller costs is to be warm, too: the node is an instance of an app like others. */
+  private void askRegistry() {
+    try {
+      node.directory().find(node.tee().wallet());
+    } catch (KmsException e) {
+      LOG.log(Level.DEBUG, "the registry does not give this node as a caller", e);
+    }
+  }
+}

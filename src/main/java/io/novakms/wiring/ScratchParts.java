@@ -1,0 +1,103 @@
+package io.novakms.wiring;
+
+import io.novakms.audit.AuditLog;
+import io.novakms.auth.CallerAuthentication;
+import io.novakms.auth.KnownCallers;
+import io.novakms.auth.NonceStore;
+import io.novakms.auth.ProofOfPossession;
+import io.novakms.auth.RateLimiter;
+import io.novakms.auth.RateLimits;
+import io.novakms.config.KmsConfig;
+import io.novakms.crypto.Eip191;
+import io.novakms.journal.DurableLog;
+import io.novakms.metrics.NodeMetrics;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.peer.PeerHealthMonitor;
+import io.novakms.peer.PeerSet;
+import io.novakms.registry.AppAuthorizer;
+import io.novakms.registry.AppDirectory;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DataStore;
+import io.novakms.store.StoreLimits;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.push.DeltaPush;
+import io.novakms.sync.push.ReplicatedWrites;
+import io.novakms.tee.Envelopes;
+import io.novakms.tee.ReplayGuard;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/**
+ * Second copies of the parts of a node in which a request leaves a trace, for requests that are to
+ * leave none. They have no disk and no peer, nobody reads them, and they need not be closed.
+ */
+public record ScratchParts(
+    NodeMetrics metrics,
+    AuditLog audit,
+    Envelopes envelopes,
+    NonceStore nonces,
+    CallerAuthentication callers,
+    RateLimits limits,
+    AppAuthorizer apps,
+    DataStore store,
+    ReplicatedWrites writes) {
+  private static final int REMEMBERED = 1 << 12;
+
+  /**
+   * Empty ones, set up as those of {@code node}, but without limits on rates.
+   *
+   * @param secret the node's
+   * @param directory takes the place of the registry
+   */
+  public static ScratchParts of(
+      NodeGraph node, World world, VerifiedSecret secret, AppDirectory directory) {
+    KmsConfig config = node.config();
+    Clock clock = world.clock();
+    Ticker ticker = world.ticker();
+    Duration window = config.auth().popTimeout();
+    Supplier<Wallet> self = node.tee()::wallet;
+    NodeMetrics metrics = new NodeMetrics(world.crypto(), ticker);
+    NonceStore nonces = new NonceStore(REMEMBERED, window, ticker, world.random());
+    RateLimiter unlimited = new RateLimiter(Integer.MAX_VALUE, ticker);
+    DurableLog log = DurableLog.none(world.scheduler());
+    DataStore store =
+        new DataStore(self, StoreLimits.of(config.store()), clock, clock, world.random(), log);
+    store.switchTo(secret.hash());
+    return new ScratchParts(
+        metrics,
+        AuditLog.discarding(config.auth().plainAuditNames(), clock, ticker),
+        new Envelopes(node.tee(), new ReplayGuard(world.crypto(), REMEMBERED)),
+        nonces,
+        new CallerAuthentication(
+            new ProofOfPossession(self, new Eip191(world.crypto()), nonces, clock, window), false),
+        new RateLimits(unlimited, unlimited, unlimited, new KnownCallers(ticker)),
+        new AppAuthorizer(
+            directory, Duration.ofSeconds(1), config.chain().timeout(), ticker, world.scheduler()),
+        store,
+        new ReplicatedWrites(
+            pushToNobody(node, world, secret, store),
+            log,
+            config.writes(),
+            metrics.writes(),
+            world.scheduler(),
+            ticker));
+  }
+
+  private static DeltaPush pushToNobody(
+      NodeGraph node, World world, VerifiedSecret secret, DataStore store) {
+    SyncContext context = node.context();
+    PeerHealthMonitor health =
+        new PeerHealthMonitor(
+            context.transport(),
+            world.scheduler(),
+            world.ticker(),
+            world.clock(),
+            node.config().peers().cacheTtl(),
+            1);
+    DeltaPush push = new DeltaPush(context, store.feed(), health, world.clock(), world.random());
+    push.push(secret, PeerSet.NONE);
+    return push;
+  }
+}
