@@ -408,7 +408,7 @@ tests:
           - labels: '{instance="cut-off"}'
             value: 1
 
-  - name: reads that stay undecided are told at once, a node that does not vouch after a while
+  - name: reads that stay undecided are told at once, a node that has not caught up after a while
     interval: 1m
     input_series:
       - series: 'nova_kms_lookup_duration_seconds_count{cluster="c",instance="behind",result="undecided"}'

@@ -299,9 +299,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} answers reads with 503 undecided.'
           description: >-
-            It has no value under some keys, and too few members vouch that there is none. Look which
-            members are down, and which don't vouch (nova_kms_vouching), and bring them back; of one
-            that is gone for good, say so, or remove it from the registry.
+            It has no value under some keys, and too few members confirm that there is none. Look
+            which members are down or have not caught up (nova_kms_vouching), and bring them back; of
+            one that is gone for good, say so, or remove it from the registry.
           runbook: docs/recover.md#most-nodes-are-lost
 
       - alert: KmsKeysNotProtected
@@ -323,10 +323,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} does not vouch for absence.'
+          summary: '{{ $labels.instance }} has not caught up.'
           description: >-
             It waits for members to be accounted for (nova_kms_vouching_awaited_members; /status names
-            them). Restart no other node before it vouches.
+            them). Restart no other node before it has caught up.
           runbook: docs/replication.md#when-a-node-says-that-there-is-no-value
 
       - alert: KmsCopiesDiffer

@@ -331,11 +331,11 @@ public final class NodeControl {
     return serving ? 0 : 1;
   }
 
-  private static String absence(Boolean vouching, String[] waiting) {
-    if (vouching == null) {
+  private static String absence(Boolean caughtUp, String[] waiting) {
+    if (caughtUp == null) {
       return UNKNOWN;
     }
-    return vouching ? "vouches" : "does not vouch, " + awaited(waiting);
+    return caughtUp ? "caught up" : "not caught up, " + awaited(waiting);
   }
 
   private static void replication(CompositeData now) {

@@ -451,8 +451,8 @@ paths:
         - name: key
           in: query
           description: >-
-            The key of the value, percent-encoded; any key, also an empty or a long one that a node
-            of another kind has stored. Missing: all keys.
+            The key of the value, percent-encoded; any key, also an empty or a long one that a
+            legacy node has stored. Missing: all keys.
           schema: {type: string}
         - name: consistent
           in: query

@@ -79,10 +79,10 @@ function renderReplication({ replication: now, cluster }) {
   text($('reads-waiting'), now.waiting_reads === 0 ? 'None waits' : `${count(now.waiting_reads)} waiting`);
   text($('reads-undecided'), now.undecided_reads === 0 ? 'all were decided'
     : `${count(now.undecided_reads)} undecided`);
-  const vouch = cluster.members.filter((member) => member.vouches).length;
-  text($('vouching'), `${count(vouch)} of ${count(cluster.total)} vouch`);
-  text($('vouching-awaited'), cluster.members[0].vouches ? 'this node does'
-    : now.total_awaited === 0 ? 'this node does not'
+  const caughtUp = cluster.members.filter((member) => member.vouches).length;
+  text($('caught-up'), `${count(caughtUp)} of ${count(cluster.total)} caught up`);
+  text($('caught-up-awaited'), cluster.members[0].vouches ? 'this node has'
+    : now.total_awaited === 0 ? 'this node has not'
     : `this node waits for ${now.total_awaited > 3 ? some(now.total_awaited, 'node') : now.awaited.map((wallet) => nameOf(wallet, cluster)).join(', ')}`);
   text($('copies'), cluster.total === 1 ? 'No other node'
     : now.differing_peers > 0 ? `${some(now.differing_peers, 'node')} ${now.differing_peers === 1 ? 'differs' : 'differ'}`

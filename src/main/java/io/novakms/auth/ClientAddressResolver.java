@@ -56,9 +56,9 @@ public final class ClientAddressResolver {
     InetAddress connected = hop(peer).orElse(UNKNOWN);
     boolean isFront = isFront(connected);
     InetAddress client = isFront ? named(forwardedFor).orElse(connected) : connected;
-    boolean tellsNothing =
+    boolean isShared =
         isFront && client.equals(connected) || inEnclave && client.isLoopbackAddress();
-    return new ClientAddress(client, tellsNothing);
+    return new ClientAddress(client, isShared);
   }
 
   /** The client that the header names; empty where there is none, or a hop that matters is not. */

@@ -23,7 +23,7 @@ final class Places {
   /**
    * Adds a line for each relative path to {@code lines}, or to {@code warnings} where it is lost.
    */
-  void tell(List<String> lines, List<String> warnings) {
+  void describe(List<String> lines, List<String> warnings) {
     boolean hasKeystore = !values.get(Settings.IN_ENCLAVE);
     Stream.of(Settings.KEYSTORE, Settings.DATA_DIR)
         .filter(setting -> hasKeystore || setting != Settings.KEYSTORE)
@@ -33,10 +33,11 @@ final class Places {
                     .find(setting)
                     .filter(path -> !path.isAbsolute())
                     .map(path -> path.toAbsolutePath().normalize())
-                    .ifPresent(path -> tell(setting, path, lines, warnings)));
+                    .ifPresent(path -> describe(setting, path, lines, warnings)));
   }
 
-  private void tell(Setting<Path> setting, Path path, List<String> lines, List<String> warnings) {
+  private void describe(
+      Setting<Path> setting, Path path, List<String> lines, List<String> warnings) {
     String place = setting.name() + " is " + path;
     if (isInServer(path)) {
       warnings.add(

@@ -30,9 +30,9 @@ public final class TypedPath {
   public static Path parse(String text) {
     String meant = TypedText.unquoted(text);
     boolean needsShell = HOME.matcher(meant).matches() || VARIABLE.matcher(meant).matches();
-    boolean isLegacy = File.separatorChar == '/' && OF_WINDOWS.matcher(meant).matches();
+    boolean isOfWindows = File.separatorChar == '/' && OF_WINDOWS.matcher(meant).matches();
     boolean odd =
-        needsShell || isLegacy || URL.matcher(meant).matches() || REST.matcher(meant).matches();
+        needsShell || isOfWindows || URL.matcher(meant).matches() || REST.matcher(meant).matches();
     if ((odd || !meant.equals(text)) && Files.exists(Path.of(text))) {
       return Path.of(text);
     }
@@ -40,7 +40,7 @@ public final class TypedPath {
       throw new InvalidValueException(
           "no shell reads it, so `~`, `$NAME` and `%NAME%` stand for nothing; write the whole path");
     }
-    if (isLegacy) {
+    if (isOfWindows) {
       throw new InvalidValueException("it is a path of Windows, and this machine has others");
     }
     if (odd) {

@@ -22,7 +22,7 @@ public record IncarnationMark(
   private static final byte FORMAT = 1;
   private static final byte COMPLETE = 1;
   private static final int FIXED_BYTES = 2 + 2 * Long.BYTES;
-  private static final int HEARD_BYTES = Wallet.BYTES + Long.BYTES;
+  private static final int MEMBER_BYTES = Wallet.BYTES + Long.BYTES;
 
   /** Copies the map, and checks the incarnations. */
   public IncarnationMark {
@@ -34,7 +34,7 @@ public record IncarnationMark(
 
   /** The plaintext of a frame that says it (docs/journal.md). */
   byte[] encoded() {
-    ByteBuffer buffer = ByteBuffer.allocate(FIXED_BYTES + known.size() * HEARD_BYTES);
+    ByteBuffer buffer = ByteBuffer.allocate(FIXED_BYTES + known.size() * MEMBER_BYTES);
     buffer.put(FORMAT).put(isComplete ? COMPLETE : 0).putLong(incarnation).putLong(atMs);
     new TreeMap<>(known).forEach((wallet, other) -> buffer.put(wallet.bytes()).putLong(other));
     return buffer.array();

@@ -111,11 +111,11 @@ final class JournalMaintenance {
       last = journal;
       reported = State.OPEN;
     }
-    tell(journal.status());
+    logStatus(journal.status());
   }
 
   /** Logs a change for the worse, and its end, once. */
-  private void tell(JournalStatus status) {
+  private void logStatus(JournalStatus status) {
     if (status.state() != reported && !ended) {
       reported = status.state();
       LOG.log(

@@ -329,7 +329,7 @@ public final class Gate {
       from = status.get();
       to = next.apply(from);
     } while (!status.compareAndSet(from, to));
-    tell(from.effective(), to.effective());
+    logTransition(from.effective(), to.effective());
     return to;
   }
 
@@ -342,7 +342,7 @@ public final class Gate {
         KmsException.Kind.UNAVAILABLE, "this node is not serving: " + closed.reason().code());
   }
 
-  private void tell(GateState from, GateState to) {
+  private void logTransition(GateState from, GateState to) {
     if (to instanceof Serving) {
       if (!(from instanceof Serving)) {
         openings.increment();

@@ -37,7 +37,7 @@ record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
   long caughtUp(Set<Wallet> those) {
     return members.peers().stream()
         .filter(peer -> those.contains(peer.wallet()))
-        .filter(peer -> says(peer, status -> status.details().isCaughtUp().orElse(false)))
+        .filter(peer -> reports(peer, status -> status.details().isCaughtUp().orElse(false)))
         .count();
   }
 
@@ -47,10 +47,10 @@ record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
   }
 
   private boolean any(Predicate<PeerStatus> what) {
-    return members.peers().stream().anyMatch(peer -> says(peer, what));
+    return members.peers().stream().anyMatch(peer -> reports(peer, what));
   }
 
-  private boolean says(Peer peer, Predicate<PeerStatus> what) {
+  private boolean reports(Peer peer, Predicate<PeerStatus> what) {
     return probe(peer).flatMap(Probe::status).filter(what).isPresent();
   }
 

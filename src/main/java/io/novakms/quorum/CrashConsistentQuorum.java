@@ -70,7 +70,7 @@ public final class CrashConsistentQuorum {
             .map(IncarnationView::known)
             .reduce(Incarnations.NONE, Incarnations::join);
     return statements.stream()
-        // A legacy node has incarnation 0, also where one of this kind had its wallet before.
+        // A legacy node has incarnation 0, also where a current one had its wallet before.
         .filter(view -> view.incarnation() == 0 || !known.isOver(view.member(), view.incarnation()))
         .map(IncarnationView::member)
         .collect(Collectors.toUnmodifiableSet());

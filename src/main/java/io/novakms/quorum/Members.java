@@ -8,7 +8,8 @@ import java.util.Set;
  * The other members of the cluster, by whether they can be asked for what they hold. Immutable; no
  * wallet is in both sets.
  *
- * @param askable members of this kind, and those whose kind is not known yet: unknown is not absent
+ * @param askable members that take lookups, and those whose kind is not known yet: unknown is not
+ *     absent
  * @param legacy members that are known to take no such question
  */
 public record Members(Set<Wallet> askable, Set<Wallet> legacy) {

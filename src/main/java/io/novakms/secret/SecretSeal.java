@@ -29,7 +29,7 @@ public final class SecretSeal {
     try {
       return secrets.flatMap(known -> known.find(onChain));
     } catch (TeeException e) {
-      tell(e);
+      logFailure(e);
       return Optional.empty();
     }
   }
@@ -43,11 +43,11 @@ public final class SecretSeal {
       secrets.get().keep(secret.secret());
       kept = secret.hash();
     } catch (TeeException e) {
-      tell(e);
+      logFailure(e);
     }
   }
 
-  private void tell(TeeException failure) {
+  private void logFailure(TeeException failure) {
     if (!reported.equals(failure.getMessage())) {
       reported = failure.getMessage();
       LOG.log(

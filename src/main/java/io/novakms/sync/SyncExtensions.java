@@ -65,12 +65,12 @@ public final class SyncExtensions {
           ATTESTED_SECRET);
 
   /**
-   * Whether a node that names {@code protocol} is one of this kind: it can be asked for what it
-   * holds, and finds by comparing what it misses. Nodes of the first release give pages, and are
-   * none.
+   * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it
+   * holds, and does not find what it misses by comparing. Nodes of the first release are, though
+   * they give pages.
    */
-  public static boolean isOfThisKind(List<String> protocol) {
-    return protocol.contains(LOOKUP);
+  public static boolean isLegacy(List<String> protocol) {
+    return !protocol.contains(LOOKUP);
   }
 
   /**

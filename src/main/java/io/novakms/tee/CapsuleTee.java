@@ -67,7 +67,7 @@ public final class CapsuleTee implements Tee {
 
   @Override
   public TeeIdentity identityNow() {
-    return watched(() -> new TeeIdentity(askWallet(), askPublicKey()));
+    return recordingFailure(() -> new TeeIdentity(askWallet(), askPublicKey()));
   }
 
   @Override
@@ -112,7 +112,7 @@ public final class CapsuleTee implements Tee {
             "/v1/eth/sign",
             "{\"message\":" + CapsuleClient.quoted(message) + ",\"include_attestation\":false}",
             CapsuleClient.SMALL_ANSWER_BYTES);
-    return () -> watched(() -> signature(message, verified, asked.get()));
+    return () -> recordingFailure(() -> signature(message, verified, asked.get()));
   }
 
   private String signature(String message, boolean verified, CapsuleResponse answer) {
@@ -149,11 +149,11 @@ public final class CapsuleTee implements Tee {
   }
 
   @Override
-  public Sealed encrypt(TeePublicKey receiver, String plaintext) {
-    return watched(() -> encrypted(receiver, plaintext));
+  public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
+    return recordingFailure(() -> encrypted(receiver, plaintext));
   }
 
-  private Sealed encrypted(TeePublicKey receiver, String plaintext) {
+  private EncryptedPayload encrypted(TeePublicKey receiver, String plaintext) {
     int length = plaintext.getBytes(StandardCharsets.UTF_8).length;
     CapsuleResponse answer =
         capsule.post(
@@ -162,21 +162,21 @@ public final class CapsuleTee implements Tee {
                 + CapsuleClient.quoted(plaintext)
                 + (",\"client_public_key\":\"" + receiver.hex() + "\"}"),
             2L * length + CapsuleClient.SMALL_ANSWER_BYTES);
-    // Sealed under another key, the receiver would take it for a forgery.
+    // EncryptedPayload under another key, the receiver would take it for a forgery.
     TeePublicKey sender =
         answer.read("enclave_public_key", hex -> TeePublicKey.parse(hex, publicKey()));
     answer.check("enclave_public_key", sender, publicKey()::equals);
     byte[] nonce = answer.read("nonce", text -> Hex.decode(text, NONCE_BYTES));
     byte[] ciphertext = answer.read("encrypted_data", text -> Hex.decode(text, length + TAG_BYTES));
-    return new Sealed(nonce, ciphertext);
+    return new EncryptedPayload(nonce, ciphertext);
   }
 
   @Override
-  public String decrypt(TeePublicKey sender, Sealed sealed) {
-    return watched(() -> decrypted(sender, sealed));
+  public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
+    return recordingFailure(() -> decrypted(sender, sealed));
   }
 
-  private String decrypted(TeePublicKey sender, Sealed sealed) {
+  private String decrypted(TeePublicKey sender, EncryptedPayload sealed) {
     int length = sealed.ciphertext().length - TAG_BYTES;
     try {
       CapsuleResponse answer =
@@ -201,7 +201,7 @@ public final class CapsuleTee implements Tee {
   }
 
   /** What {@code operation} gives; where the TEE fails in it, the next signature is verified. */
-  private <T> T watched(Supplier<T> operation) {
+  private <T> T recordingFailure(Supplier<T> operation) {
     try {
       return operation.get();
     } catch (TeeException e) {

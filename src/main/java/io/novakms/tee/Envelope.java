@@ -16,7 +16,7 @@ import java.util.function.Function;
  * @param sealed nonce and ciphertext
  * @param field the name under which the ciphertext travels: {@link #FIELD} or {@link #FIELD_ALIAS}
  */
-public record Envelope(TeePublicKey sender, Sealed sealed, String field) {
+public record Envelope(TeePublicKey sender, EncryptedPayload sealed, String field) {
   /** The usual name of the ciphertext. */
   public static final String FIELD = "encrypted_data";
 
@@ -70,7 +70,7 @@ public record Envelope(TeePublicKey sender, Sealed sealed, String field) {
     try {
       return new Envelope(
           key.apply(json.path(SENDER).textValue()),
-          new Sealed(
+          new EncryptedPayload(
               Hex.decode(json.path(NONCE).textValue()), Hex.decode(json.path(field).textValue())),
           field);
     } catch (IllegalArgumentException e) {

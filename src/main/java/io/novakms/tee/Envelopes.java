@@ -44,7 +44,7 @@ public final class Envelopes {
    * @throws TeeException where the TEE can't be reached
    */
   public ObjectNode seal(TeePublicKey receiver, JsonNode body, String field) {
-    Sealed sealed = tee.encrypt(receiver, body.toString());
+    EncryptedPayload sealed = tee.encrypt(receiver, body.toString());
     guard.remember(receiver, sealed.nonce());
     return new Envelope(tee.publicKey(), sealed, field).toJson();
   }

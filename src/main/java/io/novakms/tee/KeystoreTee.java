@@ -79,14 +79,14 @@ public final class KeystoreTee implements Tee {
   }
 
   @Override
-  public Sealed encrypt(TeePublicKey receiver, String plaintext) {
+  public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
     byte[] nonce = random(NONCE_BYTES);
     byte[] text = plaintext.getBytes(StandardCharsets.UTF_8);
-    return new Sealed(nonce, envelopes.encrypt(receiver, nonce, text));
+    return new EncryptedPayload(nonce, envelopes.encrypt(receiver, nonce, text));
   }
 
   @Override
-  public String decrypt(TeePublicKey sender, Sealed sealed) {
+  public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
     byte[] plaintext;
     try {
       plaintext = envelopes.decrypt(sender, sealed.nonce(), sealed.ciphertext());

@@ -100,7 +100,7 @@ public interface Tee {
    *
    * @return nonce and ciphertext; the sender is {@link #publicKey()}
    */
-  Sealed encrypt(TeePublicKey receiver, String plaintext);
+  EncryptedPayload encrypt(TeePublicKey receiver, String plaintext);
 
   /**
    * Decrypts what {@code sender} encrypted for this node.
@@ -108,5 +108,5 @@ public interface Tee {
    * @throws io.novakms.model.KmsException of kind BAD_REQUEST where it is not authentic, and where
    *     this (sender, nonce) pair was decrypted before
    */
-  String decrypt(TeePublicKey sender, Sealed sealed);
+  String decrypt(TeePublicKey sender, EncryptedPayload sealed);
 }

@@ -491,7 +491,7 @@ public class NodeGraph implements AutoCloseable {
             bootstrap,
             new SecretSeal(tee.sealedSecrets()),
             fetch,
-            this::saysItHasSecret,
+            this::reportsSecret,
             custodians),
         clocks::check,
         (verified, members) -> {
@@ -548,7 +548,7 @@ public class NodeGraph implements AutoCloseable {
     heartbeat.tickNow();
   }
 
-  private boolean saysItHasSecret(Peer peer) {
+  private boolean reportsSecret(Peer peer) {
     return health
         .of(peer.wallet())
         .flatMap(Probe::status)

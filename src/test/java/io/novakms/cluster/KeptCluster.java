@@ -126,7 +126,7 @@ final class KeptCluster implements AutoCloseable {
     devnet.startAgain(nodes.get(node));
   }
 
-  /** Waits until all serve, and vouch: the next one may restart then. */
+  /** Waits until all serve, and have caught up: the next one may restart then. */
   void awaitCatchUp() {
     awaitServing(nodes);
     await()

@@ -2,9 +2,9 @@ package io.novakms.conformance;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Sha256;
+import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelope;
 import io.novakms.tee.KeystoreTee;
-import io.novakms.tee.Sealed;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.RawServer;
 import io.novakms.testing.TlsEnd;
@@ -234,7 +234,7 @@ final class LyingScenes {
                "bound": {"method": "GET", "route": "%s", "status": 200, "request": "%s"}}
               """
                   .formatted(stage.app(), asked.target(), requestHash(asked));
-          Sealed sealed = liar.encrypt(stage.appKey(), forged);
+          EncryptedPayload sealed = liar.encrypt(stage.appKey(), forged);
           return given.saying(
               200, new Envelope(liar.publicKey(), sealed, Envelope.FIELD).toJson().toString());
         });

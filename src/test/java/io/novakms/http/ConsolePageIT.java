@@ -164,7 +164,7 @@ class ConsolePageIT {
     assertThat(browser.text("#cluster-open")).isEqualTo("2 open, 1 not known");
     assertThat(browser.text(".facts"))
         .contains("3 waiting", "12 refused: too few nodes", "4 undecided")
-        .contains("1 of 3 vouch", "this node waits for node 3")
+        .contains("1 of 3 caught up", "this node waits for node 3")
         .contains("1 not compared", "28 records repaired here");
     browser.screenshot("unreachable");
   }

@@ -79,7 +79,7 @@ class NodeTickTest {
   private Optional<Wallet> holderElsewhere = Optional.empty();
   private Optional<NotReady> missingData = Optional.empty();
   private Optional<String> clockFault = Optional.empty();
-  private Predicate<Peer> saysItHasOne = peer -> false;
+  private Predicate<Peer> reportsSecret = peer -> false;
   private Runnable whileFetching = () -> {};
   private RuntimeException pushFault;
   private boolean mayConnectToPrivate = true;
@@ -519,7 +519,7 @@ class NodeTickTest {
 
   @Test
   void secretThatAPeerSaysItHasAndDoesNotGiveIsNotLost() {
-    saysItHasOne = peer -> peer.wallet().equals(OTHER);
+    reportsSecret = peer -> peer.wallet().equals(OTHER);
     build();
     chain.shows(hash(9), OWN, PEER);
 
@@ -779,7 +779,7 @@ class NodeTickTest {
                 bootstrap,
                 new SecretSeal(tee.sealedSecrets()),
                 fetch,
-                saysItHasOne,
+                reportsSecret,
                 new NoCustody()),
             (block, members) -> clockFault,
             (secret, members) -> {

@@ -18,10 +18,10 @@ import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerStatus.SecretState;
+import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.ReplayGuard;
-import io.novakms.tee.Sealed;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ForwardingTee;
@@ -93,7 +93,7 @@ class PeerClientTest {
     Tee watched =
         new ForwardingTee(tee) {
           @Override
-          public Sealed encrypt(TeePublicKey receiver, String plaintext) {
+          public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
             sealers.add(Thread.currentThread());
             return super.encrypt(receiver, plaintext);
           }
@@ -193,7 +193,7 @@ class PeerClientTest {
     Tee small =
         new ForwardingTee(tee) {
           @Override
-          public String decrypt(TeePublicKey sender, Sealed sealed) {
+          public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
             throw new KmsException(KmsException.Kind.TOO_LARGE, "over 10 MiB");
           }
         };

@@ -60,7 +60,7 @@ final class QuorumModel {
     Incarnations known = Incarnations.NONE;
     MemoryRecovery recovery;
 
-    IncarnationView says(int self) {
+    IncarnationView view(int self) {
       if (broken == Broken.NO_INCARNATIONS) {
         return IncarnationView.ofLegacyMember(wallets[self]);
       }
@@ -178,7 +178,7 @@ final class QuorumModel {
 
   private void stored(int from, int to) {
     nodes[to].holds = true;
-    IncarnationView ack = nodes[to].says(to);
+    IncarnationView ack = nodes[to].view(to);
     send(to, from, Kind.ACK, () -> acknowledge(from, ack));
   }
 
@@ -190,7 +190,7 @@ final class QuorumModel {
     hear(at, ack);
     acks.put(ack.member(), ack);
     int need = majority() - (broken == Broken.ONE_HOLDER_LESS ? 1 : 0);
-    Set<Wallet> counted = CrashConsistentQuorum.holders(node.says(at), acks.values());
+    Set<Wallet> counted = CrashConsistentQuorum.holders(node.view(at), acks.values());
     if (counted.size() >= need) {
       acknowledged = true;
       IntStream.range(0, size)
@@ -229,7 +229,7 @@ final class QuorumModel {
     node.known = node.known.with(wallets[to], incarnation);
     boolean isCaughtUp = node.isCaughtUp;
     boolean holds = node.holds;
-    IncarnationView view = node.says(giver);
+    IncarnationView view = node.view(giver);
     send(giver, to, Kind.STATE, () -> merge(to, incarnation, view, isCaughtUp, holds));
   }
 
@@ -245,7 +245,7 @@ final class QuorumModel {
     if (broken == Broken.ONE_CAUGHT_UP_LESS && isCaughtUp) {
       others(at, other -> pretend(node, other, view));
     }
-    if (node.recovery.waitingFor(node.says(at), otherWallets(at)).isEmpty()) {
+    if (node.recovery.waitingFor(node.view(at), otherWallets(at)).isEmpty()) {
       node.isCaughtUp = true;
       trace.add("caughtUp@" + at + (node.holds ? " with it" : " without it"));
     }
@@ -280,7 +280,7 @@ final class QuorumModel {
   private void asked(int number, int to) {
     Node node = nodes[to];
     if (node.isCaughtUp) {
-      IncarnationView view = node.says(to);
+      IncarnationView view = node.view(to);
       boolean holds = node.holds;
       Miss miss = misses.get(number);
       if (miss != null) {
@@ -303,7 +303,7 @@ final class QuorumModel {
     hear(miss.at, view);
     miss.answers.put(view.member(), view);
     Optional<IncarnationView> self =
-        node.isCaughtUp ? Optional.of(node.says(miss.at)) : Optional.empty();
+        node.isCaughtUp ? Optional.of(node.view(miss.at)) : Optional.empty();
     Majority all = new Majority(size);
     if (CrashConsistentQuorum.isAbsent(self, miss.answers.values(), all, 0, all)) {
       misses.remove(number);

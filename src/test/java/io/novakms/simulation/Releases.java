@@ -9,11 +9,11 @@ import java.util.Map;
  * Runs of a cluster in which some members are nodes of a former release, as in the middle of an
  * upgrade: {@code -Dsim.releases=true}. Messages come twice, and the chain's providers are behind,
  * but no member loses its memory: so nothing that any member answered may be said to be absent, and
- * each node has to vouch soon.
+ * each node has to catch up soon.
  */
 final class Releases {
   /** How long a node may be open before it has caught up: some ticks, each with a pull. */
-  private static final Duration VOUCHES = Duration.ofSeconds(90);
+  private static final Duration CATCH_UP_TIME = Duration.ofSeconds(90);
 
   private final Cluster cluster;
   private final Map<Machine, Long> silent = new HashMap<>();
@@ -23,7 +23,7 @@ final class Releases {
   }
 
   /**
-   * The members of other kinds.
+   * The legacy members.
    *
    * @param earlier how many machines speak as nodes of commit ee606d3
    * @param former how many nodes of the first release (commit f8079c2) there are beside them
@@ -74,18 +74,18 @@ final class Releases {
     return new Mix(earlier, former, Boolean.getBoolean("sim.native"));
   }
 
-  /** Holds each open node to vouching. */
+  /** Holds each open node to catching up. */
   void look(Machine machine) {
     if (!areMixed() || !machine.isOpen() || machine.node().catchUp().status().isCaughtUp()) {
       silent.remove(machine);
       return;
     }
     long since = silent.computeIfAbsent(machine, now -> cluster.now());
-    if (cluster.now() - since > VOUCHES.toNanos()) {
+    if (cluster.now() - since > CATCH_UP_TIME.toNanos()) {
       cluster.broken(
           "progress",
           machine.name()
-              + " does not vouch: it waits for "
+              + " has not caught up: it waits for "
               + machine.node().catchUp().status().waitingFor());
     }
   }

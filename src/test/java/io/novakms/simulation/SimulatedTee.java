@@ -5,8 +5,8 @@ import io.novakms.devnet.CapsuleAttestation;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.KeystoreTee;
-import io.novakms.tee.Sealed;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.SignedTransaction;
 import io.novakms.tee.Tee;
@@ -93,14 +93,15 @@ final class SimulatedTee implements Tee {
   }
 
   @Override
-  public Sealed encrypt(TeePublicKey receiver, String plaintext) {
+  public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
     byte[] nonce = random(NONCE_BYTES);
     byte[] text = plaintext.getBytes(StandardCharsets.UTF_8);
-    return new Sealed(nonce, cipher(Cipher.ENCRYPT_MODE, receiver, nonce, text).orElseThrow());
+    return new EncryptedPayload(
+        nonce, cipher(Cipher.ENCRYPT_MODE, receiver, nonce, text).orElseThrow());
   }
 
   @Override
-  public String decrypt(TeePublicKey sender, Sealed sealed) {
+  public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
     return cipher(Cipher.DECRYPT_MODE, sender, sealed.nonce(), sealed.ciphertext())
         .map(text -> new String(text, StandardCharsets.UTF_8))
         .orElseThrow(

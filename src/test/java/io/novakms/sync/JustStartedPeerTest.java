@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A member that a node found silent has started since, as a legacy node, and has taken a value that
- * no other member has. Two nodes of this kind vouch, which are a majority.
+ * no other member has. Two current nodes have caught up, which are a majority.
  */
 class JustStartedPeerTest {
   private static final Duration TICK = Duration.ofSeconds(5);

@@ -76,7 +76,7 @@ class CapsuleTeeTest extends TeeContractTest {
   @Test
   void envelopeThatTheApiDoesNotTakeInOnePieceIsTooLargeAndNotAtFault() {
     String longest = "x".repeat(5 << 20);
-    Sealed sealed = tee.encrypt(tee.publicKey(), longest);
+    EncryptedPayload sealed = tee.encrypt(tee.publicKey(), longest);
 
     assertThat(tee.decrypt(tee.publicKey(), tee.encrypt(tee.publicKey(), "x".repeat(4 << 20))))
         .hasSize(4 << 20);

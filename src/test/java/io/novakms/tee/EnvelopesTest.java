@@ -179,7 +179,7 @@ class EnvelopesTest {
     Tee tee =
         new ForwardingTee(new KeystoreTee(bobKeys, PROVIDERS)) {
           @Override
-          public String decrypt(TeePublicKey sender, Sealed sealed) {
+          public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
             await(inTheTee);
             byte[] text = cipher.decrypt(sender, sealed.nonce(), sealed.ciphertext());
             return new String(text, StandardCharsets.UTF_8);
@@ -221,7 +221,7 @@ class EnvelopesTest {
     byte[] nonce = new byte[12];
     byte[] ciphertext =
         new EnvelopeCipher(PROVIDERS, aliceKeys.envelopeKeys()).encrypt(bob, nonce, plaintext);
-    return new Envelope(alice, new Sealed(nonce, ciphertext), Envelope.FIELD).toJson();
+    return new Envelope(alice, new EncryptedPayload(nonce, ciphertext), Envelope.FIELD).toJson();
   }
 
   private void assertRefused(Kind kind, TeePublicKey sender, JsonNode envelope) {

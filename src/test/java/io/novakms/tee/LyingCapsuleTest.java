@@ -287,7 +287,7 @@ class LyingCapsuleTest {
 
   @Test
   void encryptionUnderAnotherKeyOrOfAnotherLengthFails() {
-    Sealed sealed = honest.encrypt(other.publicKey(), "text");
+    EncryptedPayload sealed = honest.encrypt(other.publicKey(), "text");
     ObjectNode honestAnswer =
         JSON.objectNode()
             .put("encrypted_data", Hex.encode(sealed.ciphertext()))
@@ -310,7 +310,7 @@ class LyingCapsuleTest {
 
   @Test
   void plaintextOfAnotherLengthFails() {
-    Sealed sealed = other.encrypt(honest.publicKey(), "text");
+    EncryptedPayload sealed = other.encrypt(honest.publicKey(), "text");
     capsule.answer(DECRYPT, JSON.objectNode().put("plaintext", "longer text"));
 
     assertFails(tee -> tee.decrypt(other.publicKey(), sealed));

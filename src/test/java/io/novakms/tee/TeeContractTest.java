@@ -109,7 +109,7 @@ abstract class TeeContractTest {
   @ParameterizedTest
   @MethodSource("plaintexts")
   void receiverDecryptsWhatTheTeeEncrypted(String plaintext) {
-    Sealed sealed = tee().encrypt(other.publicKey(), plaintext);
+    EncryptedPayload sealed = tee().encrypt(other.publicKey(), plaintext);
 
     assertThat(others.decrypt(tee().publicKey(), sealed.nonce(), sealed.ciphertext()))
         .isEqualTo(utf8(plaintext));
@@ -139,15 +139,17 @@ abstract class TeeContractTest {
 
   @Test
   void anyFlippedBitOfNonceOrCiphertextIsRefused() {
-    Sealed sealed = sealedByOther(NONCE, "{\"a\":1}");
+    EncryptedPayload sealed = sealedByOther(NONCE, "{\"a\":1}");
 
     for (int bit = 0; bit < 8 * sealed.nonce().length; bit++) {
       assertRefused(
-          other.publicKey(), new Sealed(Flip.oneBitOf(sealed.nonce(), bit), sealed.ciphertext()));
+          other.publicKey(),
+          new EncryptedPayload(Flip.oneBitOf(sealed.nonce(), bit), sealed.ciphertext()));
     }
     for (int bit = 0; bit < 8 * sealed.ciphertext().length; bit++) {
       assertRefused(
-          other.publicKey(), new Sealed(sealed.nonce(), Flip.oneBitOf(sealed.ciphertext(), bit)));
+          other.publicKey(),
+          new EncryptedPayload(sealed.nonce(), Flip.oneBitOf(sealed.ciphertext(), bit)));
     }
     assertThat(tee().decrypt(other.publicKey(), sealed)).isEqualTo("{\"a\":1}");
   }
@@ -161,7 +163,7 @@ abstract class TeeContractTest {
 
   @Test
   void repeatedNonceOfOneSenderIsRefused() {
-    Sealed sealed = sealedByOther(NONCE, "{}");
+    EncryptedPayload sealed = sealedByOther(NONCE, "{}");
     tee().decrypt(other.publicKey(), sealed);
 
     assertRefused(other.publicKey(), sealed);
@@ -174,7 +176,8 @@ abstract class TeeContractTest {
         new EnvelopeCipher(PROVIDERS, third).encrypt(tee().publicKey(), NONCE, utf8("{}"));
     tee().decrypt(other.publicKey(), sealedByOther(NONCE, "{}"));
 
-    assertThat(tee().decrypt(third.publicKey(), new Sealed(NONCE, ciphertext))).isEqualTo("{}");
+    assertThat(tee().decrypt(third.publicKey(), new EncryptedPayload(NONCE, ciphertext)))
+        .isEqualTo("{}");
   }
 
   @Test
@@ -187,18 +190,18 @@ abstract class TeeContractTest {
   }
 
   private boolean signsAndSealsRightly(String text) {
-    Sealed sealed = tee().encrypt(other.publicKey(), text);
+    EncryptedPayload sealed = tee().encrypt(other.publicKey(), text);
     byte[] opened = others.decrypt(tee().publicKey(), sealed.nonce(), sealed.ciphertext());
     Wallet signer = new Eip191(PROVIDERS).recover(text, tee().sign(text));
     return new String(opened, StandardCharsets.UTF_8).equals(text) && signer.equals(tee().wallet());
   }
 
-  private void assertRefused(TeePublicKey sender, Sealed sealed) {
+  private void assertRefused(TeePublicKey sender, EncryptedPayload sealed) {
     assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> tee().decrypt(sender, sealed));
   }
 
-  private Sealed sealedByOther(byte[] nonce, String plaintext) {
-    return new Sealed(nonce, others.encrypt(tee().publicKey(), nonce, utf8(plaintext)));
+  private EncryptedPayload sealedByOther(byte[] nonce, String plaintext) {
+    return new EncryptedPayload(nonce, others.encrypt(tee().publicKey(), nonce, utf8(plaintext)));
   }
 
   private static byte[] utf8(String text) {

@@ -2,7 +2,7 @@ package io.novakms.testing;
 
 import io.novakms.devnet.CapsuleAttestation;
 import io.novakms.model.TeePublicKey;
-import io.novakms.tee.Sealed;
+import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeException;
 import java.util.Optional;
@@ -36,7 +36,7 @@ public final class FailingTee extends ForwardingTee {
   }
 
   @Override
-  public Sealed encrypt(TeePublicKey receiver, String plaintext) {
+  public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
     require(!failsToEncrypt);
     return super.encrypt(receiver, plaintext);
   }

@@ -2,7 +2,7 @@ package io.novakms.testing;
 
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.tee.Sealed;
+import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.SignedTransaction;
 import io.novakms.tee.Tee;
@@ -73,12 +73,12 @@ public class FakeTee implements Tee {
   }
 
   @Override
-  public Sealed encrypt(TeePublicKey receiver, String plaintext) {
+  public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
     throw new UnsupportedOperationException();
   }
 
   @Override
-  public String decrypt(TeePublicKey sender, Sealed sealed) {
+  public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
     throw new UnsupportedOperationException();
   }
 

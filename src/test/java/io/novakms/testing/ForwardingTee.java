@@ -3,7 +3,7 @@ package io.novakms.testing;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.tee.Sealed;
+import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.SignedTransaction;
 import io.novakms.tee.Tee;
@@ -60,12 +60,12 @@ public class ForwardingTee implements Tee {
   }
 
   @Override
-  public Sealed encrypt(TeePublicKey receiver, String plaintext) {
+  public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
     return tee.encrypt(receiver, plaintext);
   }
 
   @Override
-  public String decrypt(TeePublicKey sender, Sealed sealed) {
+  public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
     return tee.decrypt(sender, sealed);
   }
 }

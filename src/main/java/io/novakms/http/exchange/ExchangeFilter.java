@@ -240,7 +240,7 @@ public class ExchangeFilter extends HttpFilter {
   private void handle(
       Exchange exchange, HttpServletRequest request, HttpServletResponse response, FilterChain rest)
       throws IOException {
-    exchange.memory().arrived();
+    exchange.memory().stopWaitingForClient();
     if (!Connections.isOfPayara(request)) {
       // Before the rest: a servlet that does not support it would forbid it.
       request.startAsync(request, response);

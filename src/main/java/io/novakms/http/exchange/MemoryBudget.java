@@ -330,7 +330,7 @@ public class MemoryBudget {
     }
 
     /** The request is here, and handled from now on: nobody waits for its client meanwhile. */
-    void arrived() {
+    void stopWaitingForClient() {
       synchronized (MemoryBudget.this) {
         charged.forEach(owner -> owner.waitedFor.remove(this));
       }

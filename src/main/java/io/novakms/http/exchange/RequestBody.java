@@ -9,9 +9,9 @@ import java.io.InputStream;
 
 /**
  * The body of a request while it arrives, and then. One that is longer than is allowed is kept up
- * to one byte more, which shows that it is; where its length was told, nothing of it is kept. What
- * is not kept is read, too, up to {@value #MOST_DROPPED} bytes, so that the client can read its
- * answer. For one thread at a time.
+ * to one byte more, which shows that it is; where its length was declared, nothing of it is kept.
+ * What is not kept is read, too, up to {@value #MOST_DROPPED} bytes, so that the client can read
+ * its answer. For one thread at a time.
  */
 final class RequestBody {
   private static final long MOST_DROPPED = 16 << 20;
@@ -78,8 +78,8 @@ final class RequestBody {
   }
 
   /**
-   * Reads what has arrived already, which never waits. Nothing of a body whose length was not told:
-   * where all of it is read so, WildFly never says that it is all.
+   * Reads what has arrived already, which never waits. Nothing of a body whose length was not
+   * declared: where all of it is read so, WildFly never says that it is all.
    */
   void readArrived(InputStream in) throws IOException {
     if (declared >= 0) {
@@ -99,16 +99,16 @@ final class RequestBody {
 
   /** Whether there is something to read, or it is waited for. */
   @FunctionalInterface
-  private interface Ready {
-    boolean now() throws IOException;
+  private interface Readiness {
+    boolean mayRead() throws IOException;
   }
 
   /** As {@link #readWhileReady}; throws an {@link IOException} however the server fails. */
-  private boolean read(InputStream in, Ready ready) throws IOException {
+  private boolean read(InputStream in, Readiness readiness) throws IOException {
     byte[] buffer = new byte[declared > 0 ? (int) Math.min(declared, BUFFER) : BUFFER];
     // A server may say that a body is finished while bytes of it are unread: its length counts.
     try {
-      while (!isDone() && ready.now()) {
+      while (!isDone() && readiness.mayRead()) {
         int count = in.read(buffer);
         if (count < 0) {
           ended();

@@ -248,7 +248,7 @@ public final class JsonRpc implements AutoCloseable {
     try {
       return new Batch(send(calls), 1);
     } catch (ChainException e) {
-      if (calls.size() == 1 || !saysTooMany(e)) {
+      if (calls.size() == 1 || !isBatchTooLarge(e)) {
         throw e;
       }
       return postInParts(calls, e);
@@ -263,7 +263,7 @@ public final class JsonRpc implements AutoCloseable {
       try {
         batches.add(post(part));
       } catch (ChainException e) {
-        throw saysTooMany(e) ? refusal : e;
+        throw isBatchTooLarge(e) ? refusal : e;
       }
     }
     limit.took(size);
@@ -271,7 +271,7 @@ public final class JsonRpc implements AutoCloseable {
   }
 
   /** Whether the provider refused a batch as a whole, as nodes do that limit them. */
-  private static boolean saysTooMany(ChainException failure) {
+  private static boolean isBatchTooLarge(ChainException failure) {
     return failure.getCause() instanceof RpcTransport.RefusedException refused
             && refused.isTooLarge()
         || failure.getCause() instanceof RpcCodec.BatchRefusedException;

@@ -37,12 +37,12 @@ public sealed interface RpcResponse {
 
     /** Whether the contract reverted: an answer that stays the same until the chain changes. */
     public boolean isRevert() {
-      return code == REVERTED || code == REVERTED_IN_PARITY || says("revert", "invalid opcode");
+      return code == REVERTED || code == REVERTED_IN_PARITY || mentions("revert", "invalid opcode");
     }
 
     /** Whether the node does not understand the call, so that another form of it may help. */
     boolean isOfForm() {
-      return code >= LOWEST_OF_FORM && code <= HIGHEST_OF_FORM && !says("batch");
+      return code >= LOWEST_OF_FORM && code <= HIGHEST_OF_FORM && !mentions("batch");
     }
 
     /** Whether the node did not look at the call at all. */
@@ -55,7 +55,8 @@ public sealed interface RpcResponse {
       return code == 0
           || isLimit()
           || code == INTERNAL && !isRevert()
-          || says("header not found", "block not found", "unknown block", "timeout", "timed out");
+          || mentions(
+              "header not found", "block not found", "unknown block", "timeout", "timed out");
     }
 
     /** Whether the provider took fewer calls than it was given: of a batch, or of a second. */
@@ -63,7 +64,7 @@ public sealed interface RpcResponse {
       return code == TOO_MANY
           || code == LIMIT_EXCEEDED
           || !isRevert()
-              && says(
+              && mentions(
                   "limit exceeded",
                   "limit reached",
                   "rate limit",
@@ -81,7 +82,7 @@ public sealed interface RpcResponse {
     /** Whether the node has thrown away the state of the block that was asked for. */
     boolean isPruned() {
       return !isRevert()
-          && says(
+          && mentions(
               "missing trie node",
               "historical state",
               "state not available",
@@ -93,7 +94,7 @@ public sealed interface RpcResponse {
     }
 
     /** Whether the node's message contains any of {@code words}, whatever its case. */
-    public boolean says(String... words) {
+    public boolean mentions(String... words) {
       return Stream.of(words).anyMatch(message.toLowerCase(Locale.ROOT)::contains);
     }
 

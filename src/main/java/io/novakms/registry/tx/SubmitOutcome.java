@@ -64,13 +64,13 @@ public enum SubmitOutcome {
     if (failure.isNoAnswer()) {
       return UNKNOWN;
     }
-    if (failure.says(KNOWN)) {
+    if (failure.mentions(KNOWN)) {
       return ACCEPTED;
     }
-    if (failure.says(FEES_TOO_LOW)) {
+    if (failure.mentions(FEES_TOO_LOW)) {
       return UNDERPRICED;
     }
-    if (failure.says(NONCE_TOO_LOW)) {
+    if (failure.mentions(NONCE_TOO_LOW)) {
       return NONCE_USED;
     }
     return isUnpayable(failure) ? UNPAYABLE : REFUSED;
@@ -78,6 +78,6 @@ public enum SubmitOutcome {
 
   /** Whether {@code failure} says that the wallet has not enough. */
   static boolean isUnpayable(RpcResponse.Failure failure) {
-    return failure.says(NOT_ENOUGH);
+    return failure.mentions(NOT_ENOUGH);
   }
 }

@@ -13,8 +13,8 @@ import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
+import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Envelope;
-import io.novakms.tee.Sealed;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -89,7 +89,7 @@ public final class CustodianKey {
     random.nextBytes(nonce);
     byte[] text = body.toString().getBytes(StandardCharsets.UTF_8);
     try {
-      Sealed sealed = new Sealed(nonce, envelopes.encrypt(node, nonce, text));
+      EncryptedPayload sealed = new EncryptedPayload(nonce, envelopes.encrypt(node, nonce, text));
       return new Envelope(keys.publicKey(), sealed, Envelope.FIELD).toJson();
     } finally {
       Arrays.fill(text, (byte) 0);
@@ -102,7 +102,7 @@ public final class CustodianKey {
    * @throws KmsException BAD_REQUEST where {@code envelope} is not from it, or holds no JSON
    */
   public JsonNode open(TeePublicKey node, JsonNode envelope) {
-    Sealed sealed = Envelope.parse(envelope).sealed();
+    EncryptedPayload sealed = Envelope.parse(envelope).sealed();
     try {
       byte[] text = envelopes.decrypt(node, sealed.nonce(), sealed.ciphertext());
       return StrictJson.value(new String(text, StandardCharsets.UTF_8));

@@ -43,7 +43,7 @@ public final class LegacyMembers {
 
   /** Tells the members of a tick apart, before anything depends on it. */
   public void classify(PeerSet members) {
-    kinds.tell(catchUp, () -> members);
+    kinds.update(catchUp, () -> members);
   }
 
   /** Starts the pulls that are due; returns at once. For each tick. */
@@ -85,7 +85,7 @@ public final class LegacyMembers {
   public void classify() {
     // Before the first tick has told the members there seem to be none.
     if (catchUp.members().isPresent()) {
-      kinds.tell(catchUp, peers);
+      kinds.update(catchUp, peers);
       pull.know(peers.get());
     }
   }

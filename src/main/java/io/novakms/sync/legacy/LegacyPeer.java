@@ -32,7 +32,7 @@ final class LegacyPeer {
   private boolean demanded = true;
   private long startedAt;
   private long restsUntil;
-  private long tellsUntil;
+  private long countValidUntil;
   private long periodEnds;
   private int failures;
 
@@ -48,7 +48,7 @@ final class LegacyPeer {
   private LegacyPeer(long now) {
     startedAt = now;
     restsUntil = now;
-    tellsUntil = now;
+    countValidUntil = now;
     periodEnds = now;
   }
 
@@ -62,7 +62,7 @@ final class LegacyPeer {
    */
   static Optional<LegacyPeer> of(
       Peer peer, PeerStatus status, LegacyPeer before, long values, long now) {
-    if (SyncExtensions.isOfThisKind(status.protocol())) {
+    if (!SyncExtensions.isLegacy(status.protocol())) {
       return Optional.empty();
     }
     LegacyPeer known = before == null ? new LegacyPeer(now) : before;
@@ -173,7 +173,10 @@ final class LegacyPeer {
    *     rest; empty where it had not
    */
   boolean lacksNothing(long values, OptionalLong refusals, long now) {
-    return now - tellsUntil < 0 && refusals.isPresent() && refusals.equals(lacking) && fits(values);
+    return now - countValidUntil < 0
+        && refusals.isPresent()
+        && refusals.equals(lacking)
+        && fits(values);
   }
 
   /** Where a pull goes on in this {@code incarnation} of the node; empty where it begins anew. */
@@ -217,7 +220,7 @@ final class LegacyPeer {
     surplus = keys.isPresent() ? OptionalLong.of(Math.min(keys.getAsLong() - values, most)) : keys;
     lacking = refusals;
     wasAway = false;
-    tellsUntil = time + SHORT_REST * (time - startedAt);
+    countValidUntil = time + SHORT_REST * (time - startedAt);
     if (refused.isEmpty()) {
       failures = 0;
       demanded = false;

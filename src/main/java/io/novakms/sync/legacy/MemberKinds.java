@@ -47,7 +47,7 @@ public final class MemberKinds {
    *
    * @param peers the latest; asked for under a lock, so that no older ones are told after them
    */
-  public synchronized void tell(CatchUp catchUp, Supplier<PeerSet> peers) {
+  public synchronized void update(CatchUp catchUp, Supplier<PeerSet> peers) {
     catchUp.know(of(peers.get()));
   }
 

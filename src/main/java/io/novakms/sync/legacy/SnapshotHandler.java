@@ -30,8 +30,8 @@ import java.util.function.Predicate;
  * rest. The records reach it all the same, since {@link DeltaPush} sends everything to a restarted
  * node, in batches.
  *
- * <p>Nodes of this kind ask for pages, so this is for others. They get no expired values: a node
- * that forgot such a key may have written it anew, with a clock that starts from nothing.
+ * <p>Nova KMS asks for pages, so this is for native nodes. They get no expired values: a node that
+ * forgot such a key may have written it anew, with a clock that starts from nothing.
  *
  * <p>Answers under way share the memory budget for long bodies. A request that exceeds it is
  * refused as unavailable; a single answer always fits.

@@ -165,7 +165,7 @@ final class PeerReplicator {
             position,
             position < everythingTo || !echoesOver,
             size.limit(),
-            protocol.filter(names -> !SyncExtensions.isOfThisKind(names)).isPresent(),
+            protocol.filter(SyncExtensions::isLegacy).isPresent(),
             protocol.filter(SyncExtensions::forgets).isPresent(),
             supports(SyncExtensions.DELTA_EPOCH),
             supports(SyncExtensions.INCARNATIONS));

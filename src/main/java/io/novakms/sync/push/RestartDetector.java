@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Detects that a peer may have lost the records that it acknowledged. Nodes of this kind give an
+ * Detects that a peer may have lost the records that it acknowledged. Nodes of Nova KMS give an
  * epoch, which changes with each start, in {@code /status} and, signed, in the answer to a delta.
  * For others a restart is only a guess: a peer that was unreachable, or closed, or without a
  * secret, may have lost everything in the meantime; and so may a peer with far fewer keys than

@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Compares this node's data with that of every peer of this kind, once in {@code
+ * Compares this node's data with that of every peer that supports it, once in {@code
  * SYNC_INTERVAL_SECONDS} and whenever its gate has opened again, and exchanges what differs. Where
  * a peer has compared with this node, and both hold the same, this node does not ask it in that
  * interval. As long as this node has not caught up, it compares at each tick, also with peers that
@@ -86,7 +86,7 @@ public final class Repair {
     for (Peer peer : members.peers()) {
       PeerRepair state = peers.get(peer.wallet());
       // A probe that ends meanwhile may say so only now.
-      boolean mayStart = state != null && running < PARALLEL && !stopped && isOfThisKind(peer);
+      boolean mayStart = state != null && running < PARALLEL && !stopped && supportsRepair(peer);
       if (mayStart && state.isDue(now)) {
         start(secret, peer, state, now);
         running++;
@@ -154,7 +154,7 @@ public final class Repair {
         .forEach(known -> known.getValue().session.cancel());
     peers.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
     for (Peer peer : members.peers()) {
-      if (isOfThisKind(peer)) {
+      if (supportsRepair(peer)) {
         peers.computeIfAbsent(peer.wallet(), wallet -> new PeerRepair(now));
       }
     }
@@ -191,7 +191,7 @@ public final class Repair {
     return status(peer).filter(status -> !isComparing(status)).isPresent();
   }
 
-  private boolean isOfThisKind(Peer peer) {
+  private boolean supportsRepair(Peer peer) {
     return status(peer)
         .filter(status -> status.servesPeers() || !catchUp.status().isCaughtUp())
         .filter(Repair::isComparing)

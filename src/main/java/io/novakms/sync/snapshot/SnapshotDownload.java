@@ -38,7 +38,7 @@ import java.util.concurrent.TimeoutException;
 public final class SnapshotDownload {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
 
-  /** Many times as long as the cursors of nodes of this kind. */
+  /** Many times as long as the cursors that this node gives. */
   private static final int MAX_CURSOR_CHARS = 1024;
 
   private final SyncContext context;

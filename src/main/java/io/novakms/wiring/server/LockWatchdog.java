@@ -77,7 +77,7 @@ public class LockWatchdog {
 
   private void look() {
     Optional<String> waiting = locks.threadThatWaits(ticker.nanos());
-    waiting.ifPresent(this::say);
+    waiting.ifPresent(this::logWaiting);
     if (waiting.isPresent() && end.isPresent() && mayEnd.getAsBoolean()) {
       LOG.log(Level.ERROR, "this node hands over what it has, and ends, to be started again");
       scheduler.start(end.get());
@@ -86,7 +86,7 @@ public class LockWatchdog {
     }
   }
 
-  private void say(String thread) {
+  private void logWaiting(String thread) {
     if (!hasReported) {
       hasReported = true;
       LOG.log(

@@ -152,7 +152,7 @@ final class PayaraListening {
               case "hashCode" -> System.identityHashCode(proxy);
               case "toString" -> getClass().getName();
               default -> {
-                hear(arguments[0]);
+                onEvent(arguments[0]);
                 yield null;
               }
             });
@@ -162,7 +162,7 @@ final class PayaraListening {
    * Waits for nothing but at the start and the end of this application: others' events come from
    * anywhere.
    */
-  private void hear(Object event) {
+  private void onEvent(Object event) {
     try {
       if (isStartOfApplication(event)) {
         openAll();

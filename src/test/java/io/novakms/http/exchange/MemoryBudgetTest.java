@@ -127,7 +127,7 @@ class MemoryBudgetTest {
   void requestThatIsHandledGivesWayToNone() {
     List<Integer> ended = new ArrayList<>();
     Reservation handled = holding(everybody(1, ended), 290);
-    handled.arrived();
+    handled.stopWaitingForClient();
     assertThatThrownBy(() -> everybody(2, ended)).isInstanceOf(RateLimitedException.class);
     assertThat(ended).isEmpty();
 

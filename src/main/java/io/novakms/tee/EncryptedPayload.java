@@ -7,9 +7,9 @@ package io.novakms.tee;
  * @param ciphertext the AES-256-GCM ciphertext with its 16-byte tag behind it
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record Sealed(byte[] nonce, byte[] ciphertext) {
+public record EncryptedPayload(byte[] nonce, byte[] ciphertext) {
   /** Checks the lengths. */
-  public Sealed {
+  public EncryptedPayload {
     if (nonce.length != 12) {
       throw new IllegalArgumentException("a nonce is 12 bytes, not " + nonce.length);
     }
