@@ -30,9 +30,9 @@ record Setting<T>(
     return withFallback(new DefaultValue.Text(text, Map.of()));
   }
 
-  /** The same with a default, and another under the config profile {@code profile}. */
-  Setting<T> orElse(String text, String profile, String underProfile) {
-    return withFallback(new DefaultValue.Text(text, Map.of(profile, underProfile)));
+  /** The same with the default that {@link PackagedDefaults} has under its name. */
+  Setting<T> orPackagedDefault() {
+    return withFallback(PackagedDefaults.of(name));
   }
 
   /** The same, but it may stay unset. */

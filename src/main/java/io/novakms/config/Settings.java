@@ -21,9 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The catalogue of every setting: the one source of names, defaults and bounds. What each is for is
- * in {@link KmsConfig} and {@code docs/configuration.md}. A test holds that document and {@code
- * microprofile-config.properties} against the catalogue.
+ * The catalogue of every setting: the one source of names and bounds. Defaults are in {@link
+ * PackagedDefaults}, except those that must not count as set. What each is for is in {@link
+ * KmsConfig} and {@code docs/configuration.md}, which a test holds against the catalogue.
  */
 final class Settings {
   private static final int MINUTE = 60;
@@ -37,7 +37,7 @@ final class Settings {
   // The node.
 
   static final Setting<Boolean> IN_ENCLAVE =
-      Setting.of("IN_ENCLAVE", ValueType.BOOLEAN).orElse("true");
+      Setting.of("IN_ENCLAVE", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<URI> INSTANCE_URL =
       Setting.of("NODE_INSTANCE_URL", ValueType.BASE_URL).orNothing();
@@ -61,30 +61,30 @@ final class Settings {
   static final Setting<AppId> KMS_APP_ID = Setting.of("KMS_APP_ID", ValueType.SERVED_APP);
 
   static final Setting<Integer> CONFIRMATIONS =
-      Setting.of("CHAIN_CONFIRMATIONS", number(0, 1_000)).orElse("0");
+      Setting.of("CHAIN_CONFIRMATIONS", number(0, 1_000)).orPackagedDefault();
 
   static final Setting<Duration> CHAIN_MAX_AGE =
-      Setting.of("CHAIN_MAX_AGE_SECONDS", seconds(0, DAY)).orElse("0");
+      Setting.of("CHAIN_MAX_AGE_SECONDS", seconds(0, DAY)).orPackagedDefault();
 
   static final Setting<Duration> CHAIN_TIMEOUT =
-      Setting.of("CHAIN_TIMEOUT_SECONDS", seconds(1, MINUTE)).orElse("5");
+      Setting.of("CHAIN_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
 
   static final Setting<Integer> CHAIN_MAX_BATCH =
-      Setting.of("CHAIN_MAX_BATCH_CALLS", number(1, 100_000)).orElse("5000");
+      Setting.of("CHAIN_MAX_BATCH_CALLS", number(1, 100_000)).orPackagedDefault();
 
   static final Setting<Duration> RESUBMIT_AFTER =
-      Setting.of("CHAIN_RESUBMIT_SECONDS", seconds(1, HOUR)).orElse("60");
+      Setting.of("CHAIN_RESUBMIT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
 
   static final Setting<Duration> REGISTRY_CACHE_TTL =
-      Setting.of("REGISTRY_CACHE_TTL_SECONDS", seconds(1, HOUR)).orElse("60");
+      Setting.of("REGISTRY_CACHE_TTL_SECONDS", seconds(1, HOUR)).orPackagedDefault();
 
   // The TEE.
 
   static final Setting<URI> CAPSULE_API_URL =
-      Setting.of("CAPSULE_API_URL", ValueType.HTTP_URL).orElse("http://127.0.0.1:18000");
+      Setting.of("CAPSULE_API_URL", ValueType.HTTP_URL).orPackagedDefault();
 
   static final Setting<Duration> TEE_TIMEOUT =
-      Setting.of("TEE_TIMEOUT_SECONDS", seconds(1, MINUTE)).orElse("5");
+      Setting.of("TEE_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
 
   static final Setting<SensitiveText> PRIVATE_KEY =
       Setting.of("NODE_PRIVATE_KEY", ValueType.SECP256K1_KEY)
@@ -105,10 +105,10 @@ final class Settings {
       Setting.of("MASTER_SECRET_HEX", ValueType.SEED).shownAs(Sensitivity.SECRET).orNothing();
 
   static final Setting<Boolean> ALLOW_SEED =
-      Setting.of("KMS_ALLOW_SEED", ValueType.BOOLEAN).orElse("false");
+      Setting.of("KMS_ALLOW_SEED", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<Boolean> GENERATE =
-      Setting.of("KMS_BOOTSTRAP", ValueType.WAIT_OR_GENERATE).orElse("wait");
+      Setting.of("KMS_BOOTSTRAP", ValueType.WAIT_OR_GENERATE).orPackagedDefault();
 
   static final Setting<List<Custodian>> CUSTODIANS =
       Setting.of("KMS_CUSTODIANS", ValueType.CUSTODIANS).orNothing();
@@ -118,7 +118,7 @@ final class Settings {
           .orNothing();
 
   static final Setting<Boolean> PEER_ATTESTATION =
-      Setting.of("KMS_PEER_ATTESTATION", ValueType.OBSERVE_OR_REQUIRE).orElse("observe");
+      Setting.of("KMS_PEER_ATTESTATION", ValueType.OBSERVE_OR_REQUIRE).orPackagedDefault();
 
   static final Setting<List<Measurement>> PEER_MEASUREMENTS =
       Setting.of("KMS_PEER_MEASUREMENTS", ValueType.IMAGES).orNothing();
@@ -132,7 +132,7 @@ final class Settings {
   // The heartbeat.
 
   static final Setting<Duration> TICK =
-      Setting.of("KMS_NODE_TICK_SECONDS", seconds(1, HOUR)).orElse("15", "prod", "5");
+      Setting.of("KMS_NODE_TICK_SECONDS", seconds(1, HOUR)).orPackagedDefault();
 
   static final Setting<Duration> LEASE =
       Setting.of("KMS_GATE_LEASE_SECONDS", seconds(2, DAY))
@@ -166,27 +166,27 @@ final class Settings {
   // The other nodes.
 
   static final Setting<Duration> PEER_CACHE_TTL =
-      Setting.of("PEER_CACHE_TTL_SECONDS", seconds(1, HOUR)).orElse("30");
+      Setting.of("PEER_CACHE_TTL_SECONDS", seconds(1, HOUR)).orPackagedDefault();
 
   static final Setting<Boolean> ALLOW_PRIVATE_PEERS =
-      Setting.of("KMS_ALLOW_PRIVATE_PEERS", ValueType.BOOLEAN).orElse("false");
+      Setting.of("KMS_ALLOW_PRIVATE_PEERS", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<Duration> PEER_CONNECT_TIMEOUT =
-      Setting.of("PEER_CONNECT_TIMEOUT_SECONDS", seconds(1, MINUTE)).orElse("3");
+      Setting.of("PEER_CONNECT_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
 
   static final Setting<Duration> PEER_REQUEST_TIMEOUT =
-      Setting.of("PEER_REQUEST_TIMEOUT_SECONDS", seconds(1, 5 * MINUTE)).orElse("10");
+      Setting.of("PEER_REQUEST_TIMEOUT_SECONDS", seconds(1, 5 * MINUTE)).orPackagedDefault();
 
   // Replication.
 
   static final Setting<WriteConcern> WRITE_CONCERN =
-      Setting.of("KMS_WRITE_CONCERN", ValueType.WRITE_CONCERN).orElse("majority");
+      Setting.of("KMS_WRITE_CONCERN", ValueType.WRITE_CONCERN).orPackagedDefault();
 
   static final Setting<Duration> WRITE_TIMEOUT =
-      Setting.of("KMS_WRITE_TIMEOUT_MS", millis(100, 10_000)).orElse("3000");
+      Setting.of("KMS_WRITE_TIMEOUT_MS", millis(100, 10_000)).orPackagedDefault();
 
   static final Setting<List<String>> CREATE_ONLY_KEYS =
-      Setting.of("KMS_CREATE_ONLY_KEYS", ValueType.KEY_PREFIXES).orElse("wallet/eth/app/");
+      Setting.of("KMS_CREATE_ONLY_KEYS", ValueType.KEY_PREFIXES).orPackagedDefault();
 
   static final Setting<Duration> SYNC_INTERVAL =
       Setting.of("SYNC_INTERVAL_SECONDS", seconds(1, DAY))
@@ -194,54 +194,54 @@ final class Settings {
           .orElse("60");
 
   static final Setting<Integer> SYNC_BATCH_SIZE =
-      Setting.of("SYNC_BATCH_SIZE", number(1, 100_000)).orElse("500");
+      Setting.of("SYNC_BATCH_SIZE", number(1, 100_000)).orPackagedDefault();
 
   static final Setting<Long> MAX_SYNC_PAYLOAD =
-      Setting.of("MAX_SYNC_PAYLOAD_BYTES", bytes(65_536L, 1024L * MIB)).orElse("52428800");
+      Setting.of("MAX_SYNC_PAYLOAD_BYTES", bytes(65_536L, 1024L * MIB)).orPackagedDefault();
 
   static final Setting<Boolean> OPEN_WITHOUT_SNAPSHOT =
-      Setting.of("KMS_OPEN_WITHOUT_SNAPSHOT", ValueType.BOOLEAN).orElse("false");
+      Setting.of("KMS_OPEN_WITHOUT_SNAPSHOT", ValueType.BOOLEAN).orPackagedDefault();
 
   // The key-value store.
 
   static final Setting<Long> MAX_APP_BYTES =
-      Setting.of("MAX_APP_STORAGE_BYTES", bytes(1L, 1024L * 1024 * MIB)).orElse("10485760");
+      Setting.of("MAX_APP_STORAGE_BYTES", bytes(1L, 1024L * 1024 * MIB)).orPackagedDefault();
 
   static final Setting<Long> MAX_STORE_BYTES =
       Setting.of("KMS_MAX_STORE_BYTES", bytes(1L, 1024L * 1024 * MIB))
           .derived(values -> Optional.of(Long.toString(HeapShares.ofThisProcess().ofStore())));
 
   static final Setting<Integer> MAX_VALUE_BYTES =
-      Setting.of("MAX_KV_VALUE_SIZE_BYTES", bytes(1, 64 * MIB)).orElse("1048576");
+      Setting.of("MAX_KV_VALUE_SIZE_BYTES", bytes(1, 64 * MIB)).orPackagedDefault();
 
   static final Setting<Duration> TOMBSTONE_RETENTION =
-      Setting.of("TOMBSTONE_RETENTION_MS", millis(1_000, 365L * DAY * 1_000)).orElse("86400000");
+      Setting.of("TOMBSTONE_RETENTION_MS", millis(1_000, 365L * DAY * 1_000)).orPackagedDefault();
 
   static final Setting<Duration> MAX_CLOCK_SKEW =
-      Setting.of("MAX_CLOCK_SKEW_MS", millis(0, HOUR * 1_000L)).orElse("30000");
+      Setting.of("MAX_CLOCK_SKEW_MS", millis(0, HOUR * 1_000L)).orPackagedDefault();
 
   // Callers.
 
   static final Setting<Duration> POP_TIMEOUT =
-      Setting.of("POP_TIMEOUT_SECONDS", seconds(1, HOUR)).orElse("120");
+      Setting.of("POP_TIMEOUT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
 
   static final Setting<Integer> MAX_NONCES =
-      Setting.of("MAX_NONCES", number(1, 1_000_000)).orElse("4096");
+      Setting.of("MAX_NONCES", number(1, 1_000_000)).orPackagedDefault();
 
   static final Setting<Integer> RATE_LIMIT =
-      Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("120");
+      Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();
 
   static final Setting<Integer> NONCE_RATE_LIMIT =
-      Setting.of("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("30");
+      Setting.of("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();
 
   static final Setting<Integer> PUBLIC_RATE_LIMIT =
-      Setting.of("PUBLIC_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("600");
+      Setting.of("PUBLIC_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();
 
   static final Setting<List<AddressBlock>> TRUSTED_PROXIES =
       Setting.of("KMS_TRUSTED_PROXIES", ValueType.ADDRESS_BLOCKS).orNothing();
 
   static final Setting<Boolean> DEV_IDENTITY =
-      Setting.of("KMS_DEV_IDENTITY", ValueType.BOOLEAN).orElse("false");
+      Setting.of("KMS_DEV_IDENTITY", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<Boolean> AUDIT_NAMES =
       Setting.of("KMS_AUDIT_NAMES", ValueType.PLAIN_OR_SHA256)
@@ -250,19 +250,19 @@ final class Settings {
   // Requests.
 
   static final Setting<Integer> MAX_BODY =
-      Setting.of("MAX_REQUEST_BODY_BYTES", bytes(1_024, 256 * MIB)).orElse("2097152");
+      Setting.of("MAX_REQUEST_BODY_BYTES", bytes(1_024, 256 * MIB)).orPackagedDefault();
 
   static final Setting<Boolean> CONSOLE =
-      Setting.of("KMS_CONSOLE", ValueType.BOOLEAN).orElse("true");
+      Setting.of("KMS_CONSOLE", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<Duration> WARM_UP =
-      Setting.of("KMS_WARM_UP_SECONDS", seconds(0, MINUTE)).orElse("0", "prod", "10");
+      Setting.of("KMS_WARM_UP_SECONDS", seconds(0, MINUTE)).orPackagedDefault();
 
   static final Setting<Duration> BODY_TIMEOUT =
-      Setting.of("KMS_BODY_TIMEOUT_SECONDS", seconds(1, HOUR)).orElse("15");
+      Setting.of("KMS_BODY_TIMEOUT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
 
   static final Setting<Duration> ANSWER_TIMEOUT =
-      Setting.of("KMS_ANSWER_TIMEOUT_SECONDS", seconds(1, HOUR)).orElse("15");
+      Setting.of("KMS_ANSWER_TIMEOUT_SECONDS", seconds(1, HOUR)).orPackagedDefault();
 
   static final Setting<Long> REQUEST_MEMORY =
       Setting.of("KMS_REQUEST_MEMORY_BYTES", bytes(16L * MIB, 1L << 40))
@@ -271,10 +271,10 @@ final class Settings {
   // Metrics.
 
   static final Setting<Boolean> METRICS =
-      Setting.of("KMS_METRICS", ValueType.BOOLEAN).orElse("true");
+      Setting.of("KMS_METRICS", ValueType.BOOLEAN).orPackagedDefault();
 
   static final Setting<List<AddressBlock>> METRICS_ALLOW =
-      Setting.of("KMS_METRICS_ALLOW", ValueType.ADDRESS_BLOCKS).orElse("127.0.0.0/8,::1");
+      Setting.of("KMS_METRICS_ALLOW", ValueType.ADDRESS_BLOCKS).orPackagedDefault();
 
   static final Setting<SensitiveText> METRICS_TOKEN =
       Setting.of("KMS_METRICS_TOKEN", ValueType.TOKEN).shownAs(Sensitivity.SECRET).orNothing();

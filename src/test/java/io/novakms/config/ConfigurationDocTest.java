@@ -39,7 +39,7 @@ class ConfigurationDocTest {
   }
 
   @Test
-  void fileInTheApplicationHoldsTheDefaultsOfTheCode() throws IOException {
+  void fileInTheApplicationHoldsOnlyDefaultsThatTheCatalogueUses() throws IOException {
     Map<String, String> expected = new TreeMap<>();
     for (Setting<?> setting : Settings.ALL) {
       if (setting.fallback() instanceof DefaultValue.Text text && !NOT_IN_FILE.contains(setting)) {

@@ -1,0 +1,59 @@
+package io.novakms.config;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URL;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Properties;
+
+/**
+ * The defaults in the application's {@code microprofile-config.properties}. The file is a config
+ * source, so that a setting can refer to a default. It is read here, too, since an empty variable
+ * hides its value, and the log marks which values are defaults.
+ */
+final class PackagedDefaults {
+  private static final String FILE = "META-INF/microprofile-config.properties";
+  private static final Map<String, String> ENTRIES = read();
+
+  private PackagedDefaults() {}
+
+  /**
+   * The default of the setting {@code name}, with those under profiles ({@code %profile.NAME}).
+   *
+   * @throws IllegalStateException where the file has none
+   */
+  static DefaultValue.Text of(String name) {
+    if (!ENTRIES.containsKey(name)) {
+      throw new IllegalStateException(FILE + " has no default of " + name + ": add one");
+    }
+    Map<String, String> byProfile = new HashMap<>();
+    ENTRIES.forEach(
+        (key, text) -> {
+          if (key.startsWith("%") && key.endsWith("." + name)) {
+            byProfile.put(key.substring(1, key.lastIndexOf('.')), text);
+          }
+        });
+    return new DefaultValue.Text(ENTRIES.get(name), Map.copyOf(byProfile));
+  }
+
+  private static Map<String, String> read() {
+    Map<String, String> entries = new HashMap<>();
+    try {
+      // A server or a library may have a file of the same name, which is found first.
+      for (URL file :
+          Collections.list(PackagedDefaults.class.getClassLoader().getResources(FILE))) {
+        Properties found = new Properties();
+        try (InputStream in = file.openStream()) {
+          found.load(in);
+        }
+        found.stringPropertyNames().forEach(key -> entries.put(key, found.getProperty(key)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(FILE + " can't be read", e);
+    }
+    return Map.copyOf(entries);
+  }
+}
