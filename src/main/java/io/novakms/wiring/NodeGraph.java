@@ -25,12 +25,6 @@ import io.novakms.journal.Disk;
 import io.novakms.journal.DurableLog;
 import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;
-import io.novakms.message.DeltaRequest;
-import io.novakms.message.LookupRequest;
-import io.novakms.message.MasterSecretRequest;
-import io.novakms.message.RepairRequest;
-import io.novakms.message.SnapshotPageRequest;
-import io.novakms.message.SnapshotRequest;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Hex;
 import io.novakms.model.Scheduler;
@@ -43,7 +37,6 @@ import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeTick;
 import io.novakms.node.OpeningConditions;
 import io.novakms.node.ReplicationRound;
-import io.novakms.node.ReplicationSnapshot;
 import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
 import io.novakms.peer.Peer;
@@ -77,32 +70,14 @@ import io.novakms.secret.custody.CustodyFileMaker;
 import io.novakms.store.DataStore;
 import io.novakms.store.SteadyClock;
 import io.novakms.store.StoreLimits;
-import io.novakms.sync.DeltaHandler;
 import io.novakms.sync.ExpirySweeper;
 import io.novakms.sync.MasterSecretHandler;
-import io.novakms.sync.Payload;
-import io.novakms.sync.RecordIntake;
-import io.novakms.sync.SyncContext;
-import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncService;
-import io.novakms.sync.claim.ClaimedWrites;
-import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.ConditionalWrites;
-import io.novakms.sync.claim.CreateOnlyKeys;
-import io.novakms.sync.legacy.LegacyMembers;
-import io.novakms.sync.legacy.LegacyPull;
-import io.novakms.sync.legacy.SnapshotHandler;
 import io.novakms.sync.lookup.AbsentReads;
-import io.novakms.sync.lookup.LookupHandler;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.ReplicatedWrites;
-import io.novakms.sync.repair.ReceivedRecords;
-import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.Repair;
-import io.novakms.sync.repair.RepairHandler;
-import io.novakms.sync.snapshot.SnapshotOnDemand;
-import io.novakms.sync.snapshot.SnapshotPageHandler;
-import io.novakms.sync.snapshot.SnapshotPull;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
@@ -114,8 +89,6 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -155,7 +128,6 @@ public class NodeGraph implements AutoCloseable {
   private final DataStore store;
   private final Optional<NodeJournal> journal;
   private final Backups backups;
-  private final RecordIntake intake;
 
   // The chain.
   private final Web3Chain chain;
@@ -178,21 +150,7 @@ public class NodeGraph implements AutoCloseable {
 
   // Replication.
   private final KnownIncarnations incarnations;
-  private final CatchUp catchUp;
-  private final SyncContext context;
-  private final LegacyMembers legacy;
-  private final AbsentReads absent;
-  private final SyncService sync;
-  private final DeltaPush push;
-  private final ReplicatedWrites writes;
-  private final Claims keptClaims;
-  private final ClaimedWrites claims;
-  private final CreateOnlyKeys once;
-  private final SnapshotPull pull;
-  private final SnapshotOnDemand snapshots;
-  private final RefusedRecords refused;
-  private final ReceivedRecords repaired;
-  private final Repair repair;
+  private final ReplicationGraph replication;
   private final StaleData stale;
   private final WarmUp warmUp;
 
@@ -269,14 +227,6 @@ public class NodeGraph implements AutoCloseable {
     RegisteredApps registered =
         new RegisteredApps(
             substitutes.register(chain), config.chain().timeout(), ticker, scheduler);
-    this.intake =
-        new RecordIntake(
-            store,
-            values,
-            config.store(),
-            clock,
-            registered::of,
-            substitutes.durable(log::awaitDurable));
 
     Eip191 signatures = new Eip191(crypto);
     KmsConfig.Auth auth = config.auth();
@@ -325,52 +275,19 @@ public class NodeGraph implements AutoCloseable {
         new PeerHealthMonitor(
             transport, scheduler, ticker, clock, config.peers().cacheTtl(), PROBES_AT_ONCE);
 
-    this.catchUp = new CatchUp(incarnations);
-    this.context =
-        new SyncContext(
-            tee::wallet,
-            transport,
-            config.sync(),
-            config.peers().requestTimeout(),
-            scheduler,
-            ticker,
-            catchUp);
     this.gate = new Gate(clock, ticker, config.store().maxClockSkew());
-    this.refused = new RefusedRecords(config.store().maxClockSkew(), clock, ticker);
-    this.repaired = new ReceivedRecords(intake, refused);
-    this.repair = new Repair(context, repaired, store.feed(), health::of, gate::openings);
-    this.push = new DeltaPush(context, store.feed(), health, clock, world.random());
-    this.writes =
-        new ReplicatedWrites(push, log, config.writes(), metrics.writes(), scheduler, ticker);
-    this.keptClaims =
-        new Claims(
-            context,
-            store,
-            intake,
-            push,
-            new Claims.Surroundings(peers::current, health::of, clock, world.random()),
-            config);
-    this.claims = new ClaimedWrites(keptClaims, writes, disk.isPresent(), config.writes());
-    this.once = new CreateOnlyKeys(config.writes(), claims);
-    writes.heed(claims);
-    this.legacy =
-        new LegacyMembers(
-            peers::current,
-            health,
-            catchUp,
-            new LegacyPull(
-                context, intake, health::of, gate::openings, store::values, push::deliver));
-    this.absent =
-        new AbsentReads(
-            context, store, legacy, intake, config.writes().timeout(), metrics.lookups());
-    absent.heed(claims);
-    this.pull =
-        new SnapshotPull(context, intake, secret::status, config.tick().timeout().dividedBy(2));
-    this.snapshots = new SnapshotOnDemand(context, intake);
-    this.sync = new SyncService(substitutes.handlers(handlers()));
+    this.replication =
+        new ReplicationGraph(
+            config,
+            world,
+            new ReplicationGraph.Local(
+                tee::wallet, secret, store, values, log, disk.isPresent(), gate),
+            new ReplicationGraph.Cluster(peers, transport, health, incarnations, registered),
+            new MasterSecretHandler(new SecretSealing(crypto), handovers),
+            metrics);
     this.stale =
         new StaleData(
-            new StaleData.Parts(store, journal, pull, catchUp, health::of),
+            new StaleData.Parts(store, journal, replication.pull, replication.catchUp, health::of),
             config.writes().concern(),
             config.store().tombstoneRetention(),
             forgetting,
@@ -395,11 +312,18 @@ public class NodeGraph implements AutoCloseable {
             metrics
                 .ticks()
                 .and(custody::expire)
-                .and(once::tell)
+                .and(replication.createOnly::tell)
                 .and(() -> handovers.learnSoon(scheduler, ticker)));
     this.maintenance =
         new Maintenance(
-            gate, heartbeat, peers, push, config.writes().concern(), snapshots, scheduler, ticker);
+            gate,
+            heartbeat,
+            peers,
+            replication.push,
+            config.writes().concern(),
+            replication.snapshots,
+            scheduler,
+            ticker);
 
     this.observer =
         new NodeObserver(
@@ -413,9 +337,9 @@ public class NodeGraph implements AutoCloseable {
             journal,
             peers,
             health,
-            push,
+            replication.push,
             incarnations,
-            () -> ReplicationSnapshot.of(catchUp, writes, absent, repair, repaired, once),
+            replication::snapshot,
             clock);
     metrics
         .watch(observer, gate, config)
@@ -423,47 +347,11 @@ public class NodeGraph implements AutoCloseable {
         .watch(nonces, limits)
         .watch(apps, secret, tee)
         .watch(custody)
-        .watch(handovers)
-        .watch(repair, repaired, refused)
-        .watch(sync, intake.outcomes())
-        .watch(writes)
-        .watch(absent, catchUp)
-        .watch(claims);
+        .watch(handovers);
+    replication.registerWith(metrics);
     if (world.hasOwnJvm()) {
       metrics.watchJvm();
     }
-  }
-
-  /** The handlers of peers' requests, by type. */
-  private Map<String, SyncHandler> handlers() {
-    Map<String, SyncHandler> all = new HashMap<>(keptClaims.handlers());
-    all.putAll(plainHandlers());
-    all.computeIfPresent(DeltaRequest.TYPE, (type, plain) -> keptClaims.deltas(plain));
-    all.computeIfPresent(LookupRequest.TYPE, (type, plain) -> keptClaims.lookups(plain));
-    return all;
-  }
-
-  private Map<String, SyncHandler> plainHandlers() {
-    return Map.of(
-        MasterSecretRequest.TYPE,
-        new MasterSecretHandler(new SecretSealing(crypto), handovers),
-        DeltaRequest.TYPE,
-        new DeltaHandler(intake, store, incarnations),
-        SnapshotRequest.TYPE,
-        new SnapshotHandler(
-            store.feed(),
-            Payload.onePiece(config.sync().maxPayloadBytes(), config.inEnclave()),
-            pull::isComplete,
-            clock),
-        SnapshotPageRequest.TYPE,
-        new SnapshotPageHandler(store.feed(), config.sync(), pull::isComplete, catchUp),
-        RepairRequest.TYPE,
-        new RepairHandler(repaired, store.feed(), config.sync(), repair::equal, catchUp),
-        LookupRequest.TYPE,
-        new LookupHandler(
-            store,
-            catchUp,
-            Payload.batch(config.sync().batchSize(), config.sync().maxPayloadBytes())));
   }
 
   private NodeTick tick(SecretListener custodians) {
@@ -480,7 +368,12 @@ public class NodeGraph implements AutoCloseable {
             config.peers().requestTimeout());
     OpeningConditions conditions =
         new OpeningConditions(
-            legacy, stale, journal, new SecondHolder(secret::status, holders), pull, warmUp);
+            replication.legacy,
+            stale,
+            journal,
+            new SecondHolder(secret::status, holders),
+            replication.pull,
+            warmUp);
     return new NodeTick(
         chain,
         tee,
@@ -496,15 +389,15 @@ public class NodeGraph implements AutoCloseable {
         clocks::check,
         (verified, members) -> {
           // Before anything else: what this node forgot keeps the writes of others waiting.
-          keptClaims.tick(verified, members);
+          replication.keptClaims.tick(verified, members);
           return conditions.missing(verified, members);
         },
         new ReplicationRound(
             new ExpirySweeper(store, scheduler),
             stale,
-            push,
-            legacy,
-            repair,
+            replication.push,
+            replication.legacy,
+            replication.repair,
             () -> maintenance.removed(FLUSH)),
         config.tick().lease(),
         clock,
@@ -578,18 +471,9 @@ public class NodeGraph implements AutoCloseable {
     return tee;
   }
 
-  /** The parts of replication that no entry uses, for tests that run them step by step. */
-  public record Replication(
-      RecordIntake intake,
-      SnapshotPull pull,
-      SnapshotOnDemand snapshots,
-      LegacyMembers legacy,
-      ReceivedRecords repaired,
-      RefusedRecords refused) {}
-
-  /** This node's inner parts of replication. */
-  public Replication replication() {
-    return new Replication(intake, pull, snapshots, legacy, repaired, refused);
+  /** The parts of replication. */
+  public ReplicationGraph replication() {
+    return replication;
   }
 
   /** Wall time. */
@@ -651,11 +535,6 @@ public class NodeGraph implements AutoCloseable {
   @Singleton
   public Backups backups() {
     return backups;
-  }
-
-  /** What the parts need that ask peers. */
-  SyncContext context() {
-    return context;
   }
 
   /** Asks the registry for a caller, without a cache. */
@@ -737,49 +616,49 @@ public class NodeGraph implements AutoCloseable {
   @Produces
   @Singleton
   public SyncService sync() {
-    return sync;
+    return replication.sync;
   }
 
   /** Pushes changes to peers. */
   @Produces
   @Singleton
   public DeltaPush push() {
-    return push;
+    return replication.push;
   }
 
   /** Writes of apps. */
   @Produces
   @Singleton
   public ReplicatedWrites writes() {
-    return writes;
+    return replication.writes;
   }
 
   /** Conditional writes, and reads of what a majority has decided. */
   @Produces
   @Singleton
   public ConditionalWrites claims() {
-    return claims;
+    return replication.claims;
   }
 
   /** Comparisons with other members. */
   @Produces
   @Singleton
   public Repair repair() {
-    return repair;
+    return replication.repair;
   }
 
   /** Reads of what is not here. */
   @Produces
   @Singleton
   public AbsentReads absent() {
-    return absent;
+    return replication.absent;
   }
 
   /** Whether this node has caught up. */
   @Produces
   @Singleton
   public CatchUp catchUp() {
-    return catchUp;
+    return replication.catchUp;
   }
 
   /** Whether this node serves. */
@@ -822,8 +701,8 @@ public class NodeGraph implements AutoCloseable {
       return;
     }
     ending(() -> maintenance.stop(FLUSH));
-    ending(push::stop);
-    ending(repair::stop);
+    ending(replication.push::stop);
+    ending(replication.repair::stop);
     ending(this::closeJournal);
     ending(http::close);
     ending(chain::close);

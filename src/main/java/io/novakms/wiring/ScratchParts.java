@@ -87,7 +87,7 @@ public record ScratchParts(
 
   private static DeltaPush pushToNobody(
       NodeGraph node, World world, VerifiedSecret secret, DataStore store) {
-    SyncContext context = node.context();
+    SyncContext context = node.replication().context;
     PeerHealthMonitor health =
         new PeerHealthMonitor(
             context.transport(),

@@ -33,8 +33,6 @@ class DeadCodeTest {
           "sync.SyncRequest.<init>(VerifiedSecret, Wallet, JsonNode, JsonNode, Optional, LongConsumer)",
           "wiring.NodeGraph.config()",
           "wiring.NodeGraph.secret()",
-          "wiring.NodeGraph.replication()",
-          "wiring.NodeGraph$Replication.<init>(RecordIntake, SnapshotPull, SnapshotOnDemand, LegacyMembers, ReceivedRecords, RefusedRecords)",
           "wiring.server.ExecutorScheduler.<init>(Executor)",
           // That memory is bounded and given back.
           "auth.RateLimiter.clients()",

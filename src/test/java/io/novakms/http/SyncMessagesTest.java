@@ -21,7 +21,7 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
-import io.novakms.sync.legacy.SnapshotHandler;
+import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.snapshot.SnapshotPageHandler;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestCaller;
@@ -58,11 +58,12 @@ class SyncMessagesTest {
                   new KnownIncarnations(
                       node.tee::wallet, node.store.feed()::epoch, wallet -> true, time)),
               SnapshotRequest.TYPE,
-              new SnapshotHandler(
-                  node.store.feed(),
-                  node.config.sync().maxPayloadBytes(),
-                  hash -> true,
-                  node.clock),
+              LegacyMembers.handlers(
+                      node.store.feed(),
+                      node.config.sync().maxPayloadBytes(),
+                      hash -> true,
+                      node.clock)
+                  .get(SnapshotRequest.TYPE),
               SnapshotPageRequest.TYPE,
               new SnapshotPageHandler(
                   node.store.feed(), node.config.sync(), hash -> true, node.catchUp),

@@ -53,7 +53,7 @@ class MaintenanceTest {
         a.graph.peers(),
         a.push,
         WriteConcern.MAJORITY,
-        a.graph.replication().snapshots(),
+        a.graph.replication().snapshots,
         new ExecutorScheduler(Runnable::run),
         ticker);
   }

@@ -175,7 +175,7 @@ public final class Replica implements FakeNetwork.Host {
     store = graph.store();
     catchUp = graph.catchUp();
     push = graph.push();
-    pull = graph.replication().pull();
+    pull = graph.replication().pull;
     repair = graph.repair();
   }
 
@@ -206,13 +206,13 @@ public final class Replica implements FakeNetwork.Host {
     know(members);
     store.collect();
     push.push(secret, members);
-    graph.replication().legacy().pull(secret, members);
+    graph.replication().legacy.pull(secret, members);
     repair.run(secret, members);
   }
 
   /** What the first step of a tick finds. */
   public void know(PeerSet members) {
-    graph.replication().legacy().classify(members);
+    graph.replication().legacy.classify(members);
   }
 
   public DataRecord put(AppId app, String key, String value) {

@@ -21,7 +21,7 @@ import io.novakms.store.ChangeFeed;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
-import io.novakms.sync.legacy.SnapshotHandler;
+import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
@@ -48,7 +48,7 @@ public final class TestWorld extends OfflineWorld {
   /** What ticks do. */
   public final ScriptedHeart heart;
 
-  private volatile SnapshotHandler snapshots;
+  private volatile SyncHandler snapshots;
 
   /** What peers say when they are asked for their status; at first they say nothing. */
   public volatile Function<Peer, CompletableFuture<PeerStatus>> statuses =
@@ -99,7 +99,7 @@ public final class TestWorld extends OfflineWorld {
    */
   void giveSnapshotsOf(ChangeFeed feed, KmsConfig config) {
     long most = Payload.onePiece(config.sync().maxPayloadBytes(), config.inEnclave());
-    snapshots = new SnapshotHandler(feed, most, hash -> true, clock());
+    snapshots = LegacyMembers.handlers(feed, most, hash -> true, clock()).get(SnapshotRequest.TYPE);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.novakms.sync.legacy;
 
 import io.novakms.message.LookupRequest;
+import io.novakms.message.SnapshotRequest;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHealthMonitor;
@@ -8,16 +10,27 @@ import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
 import io.novakms.quorum.CatchUp;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.ChangeFeed;
+import io.novakms.store.DataStore;
+import io.novakms.sync.RecordIntake;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.SyncHandler;
+import io.novakms.sync.push.DeltaPush;
+import java.time.Clock;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Tells which members are legacy ones, by what each last reported of itself, and takes what they
- * hold. A member that gave no status the last time may have started since, as either kind, and a
- * legacy one may have taken values that no other member has. Safe for use by many threads.
+ * The one entry of this room. Tells which members are legacy ones, by what each last reported of
+ * itself, and takes what they hold. A member that gave no status the last time may have started
+ * since, as either kind, and a legacy one may have taken values that no other member has. Safe for
+ * use by many threads.
  */
 public final class LegacyMembers {
   private final Supplier<PeerSet> peers;
@@ -30,15 +43,34 @@ public final class LegacyMembers {
    * Nothing is asked yet.
    *
    * @param peers the other members
-   * @param catchUp learns which members can be asked
+   * @param intake where their records go
+   * @param openings how often this node's gate has opened
    */
   public LegacyMembers(
-      Supplier<PeerSet> peers, PeerHealthMonitor health, CatchUp catchUp, LegacyPull pull) {
+      SyncContext context,
+      Supplier<PeerSet> peers,
+      PeerHealthMonitor health,
+      DataStore store,
+      RecordIntake intake,
+      DeltaPush push,
+      LongSupplier openings) {
     this.peers = peers;
     this.health = health;
     this.kinds = new MemberKinds(health::of, LookupRequest.TYPE);
-    this.catchUp = catchUp;
-    this.pull = pull;
+    this.catchUp = context.catchUp();
+    this.pull = new LegacyPull(context, intake, health::of, openings, store::values, push::deliver);
+  }
+
+  /**
+   * The handlers of the requests that only legacy members send, by type.
+   *
+   * @param maxPayloadBytes how long the envelope of an answer may be
+   * @param isComplete whether this node has all data itself under that secret
+   */
+  public static Map<String, SyncHandler> handlers(
+      ChangeFeed feed, long maxPayloadBytes, Predicate<SecretHash> isComplete, Clock clock) {
+    return Map.of(
+        SnapshotRequest.TYPE, new SnapshotHandler(feed, maxPayloadBytes, isComplete, clock));
   }
 
   /** Tells the members of a tick apart, before anything depends on it. */

@@ -50,9 +50,9 @@ import java.util.function.Supplier;
  * <p>Records are checked and merged like all records of peers. Safe for use by many threads; no
  * method blocks.
  */
-public final class LegacyPull {
+final class LegacyPull {
   /** The longest time between two pulls from one peer. */
-  public static final Duration PERIOD = Duration.ofHours(1);
+  static final Duration PERIOD = Duration.ofHours(1);
 
   /** How long a question waits for a peer that says nothing at all. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -91,7 +91,7 @@ public final class LegacyPull {
    *     io.novakms.sync.push.DeltaPush#deliver} says: without that the number of its values tells
    *     nothing
    */
-  public LegacyPull(
+  LegacyPull(
       SyncContext context,
       RecordIntake intake,
       Function<Wallet, Optional<Probe>> lastProbe,
@@ -149,7 +149,7 @@ public final class LegacyPull {
   }
 
   /** Starts what is due; returns at once. For each tick. */
-  public void run(VerifiedSecret secret, PeerSet members) {
+  void run(VerifiedSecret secret, PeerSet members) {
     locked(
         () -> {
           long now = context.ticker().nanos();
@@ -168,7 +168,7 @@ public final class LegacyPull {
   }
 
   /** Looks at what each of {@code members} last reported of itself, and starts nothing. */
-  public synchronized void know(PeerSet members) {
+  synchronized void know(PeerSet members) {
     look(members, context.ticker().nanos());
   }
 
@@ -178,7 +178,7 @@ public final class LegacyPull {
    * @return whether that came to be; completes as soon as that is known, and within two times
    *     {@code PEER_REQUEST_TIMEOUT_SECONDS} after the peer's last answer
    */
-  public CompletableFuture<Coverage> cover(VerifiedSecret secret, Wallet peer) {
+  CompletableFuture<Coverage> cover(VerifiedSecret secret, Wallet peer) {
     return locked(
         () -> {
           long now = context.ticker().nanos();

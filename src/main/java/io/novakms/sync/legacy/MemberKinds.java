@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * registry has it with the same {@link Registration}. Else a status that is garbled, or is not its
  * own, would make a majority smaller. Safe for use by many threads.
  */
-public final class MemberKinds {
+final class MemberKinds {
   private final Function<Wallet, Optional<Probe>> lastProbe;
   private final String extension;
 
@@ -37,7 +37,7 @@ public final class MemberKinds {
    * @param lastProbe the last probe of a peer
    * @param extension what a member that can be asked names under {@code node.protocol}
    */
-  public MemberKinds(Function<Wallet, Optional<Probe>> lastProbe, String extension) {
+  MemberKinds(Function<Wallet, Optional<Probe>> lastProbe, String extension) {
     this.lastProbe = lastProbe;
     this.extension = extension;
   }
@@ -47,7 +47,7 @@ public final class MemberKinds {
    *
    * @param peers the latest; asked for under a lock, so that no older ones are told after them
    */
-  public synchronized void update(CatchUp catchUp, Supplier<PeerSet> peers) {
+  synchronized void update(CatchUp catchUp, Supplier<PeerSet> peers) {
     catchUp.know(of(peers.get()));
   }
 

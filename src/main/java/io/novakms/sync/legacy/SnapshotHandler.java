@@ -36,7 +36,7 @@ import java.util.function.Predicate;
  * <p>Answers under way share the memory budget for long bodies. A request that exceeds it is
  * refused as unavailable; a single answer always fits.
  */
-public final class SnapshotHandler implements SyncHandler {
+final class SnapshotHandler implements SyncHandler {
   /** How many records are read at once. */
   private static final int SLICE = 1000;
 
@@ -53,7 +53,7 @@ public final class SnapshotHandler implements SyncHandler {
    * @param isComplete whether this node has all data itself under that secret
    * @param clock says what has expired
    */
-  public SnapshotHandler(
+  SnapshotHandler(
       ChangeFeed feed, long maxPayloadBytes, Predicate<SecretHash> isComplete, Clock clock) {
     this.feed = feed;
     this.isComplete = isComplete;

@@ -86,7 +86,7 @@ public final class Repair {
     for (Peer peer : members.peers()) {
       PeerRepair state = peers.get(peer.wallet());
       // A probe that ends meanwhile may say so only now.
-      boolean mayStart = state != null && running < PARALLEL && !stopped && supportsRepair(peer);
+      boolean mayStart = state != null && running < PARALLEL && !stopped && canCompareWith(peer);
       if (mayStart && state.isDue(now)) {
         start(secret, peer, state, now);
         running++;
@@ -154,7 +154,7 @@ public final class Repair {
         .forEach(known -> known.getValue().session.cancel());
     peers.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
     for (Peer peer : members.peers()) {
-      if (supportsRepair(peer)) {
+      if (canCompareWith(peer)) {
         peers.computeIfAbsent(peer.wallet(), wallet -> new PeerRepair(now));
       }
     }
@@ -191,7 +191,7 @@ public final class Repair {
     return status(peer).filter(status -> !isComparing(status)).isPresent();
   }
 
-  private boolean supportsRepair(Peer peer) {
+  private boolean canCompareWith(Peer peer) {
     return status(peer)
         .filter(status -> status.servesPeers() || !catchUp.status().isCaughtUp())
         .filter(Repair::isComparing)

@@ -47,8 +47,8 @@ class LookupWaitTest {
         new AbsentReads(
             a.context(new Steps()),
             a.store,
-            a.graph.replication().legacy(),
-            a.graph.replication().intake(),
+            a.graph.replication().legacy,
+            a.graph.replication().intake,
             TIMEOUT,
             new LookupListener() {
               @Override

@@ -61,7 +61,7 @@ class RepairTest {
     Repair repair =
         new Repair(
             a.context(new ExecutorScheduler(Runnable::run)),
-            a.graph.replication().repaired(),
+            a.graph.replication().repaired,
             a.store.feed(),
             peer -> a.graph.health().of(peer).filter(probe -> hasEnded.getAndSet(true)),
             a.graph.gate()::openings);
@@ -87,8 +87,7 @@ class RepairTest {
 
     assertThat(b.contents()).isEqualTo(a.contents()).hasSize(503);
     assertThat(
-            a.graph.replication().repaired().repaired()
-                + b.graph.replication().repaired().repaired())
+            a.graph.replication().repaired.repaired() + b.graph.replication().repaired.repaired())
         .isEqualTo(3);
     // Digest, ranges, buckets, records; and one that finds both equal.
     assertThat(cluster.network.sent).filteredOn(one -> one.type().equals("repair")).hasSize(6);
@@ -140,7 +139,7 @@ class RepairTest {
     cluster.pass(Duration.ofMinutes(4));
     assertThat(b.get(APP, "other")).isEqualTo("hidden");
     assertThat(b.get(APP, "early")).isNull();
-    assertThat(b.graph.replication().refused().lacking()).isEqualTo(1);
+    assertThat(b.graph.replication().refused.lacking()).isEqualTo(1);
     assertThat(timesSent("early")).isEqualTo(1);
 
     cluster.pass(Duration.ofMinutes(1).plus(INTERVAL.multipliedBy(2)));
@@ -157,7 +156,7 @@ class RepairTest {
     a.restart();
     a.know(cluster.peersOf(a));
     cluster.pass(Duration.ofMinutes(1));
-    assertThat(a.graph.replication().refused().lacking()).isEqualTo(1);
+    assertThat(a.graph.replication().refused.lacking()).isEqualTo(1);
     long acceptedMs = atMs - Replica.SKEW.toMillis();
     cluster.time.advance(Duration.ofMillis(acceptedMs - 1 - cluster.time.millis()));
     b.onAnswer =
@@ -306,7 +305,7 @@ class RepairTest {
     assertThat(two.network.sent).allMatch(sent -> sent.records() <= most);
     assertThat(IntStream.range(0, StoreDigest.BUCKETS))
         .as("taken, so not refused")
-        .allMatch(bucket -> two.get(0).graph.replication().refused().waiting(bucket).isEmpty());
+        .allMatch(bucket -> two.get(0).graph.replication().refused.waiting(bucket).isEmpty());
   }
 
   /** A comparison of a with b that is not answered. */

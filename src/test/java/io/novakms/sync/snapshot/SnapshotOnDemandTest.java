@@ -29,7 +29,7 @@ class SnapshotOnDemandTest {
   private final TestCluster cluster = new TestCluster(2, SMALL_PAGES);
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
-  private final SnapshotOnDemand snapshots = a.graph.replication().snapshots();
+  private final SnapshotOnDemand snapshots = a.graph.replication().snapshots;
 
   @Test
   void everythingThatThePeerHasIsMerged() throws Exception {

@@ -521,7 +521,7 @@ class SnapshotPullTest {
                 new ExecutorScheduler(Runnable::run),
                 System::nanoTime,
                 one.catchUp),
-            one.graph.replication().intake(),
+            one.graph.replication().intake,
             () -> SYNCED,
             Duration.ofMillis(100));
     Optional<String> missing = Optional.of("");
@@ -662,7 +662,7 @@ class SnapshotPullTest {
             ticker,
             joining.catchUp);
     return new SnapshotPull(
-        context, joining.graph.replication().intake(), joining.graph.secret()::status, attempt);
+        context, joining.graph.replication().intake, joining.graph.secret()::status, attempt);
   }
 
   private CompletableFuture<PeerStatus> status(Peer peer) {

@@ -1,0 +1,206 @@
+package io.novakms.wiring;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.crypto.StoredValues;
+import io.novakms.journal.DurableLog;
+import io.novakms.message.DeltaRequest;
+import io.novakms.message.LookupRequest;
+import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.RepairRequest;
+import io.novakms.message.SnapshotPageRequest;
+import io.novakms.metrics.NodeMetrics;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.node.Gate;
+import io.novakms.node.ReplicationSnapshot;
+import io.novakms.peer.PeerCache;
+import io.novakms.peer.PeerHealthMonitor;
+import io.novakms.peer.PeerTransport;
+import io.novakms.quorum.CatchUp;
+import io.novakms.quorum.KnownIncarnations;
+import io.novakms.registry.RegisteredApps;
+import io.novakms.secret.MasterSecretHolder;
+import io.novakms.store.BatchLimit;
+import io.novakms.store.ChangeFeed;
+import io.novakms.store.DataStore;
+import io.novakms.sync.DeltaHandler;
+import io.novakms.sync.MasterSecretHandler;
+import io.novakms.sync.Payload;
+import io.novakms.sync.RecordIntake;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.SyncHandler;
+import io.novakms.sync.SyncService;
+import io.novakms.sync.claim.ClaimedWrites;
+import io.novakms.sync.claim.Claims;
+import io.novakms.sync.claim.CreateOnlyKeys;
+import io.novakms.sync.legacy.LegacyMembers;
+import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.lookup.LookupHandler;
+import io.novakms.sync.push.DeltaPush;
+import io.novakms.sync.push.ReplicatedWrites;
+import io.novakms.sync.repair.ReceivedRecords;
+import io.novakms.sync.repair.RefusedRecords;
+import io.novakms.sync.repair.Repair;
+import io.novakms.sync.repair.RepairHandler;
+import io.novakms.sync.snapshot.SnapshotOnDemand;
+import io.novakms.sync.snapshot.SnapshotPageHandler;
+import io.novakms.sync.snapshot.SnapshotPull;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The parts of a {@link NodeGraph} that exchange records with other members. Building them sends
+ * nothing.
+ */
+public final class ReplicationGraph {
+  /** What replication needs of this node. */
+  record Local(
+      Supplier<Wallet> wallet,
+      MasterSecretHolder secret,
+      DataStore store,
+      StoredValues values,
+      DurableLog log,
+      boolean hasDisk,
+      Gate gate) {}
+
+  /** What this node knows of the cluster, and how it reaches the members. */
+  record Cluster(
+      PeerCache peers,
+      PeerTransport transport,
+      PeerHealthMonitor health,
+      KnownIncarnations incarnations,
+      RegisteredApps apps) {}
+
+  final CatchUp catchUp;
+  final SyncContext context;
+  final AbsentReads absent;
+  final SyncService sync;
+  final DeltaPush push;
+  final ReplicatedWrites writes;
+  final Claims keptClaims;
+  final ClaimedWrites claims;
+  final CreateOnlyKeys createOnly;
+  final Repair repair;
+
+  // Tests of other rooms run these step by step.
+  public final RecordIntake intake;
+  public final LegacyMembers legacy;
+  public final SnapshotPull pull;
+  public final SnapshotOnDemand snapshots;
+  public final RefusedRecords refused;
+  public final ReceivedRecords repaired;
+
+  ReplicationGraph(
+      KmsConfig config,
+      World world,
+      Local local,
+      Cluster cluster,
+      MasterSecretHandler secretHandler,
+      NodeMetrics metrics) {
+    Clock clock = world.clock();
+    Ticker ticker = world.ticker();
+    Scheduler scheduler = world.scheduler();
+    DataStore store = local.store();
+    PeerHealthMonitor health = cluster.health();
+
+    this.intake =
+        new RecordIntake(
+            store,
+            local.values(),
+            config.store(),
+            clock,
+            cluster.apps()::of,
+            world.substitutes().durable(local.log()::awaitDurable));
+    this.catchUp = new CatchUp(cluster.incarnations());
+    this.context =
+        new SyncContext(
+            local.wallet(),
+            cluster.transport(),
+            config.sync(),
+            config.peers().requestTimeout(),
+            scheduler,
+            ticker,
+            catchUp);
+
+    // Anti-entropy.
+    this.refused = new RefusedRecords(config.store().maxClockSkew(), clock, ticker);
+    this.repaired = new ReceivedRecords(intake, refused);
+    this.repair = new Repair(context, repaired, store.feed(), health::of, local.gate()::openings);
+
+    // Writes.
+    this.push = new DeltaPush(context, store.feed(), health, clock, world.random());
+    this.writes =
+        new ReplicatedWrites(
+            push, local.log(), config.writes(), metrics.writes(), scheduler, ticker);
+    this.keptClaims =
+        new Claims(
+            context,
+            store,
+            intake,
+            push,
+            new Claims.Surroundings(cluster.peers()::current, health::of, clock, world.random()),
+            config);
+    this.claims = new ClaimedWrites(keptClaims, writes, local.hasDisk(), config.writes());
+    this.createOnly = new CreateOnlyKeys(config.writes(), claims);
+    writes.heed(claims);
+
+    // Reads of what is not here.
+    this.legacy =
+        new LegacyMembers(
+            context, cluster.peers()::current, health, store, intake, push, local.gate()::openings);
+    this.absent =
+        new AbsentReads(
+            context, store, legacy, intake, config.writes().timeout(), metrics.lookups());
+    absent.heed(claims);
+
+    // Snapshots.
+    this.pull =
+        new SnapshotPull(
+            context, intake, local.secret()::status, config.tick().timeout().dividedBy(2));
+    this.snapshots = new SnapshotOnDemand(context, intake);
+
+    // Requests of peers.
+    Map<String, SyncHandler> handlers =
+        recordHandlers(config, store, cluster.incarnations(), clock);
+    handlers.put(MasterSecretRequest.TYPE, secretHandler);
+    this.sync = new SyncService(world.substitutes().handlers(handlers));
+  }
+
+  /** The handlers of peers' requests that are about records, by type. */
+  private Map<String, SyncHandler> recordHandlers(
+      KmsConfig config, DataStore store, KnownIncarnations incarnations, Clock clock) {
+    KmsConfig.Sync settings = config.sync();
+    ChangeFeed feed = store.feed();
+    BatchLimit batch = Payload.batch(settings.batchSize(), settings.maxPayloadBytes());
+    long onePiece = Payload.onePiece(settings.maxPayloadBytes(), config.inEnclave());
+
+    Map<String, SyncHandler> all = new HashMap<>(keptClaims.handlers());
+    all.put(DeltaRequest.TYPE, keptClaims.deltas(new DeltaHandler(intake, store, incarnations)));
+    all.put(LookupRequest.TYPE, keptClaims.lookups(new LookupHandler(store, catchUp, batch)));
+    all.put(
+        SnapshotPageRequest.TYPE,
+        new SnapshotPageHandler(feed, settings, pull::isComplete, catchUp));
+    all.put(
+        RepairRequest.TYPE, new RepairHandler(repaired, feed, settings, repair::equal, catchUp));
+    all.putAll(LegacyMembers.handlers(feed, onePiece, pull::isComplete, clock));
+    return all;
+  }
+
+  /** The state of replication now. */
+  ReplicationSnapshot snapshot() {
+    return ReplicationSnapshot.of(catchUp, writes, absent, repair, repaired, createOnly);
+  }
+
+  /** Has {@code metrics} show these parts. */
+  void registerWith(NodeMetrics metrics) {
+    metrics
+        .watch(repair, repaired, refused)
+        .watch(sync, intake.outcomes())
+        .watch(writes)
+        .watch(absent, catchUp)
+        .watch(claims);
+  }
+}
