@@ -1,4 +1,4 @@
-# Alerts for a Nova KMS, for Prometheus 2.42 and newer. docs/monitor.md says what each one means.
+# Alerts for a Nova KMS, for Prometheus 2.42 and newer. Each says what it means, and what to do.
 #
 # severity: "critical" needs an operator now, "warning" one today, "info" is worth knowing.
 # The scrape has to be called "nova-kms", and may give each cluster a label "cluster": prometheus.yml.
@@ -101,7 +101,7 @@ groups:
             {{ with printf "nova_kms_gate_state{instance=%q} == 1" $labels.instance | query }}{{
             . | first | label "state" }}{{ end }}.
           description: >-
-            The README says what to do about each reason. The node's console page and /status have
+            docs/troubleshooting.md explains each reason. The node's console page and /status have
             what exactly was seen. Don't restart it only because it is closed.
           runbook: docs/operate.md#is-it-well
 

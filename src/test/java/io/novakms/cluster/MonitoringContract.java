@@ -44,7 +44,7 @@ interface MonitoringContract {
 
     assertThat(Expressions.ofAlerts().faultsAgainst(seen)).isEmpty();
     assertThat(Expressions.ofDashboard().faultsAgainst(seen)).isEmpty();
-    assertThat(MetricsTable.ofTheDocument().differencesFrom(seen)).isEmpty();
+    assertThat(MetricsTable.expected().differencesFrom(seen)).isEmpty();
   }
 
   private Exposition letThingsHappenAndScrape() throws IOException, InterruptedException {

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.Test;
 /** What the alert rules have to say to the operator who is woken by them. */
 class AlertRulesTest {
   private static final Set<String> SEVERITIES = Set.of("critical", "warning", "info");
-  private static final Pattern ROW =
-      Pattern.compile("^\\| `(Kms[A-Za-z]+)` \\| ([a-z]+) \\| .+ \\| .+ \\|$", Pattern.MULTILINE);
   private static final Pattern FIRES =
       Pattern.compile("alertname=\"([A-Za-z]+)\",alertstate=\"firing\"");
   private static final Pattern HEADING = Pattern.compile("^#+ (.+)$", Pattern.MULTILINE);
@@ -62,21 +60,6 @@ class AlertRulesTest {
         .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
         .map(heading -> heading.replaceAll("[^a-z0-9 -]", "").replace(' ', '-'))
         .toList();
-  }
-
-  @Test
-  void tableOfTheDocumentHasEveryAlertWithItsSeverity() {
-    List<String> documented =
-        ROW.matcher(MonitoringFiles.text(MonitoringFiles.DOCUMENT))
-            .results()
-            .map(row -> row.group(1) + " " + row.group(2))
-            .toList();
-
-    assertThat(documented)
-        .containsExactlyElementsOf(
-            Rule.alerts().stream()
-                .map(rule -> rule.name() + " " + rule.json().at("/labels/severity").asText())
-                .toList());
   }
 
   @Test

@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The tables of metrics in the document: each with its type and the names of its labels. */
+/** The metrics that a node is to have: each with its type and the names of its labels. */
 public final class MetricsTable {
   private static final Pattern ROW =
-      Pattern.compile("^\\| `([a-z0-9_]+)` \\| ([a-z]+) \\|([^|]*)\\|[^|]*\\|$", Pattern.MULTILINE);
-  private static final Pattern LABEL = Pattern.compile("`([a-z0-9_]+)`");
+      Pattern.compile("^([a-z0-9_]+) ([a-z]+)(.*)$", Pattern.MULTILINE);
+  private static final Pattern LABEL = Pattern.compile("([a-z0-9_]+)");
 
   /** Labels that every histogram has. */
   private static final Set<String> OF_THE_FORMAT = Set.of("le", "quantile");
@@ -28,8 +28,8 @@ public final class MetricsTable {
 
   private final Map<String, String> rows = new TreeMap<>();
 
-  MetricsTable(String document) {
-    for (MatchResult row : ROW.matcher(document).results().toList()) {
+  MetricsTable(String text) {
+    for (MatchResult row : ROW.matcher(text).results().toList()) {
       Set<String> labels =
           LABEL
               .matcher(row.group(3))
@@ -42,9 +42,9 @@ public final class MetricsTable {
     }
   }
 
-  /** That of {@code docs/monitor.md}. */
-  public static MetricsTable ofTheDocument() {
-    return new MetricsTable(MonitoringFiles.text(MonitoringFiles.DOCUMENT));
+  /** That of {@code metrics.txt}. */
+  public static MetricsTable expected() {
+    return new MetricsTable(MonitoringFiles.text(MonitoringFiles.METRICS));
   }
 
   /** Every difference between the table and {@code seen}, in words. */

@@ -20,24 +20,16 @@ class MetricsTableTest {
 
   @Test
   void tableOfWhatIsShownDiffersInNothing() {
-    assertThat(
-            new MetricsTable("| `a_total` | counter | `x` | as |\n| `b` | gauge | | |\n")
-                .differencesFrom(SEEN))
-        .isEmpty();
+    assertThat(new MetricsTable("a_total counter x\nb gauge\n").differencesFrom(SEEN)).isEmpty();
   }
 
   @Test
   void metricThatIsMissingOrTooManyOrOfAnotherTypeOrLabelIsReported() {
-    assertThat(
-            new MetricsTable("| `a_total` | gauge | `x` | as |\n| `c` | gauge | | cs |\n")
-                .differencesFrom(SEEN))
+    assertThat(new MetricsTable("a_total gauge x\nc gauge\n").differencesFrom(SEEN))
         .containsExactly(
             "a_total is counter [x], in the table: gauge [x]",
             "b is gauge [], in the table: null",
             "c is in the table only");
-    assertThat(
-            new MetricsTable("| `a_total` | counter | `y` | as |\n| `b` | gauge | | |\n")
-                .differencesFrom(SEEN))
-        .hasSize(1);
+    assertThat(new MetricsTable("a_total counter y\nb gauge\n").differencesFrom(SEEN)).hasSize(1);
   }
 }

@@ -16,6 +16,7 @@ final class MonitoringFiles {
   static final Path PROMETHEUS = DIRECTORY.resolve("prometheus.yml");
   static final Path DASHBOARD = DIRECTORY.resolve(Path.of("grafana", "nova-kms.json"));
   static final Path DOCUMENT = Path.of("docs", "monitor.md");
+  static final Path METRICS = Path.of("src", "test", "resources", "monitoring", "metrics.txt");
 
   private MonitoringFiles() {}
 

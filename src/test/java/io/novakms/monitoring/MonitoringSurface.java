@@ -31,7 +31,7 @@ public final class MonitoringSurface {
             TestSettings.with(Map.of()), Clock.systemUTC(), System::nanoTime, Runnable::run);
     String scraped = new String(node.metrics.scrape(ScrapeFormat.TEXT), StandardCharsets.UTF_8);
     return Stream.concat(
-        MetricsTable.ofTheDocument().lines(),
+        MetricsTable.expected().lines(),
         Exposition.text(scraped).samples().stream().map(MonitoringSurface::series));
   }
 
