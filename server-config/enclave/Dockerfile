@@ -46,6 +46,8 @@ ARG KMS_DATA_DIR
 ARG KMS_TRUSTED_PROXIES
 # Fits a machine of 4 GiB that also holds this image, Capsule and a light client of the chain.
 ARG JAVA_MAX_HEAP=2g
+# true for a node with few requests: it starts sooner, and is smaller.
+ARG JAVA_QUICK_START=false
 ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_REGISTRY_ADDRESS=${KMS_REGISTRY_ADDRESS} \
   KMS_APP_ID=${KMS_APP_ID} \
@@ -56,6 +58,7 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_PEER_SIGNER=${KMS_PEER_SIGNER} \
   KMS_DATA_DIR=${KMS_DATA_DIR} \
   KMS_TRUSTED_PROXIES=${KMS_TRUSTED_PROXIES} \
+  JAVA_QUICK_START=${JAVA_QUICK_START} \
   JAVA_MAX_HEAP=${JAVA_MAX_HEAP}
 
 # All nodes have the same image: whichever is first makes the secret, and the chain takes one.

@@ -29,6 +29,16 @@ if ! getent hosts "$name" > /dev/null; then
 fi
 mkdir -p "$work/tmp"
 
+# Without its optimizing compiler Java starts sooner, and takes more of the processors for each request later.
+case $(printf %s "${JAVA_QUICK_START:-}" | tr -d '[:space:]' | tr '[:upper:]' '[:lower:]') in
+  true) set -- -XX:TieredStopAtLevel=1 "$@" ;;
+  false | '') ;;
+  *)
+    echo "start.sh: JAVA_QUICK_START is true or false, and not '$JAVA_QUICK_START'" >&2
+    exit 1
+    ;;
+esac
+
 # The enclave's ingress, or a front, connects to this port of 127.0.0.1.
 HTTP_PORT=${HTTP_PORT:-8000}
 export HTTP_PORT

@@ -66,6 +66,16 @@ class EnclaveStartTest {
         .contains("HTTP_PORT=8100", "-Xmx2g");
   }
 
+  @Test
+  void quickStartLeavesOutTheOptimizingCompiler() throws Exception {
+    install("bin/getent", "exit 2");
+
+    assertThat(started(Map.of())).noneMatch(argument -> argument.contains("Tiered"));
+    assertThat(started(Map.of("JAVA_QUICK_START", " True\r"))).contains("-XX:TieredStopAtLevel=1");
+    assertThat(ended(1, Map.of("JAVA_QUICK_START", "fast")))
+        .containsExactly("start.sh: JAVA_QUICK_START is true or false, and not 'fast'");
+  }
+
   private void install(String name, String body) throws IOException {
     Path program = directory.resolve(name);
     Files.createDirectories(program.getParent());
@@ -75,13 +85,18 @@ class EnclaveStartTest {
 
   private List<String> started(Map<String, String> environment)
       throws IOException, InterruptedException {
+    return ended(0, environment);
+  }
+
+  private List<String> ended(int status, Map<String, String> environment)
+      throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder("sh", SCRIPT, "micro.jar", "nova-kms.war");
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
     builder.environment().merge("PATH", "", (path, none) -> directory.resolve("bin") + ":" + path);
     builder.environment().putAll(environment);
     Process process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
     String printed = new String(process.getInputStream().readAllBytes());
-    assertThat(process.waitFor()).as(printed).isZero();
+    assertThat(process.waitFor()).as(printed).isEqualTo(status);
     return printed.lines().toList();
   }
 }
