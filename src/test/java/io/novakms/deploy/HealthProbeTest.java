@@ -42,7 +42,8 @@ class HealthProbeTest {
 
   @Test
   void noOtherServerIsAsked() throws Exception {
-    Tool.Outcome outcome = probe("https://192.0.2.1/health/live");
+    // Not of loopback, and yet nothing would leave this machine.
+    Tool.Outcome outcome = probe("https://0.0.0.0:9/health/live");
 
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.printed()).contains("not an address of this machine");
