@@ -2,13 +2,8 @@ package io.novakms.testing;
 
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.http.api.AppData;
-import io.novakms.http.api.DataResource;
-import io.novakms.http.api.DeriveResource;
-import io.novakms.http.api.NonceResource;
-import io.novakms.http.api.PublicKeyResource;
-import io.novakms.http.api.SignResource;
+import io.novakms.http.api.DirectRoutes;
 import io.novakms.http.api.StatusResource;
-import io.novakms.http.api.SyncResource;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.exchange.RequestClient;
 import io.novakms.http.guard.Bindings;
@@ -38,12 +33,7 @@ public final class NodeEntry {
       DateTimeFormatter.RFC_1123_DATE_TIME.withZone(ZoneOffset.UTC);
 
   private final StatusResource status;
-  private final NonceResource nonces;
-  private final SyncResource sync;
-  private final DataResource data;
-  private final DeriveResource keys;
-  private final PublicKeyResource publicKeys;
-  private final SignResource signatures;
+  private final DirectRoutes routes;
   private final Clock clock;
   private final ClientAddressResolver clients;
   private final MemoryBudget memory;
@@ -67,10 +57,8 @@ public final class NodeEntry {
             node.audit(),
             node.metrics());
     this.status = new StatusResource(node.observer(), node.config());
-    this.nonces = new NonceResource(node.nonces(), node.limits());
-    this.sync = new SyncResource(guard, node.sync());
-    this.data =
-        new DataResource(
+    this.routes =
+        new DirectRoutes(
             guard,
             new AppData(
                 node.store(),
@@ -80,10 +68,11 @@ public final class NodeEntry {
                 node.repair(),
                 node.claims(),
                 node.catchUp(),
-                node.config()));
-    this.keys = new DeriveResource(guard);
-    this.publicKeys = new PublicKeyResource(guard);
-    this.signatures = new SignResource(guard, node.metrics());
+                node.config()),
+            node.sync(),
+            node.nonces(),
+            node.limits(),
+            node.metrics());
   }
 
   /** Answers a request from the address {@code client}. */
@@ -110,26 +99,7 @@ public final class NodeEntry {
     if (path.equals("/status")) {
       return Response.ok(status.status()).build();
     }
-    if (path.equals("/nonce")) {
-      return Response.ok(nonces.nonce(received)).build();
-    }
-    if (path.equals("/sync")) {
-      return sync.sync(received);
-    }
-    if (path.equals("/kms/derive")) {
-      return keys.derive(received);
-    }
-    if (path.equals("/kms/public-key")) {
-      return publicKeys.publicKey(received);
-    }
-    if (path.equals("/kms/sign")) {
-      return signatures.sign(received);
-    }
-    return switch (received.getMethod()) {
-      case "GET" -> path.equals("/kms/data") ? data.get(received) : data.getByPath(received);
-      case "DELETE" -> data.delete(received);
-      default -> data.put(received);
-    };
+    return routes.of(received).orElseThrow().method().apply(received);
   }
 
   private PeerHttp.Answer answer(Response response) {
