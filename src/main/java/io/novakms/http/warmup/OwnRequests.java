@@ -77,7 +77,8 @@ public class OwnRequests implements WarmUp.Practice {
         return;
       }
     } catch (IOException | RuntimeException e) {
-      LOG.log(Level.INFO, "this node can't send itself requests: it opens without", e);
+      LOG.log(Level.INFO, "a request of this node to itself failed: its warm-up ends here");
+      LOG.log(Level.DEBUG, "the request failed so", e);
     }
     entry = Optional.empty();
     whenOver.run();
