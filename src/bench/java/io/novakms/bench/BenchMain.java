@@ -25,6 +25,7 @@ public final class BenchMain {
           new GrowthPart(),
           new LoadPart(),
           new EnclavePart(),
+          new EnclaveStartPart(),
           new ServersPart(),
           new ExchangePart(),
           new SizePart(),

@@ -6,6 +6,8 @@ import io.novakms.acceptance.MeasuredServer;
 import io.novakms.acceptance.MeasuredServer.Kind;
 import io.novakms.bench.FrontedNode.Cold;
 import io.novakms.bench.FrontedNode.Request;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,13 +25,15 @@ import java.util.Optional;
  */
 final class EnclavePart implements Part {
   private static final int KEYS = 100;
-  private static final int ROUNDS = 4;
-  private static final int COLD = 5_000;
+  private static final int ROUNDS = 8;
   private static final int FIRST = 1_000;
-  private static final int REHEARSAL = 2_000;
   private static final Duration LONG = Duration.ofHours(1);
   private static final double COLD_TIMES = 2;
   private static final double LONGEST_MILLIS = 30;
+
+  /** What the native node takes of the processors against the release ee606d3. */
+  private static final Map<String, Double> NATIVE =
+      Map.of("derive", 0.57, "put", 0.63, "get", 0.48);
 
   private static final String VALUE =
       Base64.getEncoder().encodeToString(Samples.bytes(Samples.VALUE_BYTES, 12));
@@ -77,12 +81,12 @@ final class EnclavePart implements Part {
                   war -> nodes.add(start(kind, ", former release", Optional.of(war), settings)));
         }
       }
-      Map<FrontedNode, Cold> cold = new LinkedHashMap<>();
-      nodes.forEach(node -> cold.put(node, node.restart(MIXED, COLD)));
-      cold.forEach((node, first) -> report(node.title(), first, report));
-      report.write(settings.directory());
       warm(nodes, settings, report);
-      cold.forEach((node, first) -> compare(node, first, report));
+      // Last, so that what plays the enclave and its apps is warm.
+      for (FrontedNode node : nodes) {
+        report.write(settings.directory());
+        restart(node, settings, report);
+      }
     } finally {
       nodes.forEach(FrontedNode::close);
     }
@@ -95,10 +99,7 @@ final class EnclavePart implements Part {
     Path file = war.orElse(Path.of(System.getProperty("kms.war", "target/nova-kms.war")));
     String directory = "bench-enclave-" + title.toLowerCase().replaceAll("\\W+", "-");
     MeasuredServer server = MeasuredServer.start(kind, directory, file, options);
-    FrontedNode node = new FrontedNode(title, server, server.callers(settings.threads()));
-    // What plays the enclave and its apps is warm when the node is measured.
-    node.run(MIXED, 2, LONG, REHEARSAL / 2);
-    return node;
+    return new FrontedNode(title, server, server.callers(settings.threads()));
   }
 
   private void warm(List<FrontedNode> nodes, Settings settings, Report report) {
@@ -113,10 +114,11 @@ final class EnclavePart implements Part {
     requests.keySet().removeIf(name -> !name.matches(settings.only()));
     // Writes first, so that reads find what they read.
     nodes.forEach(node -> node.run(PUT, settings.threads(), LONG, KEYS));
-    int each = settings.warmUp() / settings.threads() / requests.size() / 2;
-    for (int half = 0; half < 2; half++) {
+    // Few at once first: among many threads the compilers hardly get a turn.
+    for (int threads : List.of(2, settings.threads())) {
+      int each = settings.warmUp() / threads / requests.size() / 2;
       for (Request request : requests.values()) {
-        nodes.forEach(node -> node.run(request, settings.threads(), LONG, each));
+        nodes.forEach(node -> node.run(request, threads, LONG, each));
       }
     }
     requests.forEach((name, request) -> compare(name, request, nodes, settings, report));
@@ -145,37 +147,28 @@ final class EnclavePart implements Part {
       add(report, what + ", beside it compilers", compiler[i], "µs");
       if (settings.former().isPresent() && i % 2 == 1) {
         double ratio = (cpu[i - 1] - compiler[i - 1]) / (cpu[i] - compiler[i]);
-        add(report, nodes.get(i - 1).title() + ": " + request + " against former", ratio, "times");
+        String title = nodes.get(i - 1).title() + ": " + request + " against former";
+        report.add(Target.below(title, NATIVE.get(request), ratio, "times"));
       }
     }
   }
 
-  private void report(String node, Cold first, Report report) {
-    String title = node + ": ";
-    add(report, title + "start to the first 200", first.opened().toMillis() / 1e3, "s");
-    add(report, title + "CPU until then", first.cpu().toMillis() / 1e3, "s");
-    for (int count : List.of(200, FIRST, COLD)) {
-      add(report, title + "median of the first " + count, median(first.nanos(), count), "ms");
+  private void restart(FrontedNode node, Settings settings, Report report) {
+    double warm = node.run(MIXED, 1, LONG, 3 * FIRST).millis(50);
+    add(report, node.title() + ": median of one client, warm", warm, "ms");
+    for (int run = 1; run <= settings.measurements(); run++) {
+      String title = node.title() + ", start " + run + ": ";
+      Cold cold = node.restart(MIXED, FIRST);
+      double[] millis =
+          Arrays.stream(cold.nanos()).sorted().mapToDouble(one -> one / 1e6).toArray();
+      double median = millis[FIRST / 2];
+      add(report, title + "to the first 200", cold.opened().toMillis() / 1e3, "s");
+      add(report, title + "CPU until then", cold.cpu().toMillis() / 1e3, "s");
+      add(report, title + "the very first", cold.nanos()[0] / 1e6, "ms");
+      add(report, title + "median of the first " + FIRST, median, "ms");
+      report.add(Target.below(title + "median against warm", COLD_TIMES, median / warm, "times"));
+      report.add(Target.below(title + "the longest", LONGEST_MILLIS, millis[FIRST - 1], "ms"));
     }
-    add(report, title + "the very first", first.nanos()[0] / 1e6, "ms");
-    add(report, title + "longest of the first " + FIRST, longest(first), "ms");
-  }
-
-  private void compare(FrontedNode node, Cold first, Report report) {
-    String title = node.title() + ": ";
-    double warm = node.run(MIXED, 1, Duration.ofSeconds(5), COLD).millis(50);
-    add(report, title + "median of one client, warm", warm, "ms");
-    double times = median(first.nanos(), FIRST) / warm;
-    report.add(Target.below(title + "the first 1000 against that", COLD_TIMES, times, "times"));
-    report.add(Target.below(title + "the longest of them", LONGEST_MILLIS, longest(first), "ms"));
-  }
-
-  private static double longest(Cold first) {
-    return Arrays.stream(first.nanos(), 0, FIRST).max().orElseThrow() / 1e6;
-  }
-
-  private static double median(long[] nanos, int count) {
-    return Arrays.stream(nanos, 0, count).sorted().skip(count / 2).findFirst().orElseThrow() / 1e6;
   }
 
   private void add(Report report, String what, double value, String unit) {

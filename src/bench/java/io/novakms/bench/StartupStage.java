@@ -112,7 +112,7 @@ final class StartupStage implements AutoCloseable {
       if (process.waitFor(REST.toSeconds(), TimeUnit.SECONDS)) {
         throw new IllegalStateException("the node ended; its log: " + log);
       }
-      return resident(process);
+      return resident(process.toHandle());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);
@@ -121,7 +121,8 @@ final class StartupStage implements AutoCloseable {
     }
   }
 
-  private static double resident(Process process) {
+  /** The memory that {@code process} holds, in MiB. */
+  static double resident(ProcessHandle process) {
     try (Stream<String> lines = Files.lines(Path.of("/proc", "" + process.pid(), "status"))) {
       String line = lines.filter(one -> one.startsWith("VmRSS:")).findFirst().orElseThrow();
       return Long.parseLong(line.replaceAll("\\D", "")) / 1024.0;

@@ -77,7 +77,11 @@ final class Enclave implements NodePlace {
   public ProcessBuilder prepare() {
     Path work = launch.directory().resolve("work");
     Directories.delete(work);
-    Path server = PayaraMicroSetup.preparedJar(launch.war());
+    // Without archives it starts as in the image.
+    Path server =
+        launch.javaOptions().contains("-Xshare:off")
+            ? PayaraMicroSetup.unpreparedJar()
+            : PayaraMicroSetup.preparedJar(launch.war());
     List<Path> programs = List.of(server, launch.war());
     ProcessBuilder builder =
         new ProcessBuilder(host.inside(shared, programs, command(server)))

@@ -47,6 +47,11 @@ public final class PayaraMicroSetup {
     return unprepared().prepared(war, progress);
   }
 
+  /** The jar as the build fetched it. */
+  static Path unpreparedJar() {
+    return unprepared().jar;
+  }
+
   private static PayaraMicroSetup unprepared() {
     Path jar =
         Path.of(System.getProperty("payara.micro.jar", "target/server/payara-micro.jar"))
