@@ -90,7 +90,7 @@ class EnclaveFilesTest {
   @Test
   void variablesOfTheImageAreSettingsWithoutSecrets() throws Exception {
     Set<String> known = ServerConfig.knownNames();
-    known.addAll(Set.of("HTTP_PORT", "JAVA_HOME", "JAVA_MAX_HEAP"));
+    known.addAll(Set.of("HTTP_PORT", "JAVA_HOME", "JAVA_MAX_HEAP", "JAVA_QUICK_START"));
 
     assertThat(variables().keySet())
         .isSubsetOf(known)
