@@ -165,7 +165,7 @@ tests:
             exp_annotations:
               summary: 'a is closed: secret_unavailable.'
               description: >-
-                The README says what to do about each reason. The node's console page and /status
+                docs/troubleshooting.md explains each reason. The node's console page and /status
                 have what exactly was seen. Don't restart it only because it is closed.
               runbook: docs/operate.md#is-it-well
     promql_expr_test:

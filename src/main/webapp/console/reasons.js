@@ -1,5 +1,5 @@
-// Why a gate is closed, and what an operator does about it: the README's table, word for word. A
-// test holds the two together.
+// Why a gate is closed, and what an operator does about it: the table of docs/troubleshooting.md,
+// word for word. A test holds the two together.
 
 /** By reason code: what it means, and what to do. */
 export const REASONS = {
