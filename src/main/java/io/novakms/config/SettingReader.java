@@ -10,7 +10,12 @@ import org.eclipse.microprofile.config.Config;
 /** Reads settings one by one and collects what is wrong with them. Used once. */
 final class SettingReader {
   /** A text that was set, and the name under which. */
-  private record Entry(String name, String text) {}
+  private record Entry(String name, String text) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
 
   private final References references;
   private final Set<String> profiles;

@@ -14,7 +14,12 @@ final class SettingValues {
    * @param text the text it was read from, without surrounding white space
    * @param origin whether it was set
    */
-  record Value(Object value, String name, String text, Origin origin) {}
+  record Value(Object value, String name, String text, Origin origin) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
 
   /** Whether a value was set, and whether it differs from the default. */
   enum Origin {

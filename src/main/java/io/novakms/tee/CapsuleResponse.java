@@ -87,4 +87,9 @@ record CapsuleResponse(String path, Map<String, String> texts) {
   private TeeException nonsense(String field, Throwable cause) {
     return new TeeException("the TEE's answer to " + path + " makes no sense: see " + field, cause);
   }
+
+  @Override
+  public String toString() {
+    return "CapsuleResponse[" + path + ", texts hidden]";
+  }
 }

@@ -35,7 +35,12 @@ public final class Envelopes {
    * @param body the plaintext, which may be JSON of any type
    * @param field the name that the sender uses for the ciphertext, for the answer
    */
-  public record Opened(JsonNode body, String field) {}
+  public record Opened(JsonNode body, String field) {
+    @Override
+    public String toString() {
+      return "Opened[body hidden]";
+    }
+  }
 
   /**
    * Seals {@code body} for {@code receiver}.

@@ -16,4 +16,9 @@ record DataReadResponse(
         value.updatedAtMs(),
         value.version());
   }
+
+  @Override
+  public String toString() {
+    return "DataReadResponse[value hidden]";
+  }
 }

@@ -63,4 +63,9 @@ public record DeriveRequest(String path, String context, int length) {
           Kind.BAD_REQUEST, "'" + name + "' has at most " + MAX_TEXT_BYTES + " bytes in UTF-8");
     }
   }
+
+  @Override
+  public String toString() {
+    return "DeriveRequest[path and context hidden]";
+  }
 }

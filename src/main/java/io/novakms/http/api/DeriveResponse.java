@@ -11,4 +11,9 @@ record DeriveResponse(BigInteger appId, String path, String key, int length) {
     return new DeriveResponse(
         app.value(), path, Base64.getEncoder().encodeToString(key), key.length);
   }
+
+  @Override
+  public String toString() {
+    return "DeriveResponse[key hidden]";
+  }
 }

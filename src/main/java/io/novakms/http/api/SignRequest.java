@@ -68,4 +68,9 @@ record SignRequest(
   private static KmsException refused(String why) {
     return new KmsException(KmsException.Kind.BAD_REQUEST, why);
   }
+
+  @Override
+  public String toString() {
+    return "SignRequest[" + algorithm + ", " + kind + ", content hidden]";
+  }
 }

@@ -1,0 +1,65 @@
+package io.novakms.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A record prints all its components, unless it says otherwise: those that hold a secret do. */
+class SecretRecordsTest {
+  private static final String SECRET = "hunter2";
+
+  @ParameterizedTest
+  @CsvSource({
+    "config.SettingReader$Entry, text",
+    "config.SettingValues$Value, text",
+    "config.SettingValues$Value, value",
+    "http.api.DataReadResponse, value",
+    "http.api.DeriveRequest, context",
+    "http.api.DeriveResponse, key",
+    "http.api.SignRequest, json",
+    "tee.CapsuleResponse, texts",
+    "tee.Envelopes$Opened, body"
+  })
+  void secretIsNotPrinted(String name, String secretComponent) throws ReflectiveOperationException {
+    Class<?> type = Class.forName("io.novakms." + name);
+    RecordComponent[] components = type.getRecordComponents();
+    Constructor<?> canonical =
+        type.getDeclaredConstructor(
+            Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new));
+    canonical.setAccessible(true);
+
+    Object holder =
+        canonical.newInstance(
+            Arrays.stream(components)
+                .map(one -> of(one.getType(), one.getName().equals(secretComponent) ? SECRET : "a"))
+                .toArray());
+
+    assertThat(components).extracting(RecordComponent::getName).contains(secretComponent);
+    assertThat(holder.toString()).doesNotContain(SECRET);
+  }
+
+  /** A value of {@code type} that prints {@code text}, where it can. */
+  private static Object of(Class<?> type, String text) {
+    return Map.<Class<?>, Object>of(
+            String.class,
+            text,
+            Object.class,
+            text,
+            JsonNode.class,
+            TextNode.valueOf(text),
+            Map.class,
+            Map.of("field", text),
+            int.class,
+            1,
+            long.class,
+            1L)
+        .get(type);
+  }
+}
