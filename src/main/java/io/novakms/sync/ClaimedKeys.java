@@ -1,6 +1,7 @@
 package io.novakms.sync;
 
 import io.novakms.model.AppId;
+import io.novakms.model.WriteConcern;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import java.util.Optional;
@@ -23,18 +24,20 @@ public interface ClaimedKeys {
   boolean isClaimed(AppId app, DataRecord record);
 
   /**
-   * Takes a plain write further that too few members count, and waits for the end.
+   * Takes a plain write further that too few members count, and waits until it is in as many stores
+   * as {@code concern} demands, like one that met no promise.
    *
+   * @param concern a majority at least
    * @return the record as it is now, and how many members have it
    * @throws io.novakms.model.KmsException UNAVAILABLE where that is not decided in time, or another
    *     write took its place: it may survive
    */
-  Settled settle(AppId app, DataRecord record);
+  Settled settle(AppId app, DataRecord record, WriteConcern concern);
 
   /**
-   * A record that a majority of the members accepted.
+   * A plain write that was decided.
    *
-   * @param replicas how many did
+   * @param replicas how many members hold it
    */
   record Settled(DataRecord record, int replicas) {}
 

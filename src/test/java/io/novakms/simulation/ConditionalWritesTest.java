@@ -10,6 +10,8 @@ import java.util.Base64;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes that start from what is there, at whatever node of a cluster they are asked for. */
 class ConditionalWritesTest {
@@ -59,6 +61,26 @@ class ConditionalWritesTest {
 
     assertThat(ok(put(1, create)).path("version")).isEqualTo(created.path("version"));
     assertConflict(put(2, value("k", "1").put("if_absent", true).put("id", "b")), created);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"majority, 2", "all, 3"})
+  void plainWriteThatMeetsAPromiseIsInAsManyStoresAsItsConcernDemands(String concern, int least) {
+    // The ballot of a clock that is ahead is later than the plain write that follows.
+    nodes.machines().get(1).clock().setOffset(Duration.ofSeconds(8));
+    assertThat(put(1, value("k", "1").put("if_version", "of-no-value")).status()).isEqualTo(409);
+
+    nodes.within(
+        app.process(),
+        () -> {
+          ObjectNode write = value("k", "2").put("write_concern", concern);
+          JsonNode written = ok(app.call(nodes.machines().get(0), "PUT", "/kms/data", write));
+          assertThat(written.path("replicas").asInt()).isGreaterThanOrEqualTo(least);
+          return assertThat(nodes.machines())
+              .flatMap(node -> History.contents(node).values())
+              .filteredOn(held -> held.updatedAtMs() == written.path("updated_at_ms").asLong())
+              .hasSizeGreaterThanOrEqualTo(written.path("replicas").asInt());
+        });
   }
 
   @Test

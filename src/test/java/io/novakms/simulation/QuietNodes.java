@@ -136,7 +136,7 @@ final class QuietNodes implements AutoCloseable {
         () -> {
           try {
             result.complete(work.get());
-          } catch (RuntimeException e) {
+          } catch (RuntimeException | AssertionError e) {
             result.completeExceptionally(e);
           }
         });

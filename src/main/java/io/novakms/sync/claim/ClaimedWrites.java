@@ -34,7 +34,7 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>A decided record is stored here, and pushed like any other. Where this node keeps a journal,
  * or more than a majority is to hold it, the answer waits for that as that of a plain write does:
- * what members accepted is in their memory alone.
+ * what members accepted is in their memory alone. A plain write that met a promise always waits.
  */
 public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   private final Claims claims;
@@ -83,11 +83,14 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     RecordKey recordKey = new RecordKey(write.app(), write.key());
     Decided decided = decide(secret, recordKey, new ChangeFunction.Change(id(write), write));
     if (decided.result() instanceof Written done) {
-      int replicas = store(secret, recordKey, decided, concern.atLeast(write.concern()));
+      Optional<WriteConcern> awaited =
+          Optional.of(concern.atLeast(write.concern()))
+              .filter(asked -> isJournalled || asked == WriteConcern.ALL);
+      int replicas = store(secret, recordKey, decided, awaited);
       return new Outcome.Written(done.effect().version(), done.effect().atMs(), replicas);
     }
     if (decided.result() instanceof Present there) {
-      store(secret, recordKey, decided, WriteConcern.LOCAL);
+      store(secret, recordKey, decided, Optional.empty());
       conflicts.increment();
       return new Outcome.Conflict(there.live());
     }
@@ -99,7 +102,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     requireAble();
     RecordKey recordKey = new RecordKey(app, key);
     Decided decided = decide(secret, recordKey, new ChangeFunction.Read());
-    store(secret, recordKey, decided, WriteConcern.LOCAL);
+    store(secret, recordKey, decided, Optional.empty());
     return ((Seen) decided.result()).live();
   }
 
@@ -119,14 +122,14 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   }
 
   @Override
-  public Settled settle(AppId app, DataRecord record) {
+  public Settled settle(AppId app, DataRecord record, WriteConcern asked) {
     requireAble();
     VerifiedSecret secret =
         claims.secret().orElseThrow(() -> lost("the master secret is not verified yet"));
     RecordKey recordKey = new RecordKey(app, record.key());
     Decided decided = decide(secret, recordKey, new ChangeFunction.Replace(record));
     if (decided.result() instanceof Written) {
-      int replicas = store(secret, recordKey, decided, concern);
+      int replicas = store(secret, recordKey, decided, Optional.of(asked));
       // It may have been replaced by one that had seen it.
       return new Settled(
           decided
@@ -241,17 +244,21 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     return new UndecidedException(why + ". It may still take effect; repeating it is safe");
   }
 
-  /** Stores and pushes what was decided; returns how many members are known to have it. */
+  /**
+   * Stores and pushes what was decided; returns how many members are known to have it.
+   *
+   * @param awaited in how many stores it has to be by then; empty where it is enough that a
+   *     majority accepted it
+   */
   private int store(
-      VerifiedSecret secret, RecordKey recordKey, Decided decided, WriteConcern asked) {
+      VerifiedSecret secret, RecordKey recordKey, Decided decided, Optional<WriteConcern> awaited) {
     Optional<DataRecord> record = decided.record();
     if (record.isEmpty()) {
       return decided.replicas();
     }
-    boolean waits = asked == WriteConcern.ALL || isJournalled && asked == WriteConcern.MAJORITY;
     Runnable commit = () -> claims.commit(secret, recordKey, record.get());
-    if (waits) {
-      return writes.hold(recordKey.app(), record.get(), asked, commit).replicas();
+    if (awaited.isPresent()) {
+      return writes.hold(recordKey.app(), record.get(), awaited.get(), commit).replicas();
     }
     commit.run();
     return decided.replicas();

@@ -143,7 +143,7 @@ public final class ReplicatedWrites {
               ? PendingWrite.CLAIMED
               : waiting.await(write.result()).orElse(PendingWrite.ENDED);
       if (replicas == PendingWrite.CLAIMED) {
-        return Optional.of(settled(app, stored.get(), begun));
+        return Optional.of(settled(app, stored.get(), concern, begun));
       }
       Duration waited = Duration.ofNanos(ticker.nanos() - begun);
       if (replicas == PendingWrite.ENDED) {
@@ -161,9 +161,9 @@ public final class ReplicatedWrites {
   }
 
   /** Goes on with a write that met a promise. */
-  private Replicated settled(AppId app, DataRecord record, long begun) {
+  private Replicated settled(AppId app, DataRecord record, WriteConcern concern, long begun) {
     try {
-      ClaimedKeys.Settled settled = claimed.orElseThrow().settle(app, record);
+      ClaimedKeys.Settled settled = claimed.orElseThrow().settle(app, record, concern);
       waiting.answered();
       listener.replicated(Duration.ofNanos(ticker.nanos() - begun));
       return new Replicated(settled.record(), settled.replicas());
