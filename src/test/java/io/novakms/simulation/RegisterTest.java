@@ -15,6 +15,7 @@ class RegisterTest {
     explains(1, 2);
   }
 
+  @Tag("long")
   @Test
   void oneOrderExplainsAllAnswersUnderFreshSeeds() {
     explains(new Random().nextInt(1 << 30), 1);

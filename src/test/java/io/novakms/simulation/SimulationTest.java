@@ -45,15 +45,18 @@ class SimulationTest {
         .contains("violating seeds    []");
   }
 
+  @Tag("long")
   @Test
   void noPromiseIsBrokenUnderFreshSeeds() throws Exception {
     assertThat(simulated(QUICK, "-Dsim.seeds=3", "-Dsim.hours=0.25"))
+        .contains("violating seeds    []");
+    assertThat(simulated(QUICK, MIXED, "-Dsim.seeds=3", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 
   @Test
   void noPromiseIsBrokenAmongMixedReleases() throws Exception {
-    assertThat(simulated(QUICK, MIXED, "-Dsim.seeds=3", "-Dsim.hours=0.05"))
+    assertThat(simulated(QUICK, MIXED, "-Dsim.first=1", "-Dsim.seeds=3", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 
