@@ -17,7 +17,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Handler;
 import java.util.logging.Level;
+import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import java.util.logging.StreamHandler;
@@ -70,7 +72,9 @@ public final class AuditLog {
   public static AuditLog discarding(boolean plainNames, Clock clock, Ticker ticker) {
     Logger nowhere = Logger.getAnonymousLogger();
     nowhere.setUseParentHandlers(false);
-    nowhere.addHandler(new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter()));
+    Handler handler = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
+    QuickFormatter.install(handler);
+    nowhere.addHandler(handler);
     return new AuditLog(nowhere, plainNames, clock, ticker);
   }
 
@@ -100,7 +104,10 @@ public final class AuditLog {
       return;
     }
     if (event.actor().isKnown() || unregistered.tryConsume(1)) {
-      logger.logp(Level.INFO, LOGGER, null, text(line(event)));
+      LogRecord line = new LogRecord(Level.INFO, text(line(event)));
+      line.setLoggerName(LOGGER);
+      line.setSourceClassName(LOGGER);
+      logger.log(line);
     } else {
       leftOut.incrementAndGet();
     }

@@ -14,8 +14,6 @@ import java.util.regex.Pattern;
  * @param prefix how many leading bits the addresses share: 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 public record AddressBlock(InetAddress network, int prefix) {
-  private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
-  private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
   private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
   private static final Pattern PREFIX = Pattern.compile("0|[1-9][0-9]{0,2}");
   private static final int LONGEST_LITERAL = 45;
@@ -64,17 +62,42 @@ public record AddressBlock(InetAddress network, int prefix) {
    * @throws IllegalArgumentException where {@code literal} is null or anything else, such as a name
    */
   public static InetAddress parseAddress(String literal) {
-    if (literal == null
-        || literal.length() > LONGEST_LITERAL
-        || !(IPV4.matcher(literal).matches() || IPV6.matcher(literal).matches())) {
-      throw new IllegalArgumentException("not an IP address");
+    if (literal == null || literal.length() > LONGEST_LITERAL) {
+      throw notAnAddress(null);
     }
     try {
-      // With a colon, or as four decimal parts, it can only be a literal: the JDK asks no resolver.
-      return InetAddress.getByName(literal);
+      // With a colon it can only be a literal: the JDK asks no resolver.
+      return literal.indexOf(':') >= 0 && IPV6.matcher(literal).matches()
+          ? InetAddress.getByName(literal)
+          : InetAddress.getByAddress(octets(literal));
     } catch (UnknownHostException e) {
-      throw new IllegalArgumentException("not an IP address", e);
+      throw notAnAddress(e);
     }
+  }
+
+  /** Without a regular expression: behind a front each request brings an address. */
+  private static byte[] octets(String literal) {
+    String[] parts = literal.split("\\.", -1);
+    byte[] octets = new byte[4];
+    if (parts.length != octets.length) {
+      throw notAnAddress(null);
+    }
+    for (int i = 0; i < octets.length; i++) {
+      try {
+        octets[i] = (byte) Integer.parseInt(parts[i]);
+      } catch (NumberFormatException e) {
+        // Not as the cause: it quotes what a stranger sent.
+        throw notAnAddress(null);
+      }
+      if (!parts[i].equals(Integer.toString(Byte.toUnsignedInt(octets[i])))) {
+        throw notAnAddress(null);
+      }
+    }
+    return octets;
+  }
+
+  private static IllegalArgumentException notAnAddress(Throwable cause) {
+    return new IllegalArgumentException("not an IP address", cause);
   }
 
   /** Whether {@code address} lies in this block; never across IPv4 and IPv6. */

@@ -10,26 +10,25 @@ final class SignatureSampling {
   private static final int EVERY = 64;
 
   private long failures;
-  private int left;
+  private long made;
+  private boolean isTrusted;
 
   /** Counts a signature that is about to be made, and says what to do with it. */
   synchronized Sample next() {
-    boolean due = left == 0;
-    left = due ? 0 : left - 1;
-    return new Sample(due, failures);
+    return new Sample(made++ % EVERY == 0 || !isTrusted, failures);
   }
 
   /** Notes that a signature was right. One from before the latest failure says nothing. */
   synchronized void passed(Sample sample) {
     if (sample.failures() == failures) {
-      left = EVERY - 1;
+      isTrusted = true;
     }
   }
 
   /** Notes that the TEE failed, in whatever operation. */
   synchronized void failed() {
     failures++;
-    left = 0;
+    isTrusted = false;
   }
 
   /**

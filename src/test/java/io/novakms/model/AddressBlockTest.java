@@ -63,9 +63,33 @@ class AddressBlockTest {
   @NullSource
   @ValueSource(
       strings = {
-        "", " ", "localhost", "node.example", "127.1", "2130706433", "010.0.0.1", "256.0.0.1",
-        "1.2.3.4.5", "0x7f.0.0.1", "1.2.3.4 ", "::1%lo", "[::1]", "1::2::3", ":::", "12345::",
-        "fe80", "1:2:3:4:5:6:7:8:9", "::ffff:1.2.3.256", ":1.2.3.4"
+        "",
+        " ",
+        "localhost",
+        "node.example",
+        "127.1",
+        "2130706433",
+        "010.0.0.1",
+        "256.0.0.1",
+        "1.2.3.4.5",
+        "0x7f.0.0.1",
+        "1.2.3.4 ",
+        "::1%lo",
+        "[::1]",
+        "1::2::3",
+        ":::",
+        "12345::",
+        "fe80",
+        "1:2:3:4:5:6:7:8:9",
+        "::ffff:1.2.3.256",
+        ":1.2.3.4",
+        "1.2.3.",
+        "1..2.3",
+        "+1.2.3.4",
+        "-1.2.3.4",
+        "1.2.3.\u0664",
+        "1.2.3.4:80",
+        "1.2.3.4294967296"
       })
   void refusesWhatIsNoAddressWithoutAskingAResolver(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> AddressBlock.parseAddress(text));

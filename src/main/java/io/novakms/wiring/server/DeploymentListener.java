@@ -1,5 +1,6 @@
 package io.novakms.wiring.server;
 
+import io.novakms.audit.QuickFormatter;
 import io.novakms.wiring.NodeGraph;
 import jakarta.enterprise.context.spi.Context;
 import jakarta.enterprise.inject.spi.Bean;
@@ -9,7 +10,10 @@ import jakarta.inject.Singleton;
 import jakarta.servlet.ServletContextEvent;
 import jakarta.servlet.ServletContextListener;
 import jakarta.servlet.annotation.WebListener;
+import java.util.List;
 import java.util.Optional;
+import java.util.logging.LogManager;
+import java.util.stream.Stream;
 
 /**
  * Lets Payara listen only while the web application is there, and stops the node when it ends,
@@ -24,11 +28,16 @@ public class DeploymentListener implements ServletContextListener {
 
   private final LogAtStop log = new LogAtStop();
   private Optional<WildFlyCheck> check = Optional.empty();
+  private List<Runnable> usualFormatters = List.of();
 
   @Override
   public void contextInitialized(ServletContextEvent event) {
     ports.open(event.getServletContext().getClassLoader(), this::stopNode);
     check = WildFlyCheck.onceStarted();
+    usualFormatters =
+        Stream.of(LogManager.getLogManager().getLogger("").getHandlers())
+            .map(QuickFormatter::install)
+            .toList();
   }
 
   /**
@@ -37,6 +46,7 @@ public class DeploymentListener implements ServletContextListener {
   @Override
   public void contextDestroyed(ServletContextEvent event) {
     check.ifPresent(WildFlyCheck::close);
+    usualFormatters.forEach(Runnable::run);
     try {
       stopNode();
     } finally {
