@@ -7,7 +7,6 @@ import io.novakms.devnet.PayaraMicroSetup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,7 +41,6 @@ final class PayaraMicro implements ServerUnderTest {
   private final int healthPort = FreePorts.next();
   private final int jmxPort = FreePorts.next();
   private Process process;
-  private int starts;
 
   /** Installs it, which for Payara Micro is to write the files that it is started with. */
   PayaraMicro(ServerPlan plan) {
@@ -90,12 +89,12 @@ final class PayaraMicro implements ServerUnderTest {
 
   @Override
   public void start() {
+    Supplier<String> logged = logFromNow();
     process = command().with(plan.settings()).start(log());
-    starts++;
     await()
         .atMost(READY)
         .pollInterval(Duration.ofMillis(200))
-        .until(() -> !isRunning() || timesReady() == starts);
+        .until(() -> !isRunning() || logged.get().contains("ready in "));
     if (!isRunning()) {
       throw new IllegalStateException("Payara Micro ended at once; see " + log());
     }
@@ -213,12 +212,6 @@ final class PayaraMicro implements ServerUnderTest {
     Files.createFile(
         file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     Files.writeString(file, content);
-  }
-
-  private long timesReady() throws IOException {
-    try (Stream<String> lines = Files.lines(log(), StandardCharsets.ISO_8859_1)) {
-      return lines.filter(line -> line.contains("ready in ")).count();
-    }
   }
 
   private boolean hasEnded() {

@@ -1,6 +1,7 @@
 package io.novakms.acceptance;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -72,6 +74,19 @@ public interface ServerUnderTest extends AutoCloseable {
 
   /** The lines of its log in which a category of the product warns, or reports an error. */
   List<String> complaints();
+
+  /** Gives what has been logged since this call, and reads no more than that. */
+  default Supplier<String> logFromNow() {
+    long from = log().toFile().length();
+    return () -> {
+      try (InputStream in = Files.newInputStream(log())) {
+        in.skipNBytes(from);
+        return new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    };
+  }
 
   /** The lines of JSON of the audit log, as the server's logging wrote them, in their order. */
   default List<String> auditLines() {

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -68,7 +69,6 @@ final class WildFly implements ServerUnderTest {
   private final int managementPort = FreePorts.next();
   private Optional<Process> script = Optional.empty();
   private Optional<ProcessHandle> server = Optional.empty();
-  private int starts;
   private boolean deployed;
 
   /** Installs it, sets it up, and adds an operator. */
@@ -138,6 +138,7 @@ final class WildFly implements ServerUnderTest {
   @Override
   public void start() {
     Path pidFile = plan.file("wildfly.pid");
+    Supplier<String> logged = logFromNow();
     Process started =
         tool("standalone.sh")
             .with(plan.settings())
@@ -153,11 +154,10 @@ final class WildFly implements ServerUnderTest {
                     pidFile.toString()))
             .start(log());
     script = Optional.of(started);
-    starts++;
     await().atMost(STEP).until(() -> !started.isAlive() || processIn(pidFile).isPresent());
     server = processIn(pidFile);
     server.ifPresent(running -> OrphanGuard.ofThisJvm().add(running));
-    await().atMost(STEP).until(() -> !isRunning() || timesStarted() == starts);
+    await().atMost(STEP).until(() -> !isRunning() || STARTED.matcher(logged.get()).find());
     if (!isRunning()) {
       throw new IllegalStateException("WildFly ended at once; see " + log());
     }
@@ -313,10 +313,6 @@ final class WildFly implements ServerUnderTest {
       }
     }
     return jar;
-  }
-
-  private long timesStarted() {
-    return logged(STARTED).size();
   }
 
   private List<String> logged(Pattern pattern) {
