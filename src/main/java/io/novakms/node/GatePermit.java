@@ -17,6 +17,13 @@ public final class GatePermit implements AutoCloseable {
     this.leave = leave;
   }
 
+  /**
+   * One that no gate knows of, for a request that the node sends itself with a throwaway secret.
+   */
+  public static GatePermit forWarmUp(VerifiedSecret throwaway) {
+    return new GatePermit(throwaway, () -> {});
+  }
+
   /** The master secret, verified. */
   public VerifiedSecret secret() {
     return secret;

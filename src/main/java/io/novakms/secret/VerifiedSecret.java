@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SyncMac;
@@ -8,7 +9,7 @@ import java.util.Objects;
 
 /**
  * A master secret whose hash was read from the chain. Only {@link MasterSecretReconciler} makes
- * instances, so an instance is proof of that check.
+ * instances, so an instance is proof of that check; but see {@link #throwawayForWarmUp}.
  */
 public final class VerifiedSecret {
   private final MasterSecret secret;
@@ -22,6 +23,17 @@ public final class VerifiedSecret {
     this.secret = Objects.requireNonNull(secret);
     this.hash = onChain;
     this.syncMac = secret.keys().syncMac();
+  }
+
+  /**
+   * A random secret that no chain shows and nobody else has, for the requests that a node sends
+   * itself. No gate opens with it.
+   */
+  public static VerifiedSecret throwawayForWarmUp(CryptoProviders crypto) {
+    byte[] bytes = new byte[MasterSecret.BYTES];
+    crypto.random().nextBytes(bytes);
+    MasterSecret secret = MasterSecret.of(bytes, crypto);
+    return new VerifiedSecret(secret, secret.hash());
   }
 
   /** The secret itself: for sealing it to another verified member. */

@@ -24,7 +24,10 @@ import io.novakms.sync.SyncContext;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.tee.Envelopes;
+import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.ReplayGuard;
+import io.novakms.tee.Tee;
+import io.novakms.tee.TeeKeys;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -34,6 +37,7 @@ import java.util.function.Supplier;
  * leave none. They have no disk and no peer, nobody reads them, and they need not be closed.
  */
 public record ScratchParts(
+    Tee tee,
     NodeMetrics metrics,
     AuditLog audit,
     Envelopes envelopes,
@@ -48,7 +52,7 @@ public record ScratchParts(
   /**
    * Empty ones, set up as those of {@code node}, but without limits on rates.
    *
-   * @param secret the node's
+   * @param secret what the store is under
    * @param directory takes the place of the registry
    */
   public static ScratchParts of(
@@ -57,7 +61,12 @@ public record ScratchParts(
     Clock clock = world.clock();
     Ticker ticker = world.ticker();
     Duration window = config.auth().popTimeout();
-    Supplier<Wallet> self = node.tee()::wallet;
+    // Keys in this process count what is asked of them. The way to an enclave's is to get warm.
+    Tee tee =
+        node.tee().agreements().isPresent()
+            ? new KeystoreTee(TeeKeys.generate(world.crypto()), world.crypto())
+            : node.tee();
+    Supplier<Wallet> self = tee::wallet;
     NodeMetrics metrics = new NodeMetrics(world.crypto(), ticker);
     NonceStore nonces = new NonceStore(REMEMBERED, window, ticker, world.random());
     RateLimiter unlimited = new RateLimiter(Integer.MAX_VALUE, ticker);
@@ -66,9 +75,10 @@ public record ScratchParts(
         new DataStore(self, StoreLimits.of(config.store()), clock, clock, world.random(), log);
     store.switchTo(secret.hash());
     return new ScratchParts(
+        tee,
         metrics,
         AuditLog.discarding(config.auth().plainAuditNames(), clock, ticker),
-        new Envelopes(node.tee(), new ReplayGuard(world.crypto(), REMEMBERED)),
+        new Envelopes(tee, new ReplayGuard(world.crypto(), REMEMBERED)),
         nonces,
         new CallerAuthentication(
             new ProofOfPossession(self, new Eip191(world.crypto()), nonces, clock, window), false),

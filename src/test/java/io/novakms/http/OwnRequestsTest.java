@@ -27,6 +27,7 @@ class OwnRequestsTest extends ServedApp {
     node.heart.gate().drain();
     CompletableFuture<Void> over = new CompletableFuture<>();
     AtomicInteger left = new AtomicInteger(MANY);
+    List<String> caches = cacheCounts();
     AuditLines log = new AuditLines();
     try {
       server.own().start(() -> left.getAndDecrement() > 0, () -> over.complete(null));
@@ -41,6 +42,7 @@ class OwnRequestsTest extends ServedApp {
     assertThat(node.store.totals().values()).isZero();
     assertThat(node.store.totals().namespaces()).isZero();
     assertThat(node.nonces.size()).isZero();
+    assertThat(cacheCounts()).isNotEmpty().isEqualTo(caches);
     assertThat(http.send("GET", "/prometheus").body())
         .doesNotContain("/nonce")
         .doesNotContainPattern("(?m)^\\w*signatures\\S* [1-9]")
@@ -60,5 +62,13 @@ class OwnRequestsTest extends ServedApp {
             () -> statuses.add(other.get(DATA).answer().status()) && statuses.size() < 3, () -> {});
 
     assertThat(statuses).containsExactly(503, 503, 503);
+  }
+
+  private List<String> cacheCounts() {
+    return http.send("GET", "/prometheus")
+        .body()
+        .lines()
+        .filter(line -> line.startsWith("nova_kms_cache_requests"))
+        .toList();
   }
 }

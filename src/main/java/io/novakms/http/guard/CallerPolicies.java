@@ -14,6 +14,7 @@ import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.AppCaller;
+import io.novakms.secret.VerifiedSecret;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.Optional;
@@ -39,12 +40,16 @@ public class CallerPolicies {
   }
 
   /**
-   * As above, for the node's own requests: whom {@code apps} knows is admitted as soon as the
-   * secret is verified.
+   * As above, for the node's own requests: whom {@code apps} knows is admitted whatever the gate
+   * says, and is served with {@code throwaway} in place of the master secret.
    */
-  public static CallerPolicies whileClosedToApps(
-      AppAuthorizer apps, PeerCache peers, RateLimits limits, KmsConfig config) {
-    return new CallerPolicies(Gate::enterAsPeer, apps, peers, limits, config);
+  public static CallerPolicies forWarmUp(
+      VerifiedSecret throwaway,
+      AppAuthorizer apps,
+      PeerCache peers,
+      RateLimits limits,
+      KmsConfig config) {
+    return new CallerPolicies(gate -> GatePermit.forWarmUp(throwaway), apps, peers, limits, config);
   }
 
   private CallerPolicies(

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.message.Json;
+import io.novakms.tee.Tee;
 import io.novakms.wiring.NodeGraph;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,14 +25,16 @@ final class OwnClient {
 
   private final NodeGraph node;
   private final OwnCaller caller;
+  private final Tee tee;
   private final URI listener;
   private final String value;
   private String nonce = "";
   private int answered;
 
-  OwnClient(NodeGraph node, OwnCaller caller, URI listener) {
+  OwnClient(NodeGraph node, ScratchEntry entry, URI listener) {
     this.node = node;
-    this.caller = caller;
+    this.caller = entry.caller();
+    this.tee = entry.tee();
     this.listener = listener;
     int bytes = Math.min(VALUE_BYTES, node.config().store().maxValueBytes());
     this.value = Base64.getEncoder().encodeToString(new byte[bytes]);
@@ -84,12 +87,12 @@ final class OwnClient {
 
   private void send(String method, String route, Optional<ObjectNode> body) throws IOException {
     HttpURLConnection request = open(method, route);
-    caller.proof(nonce, node.tee().wallet(), node.clock()).forEach(request::setRequestProperty);
+    caller.proof(nonce, tee.wallet(), node.clock()).forEach(request::setRequestProperty);
     if (body.isPresent()) {
       request.setDoOutput(true);
       request.setRequestProperty("Content-Type", "application/json");
       try (OutputStream out = request.getOutputStream()) {
-        out.write(Json.bytes(caller.seal(node.tee().publicKey(), body.get())));
+        out.write(Json.bytes(caller.seal(tee.publicKey(), body.get())));
       }
     }
     try (InputStream in = request.getInputStream()) {

@@ -2,7 +2,6 @@ package io.novakms.http.warmup;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
-import io.novakms.node.GatePermit;
 import io.novakms.node.WarmUp;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.NodeScoped;
@@ -23,8 +22,8 @@ import java.util.function.Supplier;
 
 /**
  * Sends this node requests over its own listener while it {@linkplain WarmUp warms up}. They go to
- * a {@link ScratchEntry}, so they are in no store, no metric of requests and no audit log.
- * Thread-safe.
+ * a {@link ScratchEntry}, so they are in no store, no metric and no audit log, and get nothing of
+ * the master secret. Thread-safe.
  */
 @NodeScoped
 public class OwnRequests implements WarmUp.Practice {
@@ -86,9 +85,7 @@ public class OwnRequests implements WarmUp.Practice {
 
   private boolean isDone(BooleanSupplier goesOn) throws IOException {
     if (entry.isEmpty()) {
-      try (GatePermit permit = node.gate().enterAsPeer()) {
-        entry = Optional.of(ScratchEntry.of(node, world, permit.secret()));
-      }
+      entry = Optional.of(ScratchEntry.of(node, world));
     }
     if (OwnListener.isStarting()) {
       return false;
@@ -98,7 +95,7 @@ public class OwnRequests implements WarmUp.Practice {
       LOG.log(Level.INFO, "the server takes no plain HTTP: this node opens without a warm-up");
       return true;
     }
-    OwnClient client = new OwnClient(node, entry.orElseThrow().caller(), url.get());
+    OwnClient client = new OwnClient(node, entry.orElseThrow(), url.get());
     if (!client.isAnswered()) {
       return false;
     }

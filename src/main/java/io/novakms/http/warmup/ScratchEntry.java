@@ -1,5 +1,6 @@
 package io.novakms.http.warmup;
 
+import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.DirectRoutes;
@@ -9,6 +10,7 @@ import io.novakms.http.guard.RequestGuard;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.SyncService;
+import io.novakms.tee.Tee;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.ScratchParts;
 import io.novakms.wiring.World;
@@ -18,23 +20,25 @@ import java.util.Map;
  * Where the node's own requests go: the code that answers apps, on {@link ScratchParts}.
  *
  * @param caller the only one that it admits, also while the gate is closed to apps
+ * @param tee whose keys the caller has to name
  * @param routes answer the requests
  * @param metrics measure them, for nobody
  */
-public record ScratchEntry(OwnCaller caller, DirectRoutes routes, NodeMetrics metrics) {
-  /** A new one beside the entry of {@code node}, whose secret is {@code secret}. */
-  static ScratchEntry of(NodeGraph node, World world, VerifiedSecret secret) {
+public record ScratchEntry(OwnCaller caller, Tee tee, DirectRoutes routes, NodeMetrics metrics) {
+  /** A new one beside the entry of {@code node}. */
+  static ScratchEntry of(NodeGraph node, World world) {
+    VerifiedSecret secret = VerifiedSecret.throwawayForWarmUp(world.crypto());
     KmsConfig config = node.config();
     OwnCaller caller = new OwnCaller(world.crypto());
     ScratchParts parts = ScratchParts.of(node, world, secret, caller::find);
     RequestGuard guard =
         new RequestGuard(
             node.gate(),
-            CallerPolicies.whileClosedToApps(parts.apps(), node.peers(), parts.limits(), config),
+            CallerPolicies.forWarmUp(secret, parts.apps(), node.peers(), parts.limits(), config),
             parts.callers(),
             parts.envelopes(),
             new Bindings(parts.envelopes(), node.clock(), config),
-            node.signer(),
+            new ResponseSigner(parts.tee()),
             parts.nonces(),
             parts.audit(),
             parts.metrics());
@@ -52,6 +56,7 @@ public record ScratchEntry(OwnCaller caller, DirectRoutes routes, NodeMetrics me
     SyncService noSync = new SyncService(Map.of());
     return new ScratchEntry(
         caller,
+        parts.tee(),
         new DirectRoutes(guard, data, noSync, parts.nonces(), parts.limits(), parts.metrics()),
         parts.metrics());
   }
