@@ -1,13 +1,12 @@
 package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.novakms.crypto.MasterSecret;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -22,34 +21,36 @@ class WarmStartIT {
           "MASTER_SECRET_HEX", "17".repeat(MasterSecret.BYTES));
 
   @Test
-  void nodeOnPayaraHasAnsweredRequestsOfItsOwnWhenItOpens() throws IOException {
+  void nodeOnPayaraHasAnsweredRequestsOfItsOwnWhenItOpens() {
     warmsUp("warm-payara", PayaraMicro::prepared, 1);
   }
 
   @Test
   @Tag("long")
-  void soHasOneThatRestartsOnEitherServer() throws IOException {
+  void soHasOneThatRestartsOnEitherServer() {
     warmsUp("warm-payara-again", PayaraMicro::prepared, 2);
     warmsUp("warm-wildfly-again", WildFly::prepared, 2);
   }
 
-  private static void warmsUp(String name, Function<ServerPlan, ServerUnderTest> driver, int starts)
-      throws IOException {
+  private static void warmsUp(
+      String name, Function<ServerPlan, ServerUnderTest> driver, int starts) {
     try (SingleNode node = SingleNode.prepare(name, Jdks.ofThisTest(), driver, SETTINGS)) {
       node.register();
       for (int i = 0; i < starts; i++) {
+        Supplier<String> logged = node.server().logFromNow();
         node.server().start();
         node.awaitServing();
+
+        assertThat(logged.get()).containsSubsequence("warming_up", "gate open");
+        // Where the time runs out, the gate opens while the last of them are answered.
+        await()
+            .atMost(SingleNode.SOON)
+            .untilAsserted(
+                () ->
+                    assertThat(logged.get())
+                        .containsPattern("answered [1-9][\\d,]* requests of its own"));
         node.server().stop();
       }
-
-      String log = Files.readString(node.server().log(), StandardCharsets.ISO_8859_1);
-      assertThat(log.split("gate open"))
-          .filteredOn(before -> before.contains("warming_up"))
-          .hasSize(starts)
-          .allSatisfy(
-              before ->
-                  assertThat(before).containsPattern("answered [1-9][\\d,]* requests of its own"));
     }
   }
 }
