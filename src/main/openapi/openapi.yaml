@@ -1728,6 +1728,9 @@ components:
         - differing_peers
         - uncompared_peers
         - repaired_records
+        - conflicts
+        - undecided_claims
+        - claimed_keys
         - unprotected_by
       properties:
         awaited:
@@ -1769,6 +1772,21 @@ components:
           description: Records that came by comparing, since the start
           type: integer
           format: int64
+          minimum: 0
+        conflicts:
+          description: Writes whose condition did not hold, since the start
+          type: integer
+          format: int64
+          minimum: 0
+        undecided_claims:
+          description: Conditional writes and strong reads that stayed undecided, since the start
+          type: integer
+          format: int64
+          minimum: 0
+        claimed_keys:
+          description: How many keys this node keeps promises for
+          type: integer
+          format: int32
           minimum: 0
         unprotected_by:
           description: >-

@@ -122,6 +122,8 @@ function renderAbout(state) {
   put('KMSRegistry', cluster.kms_registry_address, 'mono');
   put('Ticks', `every ${span(ticks.interval_ms)}; a lease lasts ${span(gate.lease_ms)}`);
   put('Limit of an app', bytes(store.max_app_bytes));
+  put('Conditional writes', `${some(replication.conflicts, 'conflict')}, ${count(replication.undecided_claims)} undecided; `
+    + `claims for ${some(replication.claimed_keys, 'key')}`);
   put('Keys written once', replication.unprotected_by.length === 0 ? 'protected, where there are any'
     : `not protected: ${replication.unprotected_by.map((wallet) => nameOf(wallet, cluster)).join(', ')} can’t take part`);
   put('Journal', journal.state === 'open'

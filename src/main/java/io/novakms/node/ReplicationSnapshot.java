@@ -2,6 +2,8 @@ package io.novakms.node;
 
 import io.novakms.model.Wallet;
 import io.novakms.quorum.CatchUp;
+import io.novakms.sync.claim.ClaimCounts;
+import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.claim.CreateOnlyKeys;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.push.ReplicatedWrites;
@@ -22,6 +24,7 @@ import java.util.TreeSet;
  * @param uncomparedPeers peers that the last comparison failed with
  * @param repairedRecords records since the start that were missing or older here, and came by
  *     comparing
+ * @param claims how conditional writes went
  * @param unprotectedBy the members for whose sake no key is written once, though there are such
  */
 public record ReplicationSnapshot(
@@ -33,6 +36,7 @@ public record ReplicationSnapshot(
     long differingPeers,
     long uncomparedPeers,
     long repairedRecords,
+    ClaimCounts claims,
     Set<Wallet> unprotectedBy) {
   /** Copies, in the order of the wallets. */
   public ReplicationSnapshot {
@@ -46,6 +50,7 @@ public record ReplicationSnapshot(
       AbsentReads reads,
       Repair repair,
       ReceivedRecords received,
+      ConditionalWrites conditional,
       CreateOnlyKeys once) {
     return new ReplicationSnapshot(
         catchUp.status(),
@@ -56,6 +61,7 @@ public record ReplicationSnapshot(
         repair.differingPeers(),
         repair.failingPeers(),
         received.repaired(),
+        conditional.counts(),
         once.unprotectedBy());
   }
 }

@@ -191,7 +191,7 @@ public final class ReplicationGraph {
 
   /** The state of replication now. */
   ReplicationSnapshot snapshot() {
-    return ReplicationSnapshot.of(catchUp, writes, absent, repair, repaired, createOnly);
+    return ReplicationSnapshot.of(catchUp, writes, absent, repair, repaired, claims, createOnly);
   }
 
   /** Has {@code metrics} show these parts. */

@@ -166,6 +166,8 @@ class ConsolePageIT {
         .contains("3 waiting", "12 refused: too few nodes", "4 undecided")
         .contains("1 of 3 caught up", "this node waits for node 3")
         .contains("1 not compared", "28 records repaired here");
+    assertThat(browser.text("#about"))
+        .contains("5 conflicts, 2 undecided; claims for 1 key", "not protected: node 3");
     browser.screenshot("unreachable");
   }
 

@@ -171,6 +171,9 @@ final class ScriptedConsole implements AutoCloseable {
         .with("differing_peers", 0)
         .with("uncompared_peers", awaited.size())
         .with("repaired_records", 28)
+        .with("conflicts", 5)
+        .with("undecided_claims", waits ? 2 : 0)
+        .with("claimed_keys", 1)
         .with("unprotected_by", awaited)
         .json();
   }

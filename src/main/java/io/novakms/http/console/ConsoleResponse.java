@@ -124,6 +124,9 @@ final class ConsoleResponse {
         .with("differing_peers", now.differingPeers())
         .with("uncompared_peers", now.uncomparedPeers())
         .with("repaired_records", now.repairedRecords())
+        .with("conflicts", now.claims().conflicts())
+        .with("undecided_claims", now.claims().undecided())
+        .with("claimed_keys", now.claims().keys())
         .with("unprotected_by", now.unprotectedBy().stream().limit(MAX_WALLETS).toList());
   }
 
