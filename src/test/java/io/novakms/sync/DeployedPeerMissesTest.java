@@ -154,6 +154,19 @@ class DeployedPeerMissesTest {
   }
 
   @Test
+  void nodeThatItDidNotAdmitForAWhileAsksAgainWithTheNextMiss() {
+    writeThatReachesNoOther("k", "v");
+    cluster.network.set(a, host, Weather.FORBID);
+    for (int i = 0; i < 3; i++) {
+      assertThatThrownBy(() -> find("k")).isInstanceOf(UndecidedException.class);
+    }
+
+    cluster.network.set(a, host, Weather.FINE);
+
+    assertThat(find("k")).contains("v");
+  }
+
+  @Test
   void majorityDecidesWhileItDoesNotAnswerAndItIsPulledFromOnceItDoes() {
     host.up = false;
     assertThat(find("k")).isEmpty();

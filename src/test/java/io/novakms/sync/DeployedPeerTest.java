@@ -237,7 +237,7 @@ class DeployedPeerTest {
   }
 
   @Test
-  void nodesOfThisKindAreNotPulledFrom() {
+  void nodesThatCanBeAskedAreNotPulledFrom() {
     cluster.network.sent.clear();
     a.reopen();
     cluster.pass(Duration.ofHours(3), Duration.ofSeconds(30));

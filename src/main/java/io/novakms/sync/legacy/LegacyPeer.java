@@ -247,4 +247,15 @@ final class LegacyPeer {
     restsUntil = now + Math.min(wait, LegacyPull.PERIOD.toNanos());
     return failures++ == 0;
   }
+
+  /**
+   * As {@link #failed}, where it did not admit this node. That cost it nothing, and ends when it
+   * has read the registry, or with a fresh nonce: so the wait does not grow, and holds off nobody.
+   */
+  boolean forbade(long now) {
+    boolean isFirst = failures == 0;
+    failures = 0;
+    failed(now);
+    return isFirst;
+  }
 }

@@ -60,6 +60,7 @@ final class LegacyPull {
   /** How many records a first page has: mostly there is nothing new. */
   private static final int FEW = 16;
 
+  private static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
   private static final int FAULTS = 500;
 
@@ -158,7 +159,7 @@ final class LegacyPull {
             if (now - attempt.learned >= 2 * context.requestTime().toNanos()) {
               // It should have ended by itself.
               CompletableFuture<?> late = attempt.request;
-              ended(attempt, "it gave no answer in time", attempt.isAnswered);
+              ended(attempt, "it gave no answer in time", attempt.isAnswered, 0);
               unsent.add(() -> late.cancel(true));
             }
           }
@@ -409,10 +410,13 @@ final class LegacyPull {
       next(attempt);
       return;
     }
+    int status =
+        Failures.cause(failure) instanceof PeerException refusal ? refusal.status().orElse(0) : 0;
     boolean isSilent =
         switch (why.kind()) {
           case UNREACHABLE, TIMED_OUT, NOT_SERVING -> true;
-          case REFUSED -> isByServer(failure);
+          // Only a server answered, whose application is not there: it starts, or ends.
+          case REFUSED -> status == NOT_FOUND || status >= FAULTS;
           default -> false;
         };
     locked(
@@ -421,20 +425,19 @@ final class LegacyPull {
             if (why.kind() == PushFailure.Kind.INTERNAL) {
               LOG.log(Level.ERROR, "a pull failed", failure);
             }
-            ended(attempt, why.detail(), attempt.isAnswered || !isSilent);
+            ended(attempt, why.detail(), attempt.isAnswered || !isSilent, status);
           }
           return null;
         });
   }
 
-  /** Whether only a server answered, whose application is not there: it starts, or ends. */
-  private static boolean isByServer(Throwable failure) {
-    return Failures.cause(failure) instanceof PeerException refusal
-        && refusal.status().stream().anyMatch(status -> status == NOT_FOUND || status >= FAULTS);
-  }
-
-  /** {@code attempt} failed; {@code answers} where the peer does answer. */
-  private void ended(Attempt attempt, String why, boolean answers) {
+  /**
+   * {@code attempt} failed.
+   *
+   * @param answers whether the peer does answer
+   * @param status of its refusal; 0 where there was none
+   */
+  private void ended(Attempt attempt, String why, boolean answers, int status) {
     long now = context.ticker().nanos();
     LegacyPeer peer = attempt.from;
     if (!answers) {
@@ -442,7 +445,7 @@ final class LegacyPull {
       if (now - attempt.begun >= PATIENCE.toNanos()) {
         hanging.put(attempt.wallet(), now);
       }
-    } else if (peer.failed(now)) {
+    } else if (status == FORBIDDEN ? peer.forbade(now) : peer.failed(now)) {
       LOG.log(
           Level.WARNING,
           "what peer {0} has could not be taken: {1}; it is tried again",
