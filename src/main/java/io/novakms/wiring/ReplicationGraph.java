@@ -153,7 +153,13 @@ public final class ReplicationGraph {
             context, cluster.peers()::current, health, store, intake, push, local.gate()::openings);
     this.absent =
         new AbsentReads(
-            context, store, legacy, intake, config.writes().timeout(), metrics.lookups());
+            context,
+            store,
+            cluster.peers()::current,
+            legacy,
+            intake,
+            config.writes().timeout(),
+            metrics.lookups());
     absent.heed(claims);
 
     // Snapshots.

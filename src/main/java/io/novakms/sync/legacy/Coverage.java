@@ -10,9 +10,9 @@ import java.util.Set;
  * @param kind whether it is
  * @param refused the apps of which this node refused a record of that member
  */
-public record Coverage(Kind kind, Set<AppId> refused) {
+record Coverage(Kind kind, Set<AppId> refused) {
   /** The kinds. */
-  public enum Kind {
+  enum Kind {
     /** All of it is here, but for what was refused. */
     COMPLETE,
     /** The member does not answer, or is closed, so that it takes no writes of apps. */
@@ -22,18 +22,18 @@ public record Coverage(Kind kind, Set<AppId> refused) {
   }
 
   /** The member does not answer. */
-  public static final Coverage SILENT = new Coverage(Kind.SILENT, Set.of());
+  static final Coverage SILENT = new Coverage(Kind.SILENT, Set.of());
 
   /** The member answers, and what it has could not be taken. */
-  public static final Coverage LACKING = new Coverage(Kind.LACKING, Set.of());
+  static final Coverage LACKING = new Coverage(Kind.LACKING, Set.of());
 
   /** Takes a copy. */
-  public Coverage {
+  Coverage {
     refused = Set.copyOf(refused);
   }
 
   /** Whether all that the member held of {@code app} is here. */
-  public boolean isComplete(AppId app) {
+  boolean isComplete(AppId app) {
     return kind == Kind.COMPLETE && !refused.contains(app);
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.sync.legacy;
 
 import io.novakms.message.LookupRequest;
 import io.novakms.message.SnapshotRequest;
+import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -9,6 +10,7 @@ import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
 import io.novakms.quorum.CatchUp;
+import io.novakms.quorum.Members;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataStore;
@@ -17,11 +19,11 @@ import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.push.DeltaPush;
 import java.time.Clock;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ public final class LegacyMembers {
   private final MemberKinds kinds;
   private final CatchUp catchUp;
   private final LegacyPull pull;
+  private final Executor scheduler;
 
   /**
    * Nothing is asked yet.
@@ -58,6 +61,7 @@ public final class LegacyMembers {
     this.health = health;
     this.kinds = new MemberKinds(health::of, LookupRequest.TYPE);
     this.catchUp = context.catchUp();
+    this.scheduler = context.scheduler();
     this.pull = new LegacyPull(context, intake, health::of, openings, store::values, push::deliver);
   }
 
@@ -83,42 +87,50 @@ public final class LegacyMembers {
     pull.run(secret, members);
   }
 
-  /** See {@link LegacyPull#cover}. */
-  public CompletableFuture<Coverage> cover(VerifiedSecret secret, Wallet member) {
-    return pull.cover(secret, member);
-  }
-
-  /** The other members that a question can be sent to, of either kind. */
-  public List<Peer> peers() {
-    return List.copyOf(peers.get().peers());
-  }
-
-  /** Those of {@code asked} that gave no status the last time. */
-  public Set<Wallet> silent(List<Peer> asked) {
-    Set<Wallet> silent = new HashSet<>();
-    for (Peer peer : asked) {
-      if (health.of(peer.wallet()).flatMap(Probe::status).isEmpty()) {
-        silent.add(peer.wallet());
-      }
-    }
-    return silent;
+  /** What a read of {@code app} that finds no value has to wait for; starts nothing. */
+  public LegacyHoldings holdings(AppId app) {
+    List<Peer> silent =
+        peers.get().peers().stream()
+            .filter(peer -> health.of(peer.wallet()).flatMap(Probe::status).isEmpty())
+            .toList();
+    return new LegacyHoldings(app, silent, legacyByNow());
   }
 
   /**
-   * Asks {@code peer} for its status.
+   * Starts the probes and pulls that {@code holdings} waits for; returns at once. Each ends in a
+   * bounded time ({@link LegacyPull#cover}, {@link PeerHealthMonitor#renew}).
    *
-   * @return completes once it has given it, or does not answer; see {@link PeerHealthMonitor#renew}
+   * @param reader runs each change of {@code holdings} at once, under its lock
    */
-  public CompletableFuture<Void> probe(Peer peer) {
-    return health.renew(peer);
+  public void fetch(VerifiedSecret secret, LegacyHoldings holdings, Executor reader) {
+    Consumer<Wallet> take =
+        member ->
+            pull.cover(secret, member)
+                .thenAcceptAsync(
+                    coverage -> reader.execute(() -> holdings.pulled(member, coverage)), scheduler);
+    holdings.toPull().forEach(take);
+    for (Peer peer : holdings.toProbe()) {
+      health
+          .renew(peer)
+          .thenRunAsync(
+              () -> {
+                boolean isLegacy = legacyByNow().contains(peer.wallet());
+                reader.execute(() -> holdings.probed(peer.wallet(), isLegacy));
+                if (isLegacy) {
+                  take.accept(peer.wallet());
+                }
+              },
+              scheduler);
+    }
   }
 
-  /** Tells members apart by what they have reported by now. */
-  public void classify() {
-    // Before the first tick has told the members there seem to be none.
+  /** Members may have reported since the last tick what they are. */
+  private Set<Wallet> legacyByNow() {
+    // Before the first tick has read the members there seem to be none.
     if (catchUp.members().isPresent()) {
       kinds.update(catchUp, peers);
       pull.know(peers.get());
     }
+    return catchUp.members().map(Members::legacy).orElse(Set.of());
   }
 }

@@ -11,6 +11,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
+import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Members;
@@ -22,7 +23,7 @@ import io.novakms.sync.PushFailure;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
-import io.novakms.sync.legacy.Coverage;
+import io.novakms.sync.legacy.LegacyHoldings;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.lookup.KeyLookup.Answer;
 import io.novakms.sync.lookup.LookupListener.Result;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /**
  * Says whether a key that has no live value here has one at all. It has none where a majority of
@@ -45,9 +47,8 @@ import java.util.concurrent.atomic.LongAdder;
  * CatchUp}); a value that one of them holds is merged and returned. A tombstone here decides
  * nothing: there may be a later value. Safe for use by many threads.
  *
- * <p>A member that gave no status the last time is asked first what it is ({@link LegacyMembers}).
- * What legacy members hold is merged first, and there is a value where that finds one ({@link
- * LegacyMembers#cover}). Those that do not answer must be fewer than a majority of all.
+ * <p>What {@link LegacyMembers} hold is merged first, and there is a value where that finds one.
+ * Those that do not answer must be fewer than a majority of all.
  *
  * <p>Every member that can be asked is asked at once; questions that arrive while a member answers
  * go to it together. A question waits for {@code KMS_WRITE_TIMEOUT_MS} at most, and no longer than
@@ -61,7 +62,8 @@ public final class AbsentReads {
   private final CatchUp catchUp;
   private final Ticker ticker;
   private final DataStore store;
-  private final LegacyMembers peers;
+  private final Supplier<PeerSet> peers;
+  private final LegacyMembers legacy;
   private final RecordIntake intake;
   private final Duration timeout;
   private final LookupListener listener;
@@ -76,7 +78,8 @@ public final class AbsentReads {
    * Reads that have asked nothing yet.
    *
    * @param store what this node holds
-   * @param peers the other members; takes what legacy ones hold, which can't be asked for a key
+   * @param peers the other members
+   * @param legacy takes what those hold that can't be asked for a key
    * @param intake where records of members go
    * @param timeout how long a question may take: {@code KMS_WRITE_TIMEOUT_MS}
    * @param listener is notified how questions end
@@ -84,7 +87,8 @@ public final class AbsentReads {
   public AbsentReads(
       SyncContext context,
       DataStore store,
-      LegacyMembers peers,
+      Supplier<PeerSet> peers,
+      LegacyMembers legacy,
       RecordIntake intake,
       Duration timeout,
       LookupListener listener) {
@@ -93,6 +97,7 @@ public final class AbsentReads {
     this.ticker = context.ticker();
     this.store = store;
     this.peers = peers;
+    this.legacy = legacy;
     this.intake = intake;
     this.timeout = timeout;
     this.listener = listener;
@@ -117,8 +122,10 @@ public final class AbsentReads {
           waiting.count() + " questions whether there is a value wait for other members");
     }
     try {
-      KeyLookup question = new KeyLookup(secret, new RecordKey(app, key));
+      LegacyHoldings holdings = legacy.holdings(app);
+      KeyLookup question = new KeyLookup(secret, new RecordKey(app, key), holdings);
       ask(question);
+      legacy.fetch(secret, holdings, change -> apply(change, question));
       Answer answer = waiting.await(question.result()).orElse(Answer.UNDECIDED);
       Duration waited = Duration.ofNanos(ticker.nanos() - begun);
       if (!answer.isKnown() && question.isClaimed()) {
@@ -158,18 +165,11 @@ public final class AbsentReads {
 
   private void ask(KeyLookup question) {
     List<Peer> asked = new ArrayList<>();
-    List<Peer> all = peers.peers();
-    Set<Wallet> unseen = peers.silent(all);
-    // Others may have reported since the last tick what they are.
-    peers.classify();
-    Set<Wallet> others = new HashSet<>(legacy());
-    others.removeAll(unseen);
+    PeerSet all = peers.get();
     synchronized (this) {
-      unseen.forEach(question::awaitSight);
-      others.forEach(question::await);
       Set<Wallet> askable = catchUp.members().map(Members::askable).orElse(Set.of());
       lanes.keySet().retainAll(askable);
-      for (Peer peer : all) {
+      for (Peer peer : all.peers()) {
         if (askable.contains(peer.wallet())) {
           PeerLookups lane = lanes.computeIfAbsent(peer.wallet(), none -> new PeerLookups(ticker));
           if (lane.add(question)) {
@@ -181,44 +181,10 @@ public final class AbsentReads {
       settle(List.of(question));
     }
     asked.forEach(this::send);
-    others.forEach(other -> cover(question, other));
-    all.stream()
-        .filter(peer -> unseen.contains(peer.wallet()))
-        .forEach(
-            peer ->
-                peers
-                    .probe(peer)
-                    .thenRunAsync(() -> seen(question, peer.wallet()), context.scheduler()));
   }
 
-  private Set<Wallet> legacy() {
-    return catchUp.members().map(Members::legacy).orElse(Set.of());
-  }
-
-  /** It is known what {@code member} is, or that it does not answer. */
-  private void seen(KeyLookup question, Wallet member) {
-    peers.classify();
-    boolean isLegacy = legacy().contains(member);
-    synchronized (this) {
-      if (isLegacy) {
-        question.await(member);
-      }
-      question.seen(member);
-      settle(List.of(question));
-    }
-    if (isLegacy) {
-      cover(question, member);
-    }
-  }
-
-  private void cover(KeyLookup question, Wallet member) {
-    peers
-        .cover(question.secret(), member)
-        .thenAcceptAsync(coverage -> covered(question, member, coverage), context.scheduler());
-  }
-
-  private synchronized void covered(KeyLookup question, Wallet member, Coverage coverage) {
-    question.covered(member, coverage);
+  private synchronized void apply(Runnable change, KeyLookup question) {
+    change.run();
     settle(List.of(question));
   }
 

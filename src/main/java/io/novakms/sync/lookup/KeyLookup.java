@@ -8,15 +8,15 @@ import io.novakms.quorum.Majority;
 import io.novakms.quorum.Members;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
-import io.novakms.sync.legacy.Coverage;
+import io.novakms.sync.legacy.LegacyHoldings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * A key that has no value here, and what other members say of it. Not thread-safe: {@link
@@ -25,10 +25,9 @@ import java.util.stream.Collectors;
 final class KeyLookup {
   private final VerifiedSecret secret;
   private final RecordKey recordKey;
+  private final LegacyHoldings legacy;
   private final Map<Wallet, IncarnationView> caughtUp = new HashMap<>();
-  private final Map<Wallet, Coverage> covered = new HashMap<>();
   private final Set<Wallet> awaited = new HashSet<>();
-  private final Set<Wallet> unseen = new HashSet<>();
   private final CompletableFuture<Answer> result = new CompletableFuture<>();
   private volatile boolean isClaimed;
 
@@ -42,9 +41,10 @@ final class KeyLookup {
     static final Answer UNDECIDED = new Answer(false, Optional.empty());
   }
 
-  KeyLookup(VerifiedSecret secret, RecordKey recordKey) {
+  KeyLookup(VerifiedSecret secret, RecordKey recordKey, LegacyHoldings legacy) {
     this.secret = secret;
     this.recordKey = recordKey;
+    this.legacy = legacy;
   }
 
   VerifiedSecret secret() {
@@ -69,17 +69,7 @@ final class KeyLookup {
     awaited.add(member);
   }
 
-  /** Nothing is absent before it is known what {@code member} is, or that it does not answer. */
-  void awaitSight(Wallet member) {
-    unseen.add(member);
-  }
-
-  /** That is known now. */
-  void seen(Wallet member) {
-    unseen.remove(member);
-  }
-
-  /** The member that {@code view} this holds nothing but what is merged here by now. */
+  /** The member of {@code view} holds nothing but what is merged here by now. */
   void addAbsence(IncarnationView view) {
     caughtUp.put(view.member(), view);
     awaited.remove(view.member());
@@ -88,12 +78,6 @@ final class KeyLookup {
   /** {@code member} has not caught up, or gave no answer of use. */
   void addFailure(Wallet member) {
     caughtUp.remove(member);
-    awaited.remove(member);
-  }
-
-  /** How far what {@code member}, a legacy one, holds is merged here by now. */
-  void covered(Wallet member, Coverage coverage) {
-    covered.put(member, coverage);
     awaited.remove(member);
   }
 
@@ -113,41 +97,26 @@ final class KeyLookup {
     caughtUp.keySet().retainAll(members.map(Members::askable).orElse(Set.of()));
     if (held.isPresent()) {
       result.complete(new Answer(true, held));
-    } else if (!unseen.isEmpty()) {
+    } else if (legacy.isProbing()) {
       // A legacy member may hold it, and say so nowhere else.
       return;
     } else if (members.filter(known -> isAbsent(self, known, isLost)).isPresent()) {
       result.complete(new Answer(true, Optional.empty()));
-    } else if (awaited.isEmpty()) {
+    } else if (awaited.isEmpty() && !legacy.isPulling()) {
       result.complete(Answer.UNDECIDED);
     }
   }
 
   private boolean isAbsent(
       Optional<IncarnationView> self, Members members, Predicate<Wallet> isLost) {
-    Set<Wallet> merged =
-        members.legacy().stream()
-            .filter(member -> isLost.test(member) || isMerged(member))
-            .collect(Collectors.toSet());
-    // What a member is known to hold, and could not be taken, may be the value. One that does not
-    // answer counts as any member that does not.
-    boolean hasAnswered =
-        members.legacy().stream()
-            .filter(member -> !merged.contains(member))
-            .allMatch(member -> covered.get(member) == Coverage.SILENT);
-    return hasAnswered
+    OptionalInt confirming = legacy.confirming(members, isLost);
+    return confirming.isPresent()
         && CrashConsistentQuorum.isAbsent(
             self,
             caughtUp.values(),
             members.majority(),
-            merged.size(),
+            confirming.getAsInt(),
             new Majority(members.all().size() + 1));
-  }
-
-  /** Whether all that {@code legacy} holds of the app is here. */
-  private boolean isMerged(Wallet legacy) {
-    Coverage known = covered.get(legacy);
-    return known != null && known.isComplete(recordKey.app());
   }
 
   /** How it ends; fails where the cluster has another secret by now. */
@@ -158,17 +127,11 @@ final class KeyLookup {
   /** What is known, in words. */
   String words(boolean isCaughtUp, Optional<Members> members) {
     int known = caughtUp.size() + (isCaughtUp ? 1 : 0);
-    long unanswered =
-        members.map(Members::legacy).orElse(Set.of()).stream()
-            .filter(member -> !isMerged(member))
-            .count();
     return "nothing is found here, and whether there is a value is not known: "
         + members
             .map(Members::majority)
             .map(all -> known + " of " + all.members() + " members confirm it, of " + all.size())
             .orElse("the members are not known yet")
-        + (unanswered == 0
-            ? ""
-            : "; " + unanswered + " of the legacy members may hold more than is here");
+        + members.map(legacy::words).orElse("");
   }
 }

@@ -168,8 +168,8 @@ public final class Repair {
   }
 
   /**
-   * Up to where in the feed every member has everything, as far as comparisons tell; nodes of other
-   * kinds don't count, as they are pushed everything.
+   * Up to where in the feed every member has everything, as far as comparisons tell; legacy members
+   * don't count, as they are pushed everything.
    */
   private long comparedTo(PeerSet members) {
     if (!members.unknown().isEmpty()) {

@@ -47,6 +47,7 @@ class LookupWaitTest {
         new AbsentReads(
             a.context(new Steps()),
             a.store,
+            a.graph.peers()::current,
             a.graph.replication().legacy,
             a.graph.replication().intake,
             TIMEOUT,

@@ -7,10 +7,12 @@ import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.legacy.LegacyHoldings;
 import io.novakms.sync.lookup.KeyLookup.Answer;
 import io.novakms.testing.ManualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -81,7 +83,7 @@ class PeerLookupsTest {
   @Test
   void aRequestIsUnderOneSecret() {
     KeyLookup one = added("a");
-    KeyLookup other = new KeyLookup(TestSecrets.verified(2), one.recordKey());
+    KeyLookup other = new KeyLookup(TestSecrets.verified(2), one.recordKey(), noLegacyMembers());
     lookups.add(other);
     KeyLookup like = added("b");
 
@@ -139,6 +141,10 @@ class PeerLookupsTest {
   }
 
   private static KeyLookup question(String key) {
-    return new KeyLookup(SECRET, new RecordKey(AppId.of(7), key));
+    return new KeyLookup(SECRET, new RecordKey(AppId.of(7), key), noLegacyMembers());
+  }
+
+  private static LegacyHoldings noLegacyMembers() {
+    return new LegacyHoldings(AppId.of(7), List.of(), Set.of());
   }
 }
