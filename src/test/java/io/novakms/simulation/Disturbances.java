@@ -427,11 +427,13 @@ final class Disturbances {
 
   /**
    * All machines are replaced at once. What was answered is in their journals; the secret comes
-   * from the machine's own store, in the place of custodians.
+   * from the machine's own store, in the place of custodians. Not while the chain has no hash:
+   * nodes then wait for an operator, and are right to.
    */
   private void loseEnclaves() {
     List<Machine> all = cluster.machines();
-    if (all.stream().allMatch(one -> one.keepsJournal() && isMember(one))) {
+    if (chain.nextHash().isPresent()
+        && all.stream().allMatch(one -> one.keepsJournal() && isMember(one))) {
       faults.count(Faults.Kind.ENCLAVES_LOST);
       cluster.trace("all enclaves are lost");
       List<Machine> running = all.stream().filter(Machine::isRunning).toList();
