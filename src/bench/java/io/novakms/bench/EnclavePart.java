@@ -31,6 +31,11 @@ final class EnclavePart implements Part {
   private static final double COLD_TIMES = 2;
   private static final double LONGEST_MILLIS = 30;
 
+  private static final String FORMER = ", former release";
+
+  /** What {@code JAVA_QUICK_START} of the enclave's image stands for. */
+  private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
+
   /** What the native node takes of the processors against the release ee606d3. */
   private static final Map<String, Double> NATIVE =
       Map.of("derive", 0.57, "put", 0.63, "get", 0.48);
@@ -70,15 +75,16 @@ final class EnclavePart implements Part {
 
   @Override
   public void measure(Settings settings, Report report) {
+    Path present = Path.of(System.getProperty("kms.war", "target/nova-kms.war"));
     List<FrontedNode> nodes = new ArrayList<>();
     try {
       for (Kind kind : Kind.values()) {
         if (kind.title().matches(settings.servers())) {
-          nodes.add(start(kind, "", Optional.empty(), settings));
-          settings
-              .former()
-              .ifPresent(
-                  war -> nodes.add(start(kind, ", former release", Optional.of(war), settings)));
+          nodes.add(start(kind, "", present, "", settings));
+          if (kind == Kind.PAYARA_MICRO) {
+            nodes.add(start(kind, ", quick start", present, QUICK_START, settings));
+          }
+          settings.former().ifPresent(war -> nodes.add(start(kind, FORMER, war, "", settings)));
         }
       }
       warm(nodes, settings, report);
@@ -92,13 +98,13 @@ final class EnclavePart implements Part {
     }
   }
 
-  private static FrontedNode start(Kind kind, String what, Optional<Path> war, Settings settings) {
+  private static FrontedNode start(
+      Kind kind, String what, Path war, String java, Settings settings) {
     String title = kind.title() + what;
     Map<String, String> options =
-        Map.of("KMS_WARM_UP_SECONDS", "10", "_JAVA_OPTIONS", settings.nodeOptions());
-    Path file = war.orElse(Path.of(System.getProperty("kms.war", "target/nova-kms.war")));
+        Map.of("KMS_WARM_UP_SECONDS", "10", "_JAVA_OPTIONS", settings.nodeOptions() + " " + java);
     String directory = "bench-enclave-" + title.toLowerCase().replaceAll("\\W+", "-");
-    MeasuredServer server = MeasuredServer.start(kind, directory, file, options);
+    MeasuredServer server = MeasuredServer.start(kind, directory, war, options);
     return new FrontedNode(title, server, server.callers(settings.threads()));
   }
 
@@ -145,12 +151,21 @@ final class EnclavePart implements Part {
       add(report, what, cpu[i] - compiler[i], "µs");
       add(report, what + ", of it kernel", kernel[i], "µs");
       add(report, what + ", beside it compilers", compiler[i], "µs");
-      if (settings.former().isPresent() && i % 2 == 1) {
-        double ratio = (cpu[i - 1] - compiler[i - 1]) / (cpu[i] - compiler[i]);
-        String title = nodes.get(i - 1).title() + ": " + request + " against former";
+      if (settings.former().isPresent() && !isFormer(nodes.get(i))) {
+        int former = i;
+        while (!isFormer(nodes.get(former))) {
+          former++;
+        }
+        double ratio = (cpu[i] - compiler[i]) / (cpu[former] - compiler[former]);
+        String title = nodes.get(i).title() + ": " + request + " against former";
         report.add(Target.below(title, NATIVE.get(request), ratio, "times"));
       }
     }
+  }
+
+  /** That of a server follows the others on it. */
+  private static boolean isFormer(FrontedNode node) {
+    return node.title().endsWith(FORMER);
   }
 
   private void restart(FrontedNode node, Settings settings, Report report) {
