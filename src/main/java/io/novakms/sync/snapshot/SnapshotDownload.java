@@ -54,7 +54,7 @@ public final class SnapshotDownload {
   private MemoryState memory;
 
   /** How a download ends. */
-  enum How {
+  enum Outcome {
     /** All of it came. */
     COMPLETE,
     /** The time was over between two requests. */
@@ -72,11 +72,11 @@ public final class SnapshotDownload {
   /**
    * An end.
    *
-   * @param how which
+   * @param outcome which
    * @param detail the same in words for an operator
    * @param lastWait how long the last request could take
    */
-  record End(How how, String detail, Duration lastWait) {}
+  record End(Outcome outcome, String detail, Duration lastWait) {}
 
   /**
    * A download that has not begun.
@@ -124,7 +124,7 @@ public final class SnapshotDownload {
     while (!last) {
       Duration left = Duration.ofNanos(end - context.ticker().nanos());
       if (left.isNegative() || left.isZero()) {
-        return new End(How.OUT_OF_TIME, "the time was over before all of it had come", time);
+        return new End(Outcome.OUT_OF_TIME, "the time was over before all of it had come", time);
       }
       time = left.compareTo(context.requestTime()) < 0 ? left : context.requestTime();
       try {
@@ -134,18 +134,20 @@ public final class SnapshotDownload {
       } catch (ExecutionException e) {
         return failed(PushFailure.of(e.getCause()), time);
       } catch (NotAcknowledgedException e) {
-        return new End(How.FAILED_FOR_GOOD, e.getMessage(), time);
+        return new End(Outcome.FAILED_FOR_GOOD, e.getMessage(), time);
       }
       if (total.withoutRoom() > 0) {
         return new End(
-            How.TOO_LARGE, "this node has no room for it: raise KMS_MAX_STORE_BYTES", time);
+            Outcome.TOO_LARGE, "this node has no room for it: raise KMS_MAX_STORE_BYTES", time);
       }
       if (total.ofUnknownApps() > 0) {
         return new End(
-            How.FAILED, "the registry did not say whether it has the apps of its records", time);
+            Outcome.FAILED,
+            "the registry did not say whether it has the apps of its records",
+            time);
       }
     }
-    return new End(How.COMPLETE, "all of it came", time);
+    return new End(Outcome.COMPLETE, "all of it came", time);
   }
 
   /** What became of all records so far. */
@@ -166,14 +168,14 @@ public final class SnapshotDownload {
   private static End failed(PushFailure failure, Duration time) {
     return switch (failure.kind()) {
       case TIMED_OUT -> late(time);
-      case TOO_LARGE -> new End(How.TOO_LARGE, failure.detail(), time);
-      case NOT_TAKEN -> new End(How.FAILED_FOR_GOOD, failure.detail(), time);
-      default -> new End(How.FAILED, failure.detail(), time);
+      case TOO_LARGE -> new End(Outcome.TOO_LARGE, failure.detail(), time);
+      case NOT_TAKEN -> new End(Outcome.FAILED_FOR_GOOD, failure.detail(), time);
+      default -> new End(Outcome.FAILED, failure.detail(), time);
     };
   }
 
   private static End late(Duration time) {
-    return new End(How.LATE, "no answer in time", time);
+    return new End(Outcome.LATE, "no answer in time", time);
   }
 
   private JsonNode ask(VerifiedSecret secret, Duration time)

@@ -10,7 +10,7 @@ import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.MergeStats;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
-import io.novakms.sync.snapshot.SnapshotDownload.How;
+import io.novakms.sync.snapshot.SnapshotDownload.Outcome;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -78,14 +78,14 @@ public final class SnapshotOnDemand {
             Optional.ofNullable(cursors.remove(peer.wallet())));
     SnapshotDownload.End ended = download.run(secret, end);
     boolean goesOn =
-        switch (ended.how()) {
+        switch (ended.outcome()) {
           case COMPLETE, TOO_LARGE, FAILED_FOR_GOOD -> false;
           case OUT_OF_TIME, LATE, FAILED -> true;
         };
     if (goesOn) {
       download.cursor().ifPresent(cursor -> cursors.put(peer.wallet(), cursor));
     }
-    boolean complete = ended.how() == How.COMPLETE;
+    boolean complete = ended.outcome() == Outcome.COMPLETE;
     MergeStats total = download.total();
     return new PullReport(
         complete, ended.detail(), total.total(), total.merged(), total.rejected());

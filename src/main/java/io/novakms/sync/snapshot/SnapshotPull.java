@@ -280,7 +280,7 @@ public final class SnapshotPull {
     } finally {
       download.cursor().ifPresent(cursor -> sources.goOnAt(peer, cursor));
     }
-    if (ended.how() == SnapshotDownload.How.COMPLETE) {
+    if (ended.outcome() == SnapshotDownload.Outcome.COMPLETE) {
       return true;
     }
     sources.ended(peer, ended, inTime, min(context.requestTime(), attemptTime.dividedBy(2)));

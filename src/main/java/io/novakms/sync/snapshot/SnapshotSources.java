@@ -94,12 +94,12 @@ final class SnapshotSources {
     Wallet wallet = peer.wallet();
     tooLarge.remove(wallet);
     boolean mayGoOn =
-        switch (end.how()) {
+        switch (end.outcome()) {
           case OUT_OF_TIME -> !inTime || isCutShortOnly(wallet);
           case LATE -> end.lastWait().compareTo(enough) < 0 && isCutShortOnly(wallet);
           default -> false;
         };
-    switch (end.how()) {
+    switch (end.outcome()) {
       case TOO_LARGE -> {
         cursors.remove(wallet);
         tooLarge.put(wallet, peer.url() + " (" + wallet + ": " + end.detail() + ")");

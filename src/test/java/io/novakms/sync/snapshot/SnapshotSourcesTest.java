@@ -7,7 +7,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.snapshot.SnapshotDownload.End;
-import io.novakms.sync.snapshot.SnapshotDownload.How;
+import io.novakms.sync.snapshot.SnapshotDownload.Outcome;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,28 +27,28 @@ class SnapshotSourcesTest {
     sources.goOnAt(other, "here");
     assertThat(untried()).containsExactly(other, one);
     sources.goOnAt(one, "there");
-    sources.ended(other, end(How.FAILED), true, ENOUGH);
+    sources.ended(other, end(Outcome.FAILED), true, ENOUGH);
 
     assertThat(untried()).containsExactly(one);
     assertThat(sources.cursor(other)).as("a fault that ends").contains("here");
-    sources.ended(one, end(How.FAILED_FOR_GOOD), true, ENOUGH);
+    sources.ended(one, end(Outcome.FAILED_FOR_GOOD), true, ENOUGH);
     assertThat(sources.cursor(one)).isEmpty();
   }
 
   @Test
   void aDownloadThatIsCutShortGoesOnTenTimesAtMost() {
     for (int times = 1; times < 10; times++) {
-      sources.ended(one, end(How.OUT_OF_TIME), true, ENOUGH);
+      sources.ended(one, end(Outcome.OUT_OF_TIME), true, ENOUGH);
       assertThat(untried()).contains(one);
     }
-    sources.ended(one, end(How.OUT_OF_TIME), true, ENOUGH);
+    sources.ended(one, end(Outcome.OUT_OF_TIME), true, ENOUGH);
     assertThat(untried()).containsExactly(other);
   }
 
   @Test
   void aDownloadThatBeganTooLateCountsForNothing() {
     for (int times = 0; times < 20; times++) {
-      sources.ended(one, end(How.OUT_OF_TIME), false, ENOUGH);
+      sources.ended(one, end(Outcome.OUT_OF_TIME), false, ENOUGH);
     }
 
     assertThat(untried()).contains(one);
@@ -56,9 +56,9 @@ class SnapshotSourcesTest {
 
   @Test
   void anAnswerThatWasWaitedForLongEnoughIsAFault() {
-    sources.ended(one, new End(How.LATE, "late", ENOUGH.minusNanos(1)), true, ENOUGH);
+    sources.ended(one, new End(Outcome.LATE, "late", ENOUGH.minusNanos(1)), true, ENOUGH);
     assertThat(untried()).contains(one);
-    sources.ended(one, new End(How.LATE, "late", ENOUGH), true, ENOUGH);
+    sources.ended(one, new End(Outcome.LATE, "late", ENOUGH), true, ENOUGH);
     assertThat(untried()).containsExactly(other);
   }
 
@@ -97,14 +97,14 @@ class SnapshotSourcesTest {
   @Test
   void aSnapshotThatIsTooLargeIsToldWhenAllWereTriedAndThenUntilItIsNoMore() {
     sources.goOnAt(one, "here");
-    sources.ended(one, end(How.TOO_LARGE), true, ENOUGH);
+    sources.ended(one, end(Outcome.TOO_LARGE), true, ENOUGH);
     assertThat(sources.cursor(one)).isEmpty();
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.AWAITING_SNAPSHOT);
     sources.failed(other, "down");
 
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.SNAPSHOT_TOO_LARGE);
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.SNAPSHOT_TOO_LARGE);
-    sources.ended(one, end(How.FAILED), true, ENOUGH);
+    sources.ended(one, end(Outcome.FAILED), true, ENOUGH);
     assertThat(sources.endOfAttempt(peers).reason()).isEqualTo(Reason.AWAITING_SNAPSHOT);
   }
 
@@ -122,7 +122,7 @@ class SnapshotSourcesTest {
     return sources.untried(peers, cluster.get(0).wallet);
   }
 
-  private static End end(How how) {
-    return new End(how, "it ended", Duration.ZERO);
+  private static End end(Outcome outcome) {
+    return new End(outcome, "it ended", Duration.ZERO);
   }
 }
