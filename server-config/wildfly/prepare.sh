@@ -65,7 +65,7 @@ until grep -q 'WFLYSRV002[56]' "$work/output"; do
 done
 kill "$server" 2> /dev/null || true
 wait "$server" || true
-grep -q 'WFLYSRV0010.*nova-kms' "$work/output" && [ -s "$archive.part" ] || {
+grep WFLYSRV0010 "$work/output" | grep -qF "\"$(basename "$war")\"" && [ -s "$archive.part" ] || {
   cat "$work/output" >&2
   fail "the application did not start, or Java left no archive of classes, see above"
 }
