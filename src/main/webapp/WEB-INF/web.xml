@@ -19,6 +19,11 @@
     <param-name>org.jboss.weld.context.mapping</param-name>
     <param-value>none</param-value>
   </context-param>
+  <!-- Nor guard them: it would warn twice of each request that ends on another thread than it began. -->
+  <context-param>
+    <param-name>org.jboss.weld.context.ignore.guard</param-name>
+    <param-value>false</param-value>
+  </context-param>
 
   <!-- Around everything else: a request holds no thread while its client is waited for. A second
        dispatch comes where the body was. -->
