@@ -12,6 +12,10 @@ import io.novakms.devnet.AppClient;
 import io.novakms.devnet.Devnet;
 import io.novakms.devnet.DevnetNode;
 import io.novakms.devnet.NodePlan;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -21,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +40,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class OneWinsIT {
   private static final int WRITERS = 100;
+  private static final int WRITERS_OF_AN_APP = 32;
   private static final int RACES = Integer.getInteger("kms.races", 1_000);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -70,6 +76,41 @@ class OneWinsIT {
     awaitServing(nodes);
     awaitConditions();
     race(() -> {});
+  }
+
+  /** More claims than a member takes of a peer at once. */
+  @Test
+  void writersOfKeysOfTheirOwnCauseNoRefusalAndNoWarning() {
+    List<Integer> before = nodes.stream().map(node -> log(node).length()).toList();
+
+    IntStream.range(0, WRITERS_OF_AN_APP)
+        .mapToObj(writer -> CompletableFuture.runAsync(() -> createOwnKeys(writer), THREADS))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    for (int i = 0; i < nodes.size(); i++) {
+      assertThat(log(nodes.get(i)).substring(before.get(i)).lines())
+          .noneMatch(line -> line.contains("service_unavailable") || line.contains("WELD-"));
+    }
+  }
+
+  private static void createOwnKeys(int writer) {
+    for (int i = 0; i < 10; i++) {
+      ObjectNode body = JsonNodeFactory.instance.objectNode().put("key", "own/" + writer + "/" + i);
+      body.put("value", "").put("if_absent", true).put("id", "once");
+      await()
+          .pollDelay(Duration.ZERO)
+          .atMost(Clusters.DEADLINE)
+          .until(() -> write(clients.get(0), "", body), told -> told.filter(Told::won).isPresent());
+    }
+  }
+
+  private static String log(DevnetNode node) {
+    try {
+      return Files.readString(node.log(), StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test

@@ -95,8 +95,8 @@ public class MemoryBudget {
     /** Only memory limits them, since a stranger could have all places. */
     OF_SHARED_ADDRESS(Integer.MAX_VALUE, true),
     OF_APP(32, false),
-    /** A node has a push, a pull and a request for the secret under way at most. */
-    OF_MEMBER(4, false);
+    /** A node has eight claims under way at most, and one request of each other kind. */
+    OF_MEMBER(16, false);
 
     private final int requests;
 

@@ -24,9 +24,11 @@ import io.novakms.sync.claim.Operation.Round;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -52,6 +54,7 @@ final class ClaimNetwork implements Operation.Network {
   private final Clock clock;
   private final RandomGenerator random;
   private final LongAdder rounds = new LongAdder();
+  private final Map<Wallet, ClaimLane> lanes = new ConcurrentHashMap<>();
 
   /**
    * A network of the members.
@@ -135,11 +138,12 @@ final class ClaimNetwork implements Operation.Network {
         new ClaimRequest(
             incarnations.own(), operation.recordKey(), ballot, proposal.map(Proposal::toData));
     PeerSet now = peers.get();
+    lanes.keySet().removeIf(wallet -> now.peer(wallet).isEmpty());
     if (!now.isAlone()) {
       ObjectNode body = request.toJson();
       now.peers().stream()
           .filter(peer -> members.contains(peer.wallet()))
-          .forEach(peer -> send(operation, round, peer, body));
+          .forEach(peer -> submit(operation, round, peer, body));
       now.unknown().keySet().forEach(wallet -> operation.failed(round, wallet));
       context.scheduler().after(timeout.dividedBy(ROUNDS), () -> operation.expired(round));
     }
@@ -154,8 +158,19 @@ final class ClaimNetwork implements Operation.Network {
     }
   }
 
-  private void send(Operation operation, Round round, Peer peer, ObjectNode body) {
-    call(operation.secret(), peer, body)
+  private void submit(Operation operation, Round round, Peer peer, ObjectNode body) {
+    ClaimLane lane = lanes.computeIfAbsent(peer.wallet(), none -> new ClaimLane());
+    lane.submit(
+        new ClaimLane.Request(
+            operation.recordKey().app(),
+            round,
+            operation.result()::isDone,
+            () ->
+                send(operation, round, peer, body).whenComplete((done, failure) -> lane.ended())));
+  }
+
+  private CompletableFuture<?> send(Operation operation, Round round, Peer peer, ObjectNode body) {
+    return call(operation.secret(), peer, body)
         .whenCompleteAsync(
             (reported, failure) -> {
               try {

@@ -97,7 +97,7 @@ class MemoryBudgetTest {
         },
         RateLimitedException.class);
     assertLimit(
-        4,
+        16,
         any -> {
           Reservation request = client(large, 1, true);
           request.ofMember(Members.wallet(1));
