@@ -293,7 +293,8 @@ class SyncRouteTest extends ServedNode {
 
   @Test
   void peerWithManyRequestsUnderWayHasToWaitForThem() throws Exception {
-    CountDownLatch under = new CountDownLatch(4);
+    int share = 16;
+    CountDownLatch under = new CountDownLatch(share);
     CountDownLatch end = new CountDownLatch(1);
     node.world.held =
         () -> {
@@ -301,10 +302,10 @@ class SyncRouteTest extends ServedNode {
           await(end);
         };
     ObjectNode hold = JsonNodeFactory.instance.objectNode().put("type", "hold");
-    ExecutorService pool = Executors.newFixedThreadPool(4);
+    ExecutorService pool = Executors.newFixedThreadPool(share);
     try {
       List<Future<Answer>> waiting = new ArrayList<>();
-      for (int i = 0; i < 4; i++) {
+      for (int i = 0; i < share; i++) {
         Map<String, String> proof = peer.proof(nonce());
         ObjectNode envelope = peer.seal(hold);
         waiting.add(pool.submit(() -> sync(proof, envelope)));
@@ -328,7 +329,7 @@ class SyncRouteTest extends ServedNode {
 
   private static void await(CountDownLatch latch) {
     try {
-      assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(latch.await(30, TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
