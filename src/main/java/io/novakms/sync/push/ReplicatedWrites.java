@@ -160,14 +160,15 @@ public final class ReplicatedWrites {
     }
   }
 
-  /** Goes on with a write that met a promise. */
+  /** Goes on with a write that met a promise. Once it is decided, {@link #hold} counts its end. */
   private Replicated settled(AppId app, DataRecord record, WriteConcern concern, long begun) {
     try {
       ClaimedKeys.Settled settled = claimed.orElseThrow().settle(app, record, concern);
-      waiting.answered();
-      listener.replicated(Duration.ofNanos(ticker.nanos() - begun));
       return new Replicated(settled.record(), settled.replicas());
     } catch (KmsException e) {
+      if (e.code().equals(NOT_REPLICATED)) {
+        throw e;
+      }
       count(Duration.ofNanos(ticker.nanos() - begun));
       throw refused(e.getMessage());
     }
