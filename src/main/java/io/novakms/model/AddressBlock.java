@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * @param prefix how many leading bits the addresses share: 0 to 32 for IPv4, 0 to 128 for IPv6
  */
 public record AddressBlock(InetAddress network, int prefix) {
-  private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+  // The JDK would look up what begins with a dot as a name.
+  private static final Pattern IPV6 = Pattern.compile("(?!\\.)[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
   private static final Pattern PREFIX = Pattern.compile("0|[1-9][0-9]{0,2}");
   private static final int LONGEST_LITERAL = 45;
 
