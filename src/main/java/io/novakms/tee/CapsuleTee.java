@@ -162,7 +162,7 @@ public final class CapsuleTee implements Tee {
                 + CapsuleClient.quoted(plaintext)
                 + (",\"client_public_key\":\"" + receiver.hex() + "\"}"),
             2L * length + CapsuleClient.SMALL_ANSWER_BYTES);
-    // EncryptedPayload under another key, the receiver would take it for a forgery.
+    // Sealed under another key, the receiver would take it for a forgery.
     TeePublicKey sender =
         answer.read("enclave_public_key", hex -> TeePublicKey.parse(hex, publicKey()));
     answer.check("enclave_public_key", sender, publicKey()::equals);
