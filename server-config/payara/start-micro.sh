@@ -96,6 +96,8 @@ set -- -Xms109m -XX:NewSize=45m "$@"
 set -- "-Dkms.https.port=${HTTPS_PORT:-0}" "$@"
 # The server's services start one after the other: side by side they may trip over each other, and end it.
 set -- -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS "$@"
+directives=$(dirname "$0")/micro-compiler.directives
+[ ! -r "$directives" ] || set -- -XX:+UnlockDiagnosticVMOptions "-XX:CompilerDirectivesFile=$directives" "$@"
 if [ -n "$trims" ] || runs_with "$trim"; then set -- "$trim" "$@"; fi
 # The collector that takes the least memory.
 case " $* " in

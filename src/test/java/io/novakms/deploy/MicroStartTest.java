@@ -100,6 +100,14 @@ class MicroStartTest {
   }
 
   @Test
+  void javaUnderstandsWhatItIsNotToOptimize() throws Exception {
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("JMX_PORT", "0");
+
+    assertThat(started("-version")).anyMatch(line -> line.contains("1 compiler directives added"));
+  }
+
+  @Test
   void collectorOfTheOperatorWins() throws Exception {
     assertThat(started("-XX:+UseG1GC", "-jar", "micro.jar")).doesNotContain("-XX:+UseSerialGC");
     assertThat(started("-jar", "micro.jar")).contains("-XX:+UseSerialGC");
