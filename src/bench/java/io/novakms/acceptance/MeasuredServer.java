@@ -1,5 +1,7 @@
 package io.novakms.acceptance;
 
+import static org.awaitility.Awaitility.await;
+
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.devnet.AppClient;
@@ -8,7 +10,9 @@ import io.novakms.devnet.AppKeys;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.NodeContact;
 import io.novakms.model.AppId;
+import io.novakms.registry.InstanceStatus;
 import io.novakms.testing.TestCaller;
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -18,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +47,7 @@ public final class MeasuredServer implements AutoCloseable {
           "REGISTRY_CACHE_TTL_SECONDS", "60");
 
   private final SingleNode node;
+  private final BigInteger instance;
 
   /** Which server. */
   public enum Kind {
@@ -64,8 +70,9 @@ public final class MeasuredServer implements AutoCloseable {
     }
   }
 
-  private MeasuredServer(SingleNode node) {
+  private MeasuredServer(SingleNode node, BigInteger instance) {
     this.node = node;
+    this.instance = instance;
   }
 
   /**
@@ -88,9 +95,9 @@ public final class MeasuredServer implements AutoCloseable {
             name, Jdks.ofThisTest(), plan -> kind.driver.apply(with(war, plan)), settings);
     try {
       node.server().start();
-      node.register();
+      BigInteger instance = node.register();
       node.awaitServing();
-      return new MeasuredServer(node);
+      return new MeasuredServer(node, instance);
     } catch (RuntimeException | Error e) {
       node.close();
       throw e;
@@ -151,6 +158,27 @@ public final class MeasuredServer implements AutoCloseable {
     node.server().stop();
     long start = System.nanoTime();
     node.server().start();
+    node.awaitServing();
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  /**
+   * Starts it again as a new enclave starts: the registry admits it later, here once its warm-up
+   * has ended.
+   *
+   * @return how long it took from the start of its process to the first 200
+   */
+  public Duration restartUnregistered() {
+    node.server().stop();
+    chain().setInstanceStatus(instance, InstanceStatus.STOPPED);
+    Supplier<String> logged = node.server().logFromNow();
+    long start = System.nanoTime();
+    node.server().start();
+    await()
+        .atMost(SingleNode.SOON)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> logged.get().contains("requests of its own in"));
+    chain().setInstanceStatus(instance, InstanceStatus.ACTIVE);
     node.awaitServing();
     return Duration.ofNanos(System.nanoTime() - start);
   }

@@ -172,18 +172,24 @@ final class EnclavePart implements Part {
     double warm = node.run(MIXED, 1, LONG, 3 * FIRST).millis(50);
     add(report, node.title() + ": median of one client, warm", warm, "ms");
     for (int run = 1; run <= settings.measurements(); run++) {
-      String title = node.title() + ", start " + run + ": ";
-      Cold cold = node.restart(MIXED, FIRST);
-      double[] millis =
-          Arrays.stream(cold.nanos()).sorted().mapToDouble(one -> one / 1e6).toArray();
-      double median = millis[FIRST / 2];
-      add(report, title + "to the first 200", cold.opened().toMillis() / 1e3, "s");
-      add(report, title + "CPU until then", cold.cpu().toMillis() / 1e3, "s");
-      add(report, title + "the very first", cold.nanos()[0] / 1e6, "ms");
-      add(report, title + "median of the first " + FIRST, median, "ms");
-      report.add(Target.below(title + "median against warm", COLD_TIMES, median / warm, "times"));
-      report.add(Target.below(title + "the longest", LONGEST_MILLIS, millis[FIRST - 1], "ms"));
+      Cold ready = node.restart(MeasuredServer::restart, MIXED, FIRST);
+      add(report, node.title() + ", start " + run + ": ", ready, warm);
+      if (!isFormer(node)) {
+        Cold waited = node.restart(MeasuredServer::restartUnregistered, MIXED, FIRST);
+        add(report, node.title() + ", new instance " + run + ": ", waited, warm);
+      }
     }
+  }
+
+  private void add(Report report, String title, Cold cold, double warm) {
+    double[] millis = Arrays.stream(cold.nanos()).sorted().mapToDouble(one -> one / 1e6).toArray();
+    double median = millis[FIRST / 2];
+    add(report, title + "to the first 200", cold.opened().toMillis() / 1e3, "s");
+    add(report, title + "CPU until then", cold.cpu().toMillis() / 1e3, "s");
+    add(report, title + "the very first", cold.nanos()[0] / 1e6, "ms");
+    add(report, title + "median of the first " + FIRST, median, "ms");
+    report.add(Target.below(title + "median against warm", COLD_TIMES, median / warm, "times"));
+    report.add(Target.below(title + "the longest", LONGEST_MILLIS, millis[FIRST - 1], "ms"));
   }
 
   private void add(Report report, String what, double value, String unit) {

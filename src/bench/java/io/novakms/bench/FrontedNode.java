@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -40,8 +41,8 @@ record FrontedNode(String title, MeasuredServer server, List<TestCaller> callers
   record Cold(Duration opened, Duration cpu, long[] nanos) {}
 
   /** Starts it anew, and has one client send {@code count} requests as soon as it serves. */
-  Cold restart(Request request, int count) {
-    Duration opened = server.restart();
+  Cold restart(Function<MeasuredServer, Duration> how, Request request, int count) {
+    Duration opened = how.apply(server);
     Duration cpu = CpuTime.of(server.pid()).total();
     long[] nanos = new long[count];
     try (FrontClient client = client(0)) {

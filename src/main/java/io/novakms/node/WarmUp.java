@@ -5,40 +5,55 @@ import io.novakms.model.Reason;
 import io.novakms.model.Ticker;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 
 /**
  * Has the node answer requests of its own before it opens. Java loads and compiles what a request
  * needs when it is needed, so the first ones take many times as long as later ones: those are not
- * to be the apps'. Thread-safe.
+ * to be the apps'. It begins with the application, so a node that waits for its registration, the
+ * secret or a snapshot loses no time by it. Thread-safe.
  */
 public final class WarmUp {
+  /** A node that is ready waits for no more requests than these. */
+  static final int ENOUGH = 3_000;
+
+  /** One that is not ready goes on until these: Java has optimized their code by then. */
+  static final int PLENTY = 20_000;
+
+  /** How long it goes on at most. */
+  static final Duration WHILE_NOT_READY = Duration.ofMinutes(2);
+
   private final Duration most;
   private final Ticker ticker;
   private final Runnable whenOver;
 
   // Guarded by the lock of this object.
   private Practice practice;
-  private long begunAt;
-  private boolean isBegun;
+  private boolean isPractising;
+  private boolean isReady;
   private boolean isOver;
+  private long since;
+  private int answered;
 
-  /** Sends such requests. */
+  /** Sends such requests, on threads of its own. */
   public interface Practice {
     /**
-     * Sends requests on threads of its own.
+     * Sends requests as an app does.
      *
-     * @param goesOn whether there is time for another one
+     * @param goesOn whether to send another one, given how many were answered
      * @param whenOver is run once none is sent any more, or none can be
      */
-    void start(BooleanSupplier goesOn, Runnable whenOver);
+    void start(IntPredicate goesOn, Runnable whenOver);
+
+    /** Looks up a caller, as for the first request of an app. */
+    void askRegistry();
   }
 
   /**
    * A warm-up that has no {@link Practice} yet: the first tick may come before the server has made
    * one.
    *
-   * @param most how long it may keep the node closed; zero for not at all
+   * @param most how long it may keep a ready node closed; zero for no warm-up at all
    * @param whenOver has the gate opened
    */
   public WarmUp(Duration most, Ticker ticker, Runnable whenOver) {
@@ -48,43 +63,78 @@ public final class WarmUp {
     this.isOver = most.isZero();
   }
 
-  /** Has {@code practising} send the requests; at once where the node waits for them already. */
+  /** Has {@code practising} send the requests, from now on. */
   public void with(Practice practising) {
     synchronized (this) {
       practice = practising;
-      if (!isBegun || !goesOn()) {
+      if (!isReady) {
+        since = ticker.nanos();
+      }
+    }
+    begin();
+  }
+
+  /** What a node waits for that is ready otherwise. */
+  Optional<NotReady> missing() {
+    if (becomesReady()) {
+      // Again where requests failed before: the TEE may not have answered yet.
+      begin();
+    }
+    return isWanted()
+        ? Optional.of(
+            new NotReady(
+                Reason.WARMING_UP,
+                "this node answers requests of its own, to be quick for the first app"))
+        : Optional.empty();
+  }
+
+  private synchronized boolean becomesReady() {
+    if (isReady) {
+      return false;
+    }
+    isReady = true;
+    since = ticker.nanos();
+    return true;
+  }
+
+  private void begin() {
+    Practice known;
+    boolean asks;
+    boolean starts;
+    synchronized (this) {
+      if (practice == null || isOver) {
         return;
       }
+      known = practice;
+      asks = isReady;
+      starts = !isPractising && isWanted();
+      isPractising |= starts;
     }
-    practising.start(this::goesOn, this::end);
-  }
-
-  /** What a node waits for that is ready otherwise; begins where it has not. */
-  Optional<NotReady> missing() {
-    Optional<Practice> known;
-    synchronized (this) {
-      if (isOver || isBegun) {
-        return goesOn() ? Optional.of(notReady()) : Optional.empty();
-      }
-      isBegun = true;
-      begunAt = ticker.nanos();
-      known = Optional.ofNullable(practice);
+    if (asks) {
+      known.askRegistry();
     }
-    known.ifPresent(practising -> practising.start(this::goesOn, this::end));
-    return Optional.of(notReady());
+    if (starts) {
+      known.start(this::goesOn, this::end);
+    }
   }
 
-  private static NotReady notReady() {
-    return new NotReady(
-        Reason.WARMING_UP, "this node answers requests of its own, to be quick for the first app");
+  private synchronized boolean goesOn(int requests) {
+    answered = requests;
+    return isWanted();
   }
 
-  private synchronized boolean goesOn() {
-    return !isOver && ticker.nanos() - begunAt < most.toNanos();
+  private synchronized boolean isWanted() {
+    return !isOver
+        && answered < (isReady ? ENOUGH : PLENTY)
+        && ticker.nanos() - since < (isReady ? most : WHILE_NOT_READY).toNanos();
   }
 
   private void end() {
     synchronized (this) {
+      isPractising = false;
+      if (!isReady) {
+        return;
+      }
       isOver = true;
     }
     whenOver.run();

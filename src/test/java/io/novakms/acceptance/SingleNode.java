@@ -29,6 +29,7 @@ import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -303,9 +304,9 @@ public final class SingleNode implements AutoCloseable {
     return get(server.healthUrl(check)).map(HttpResponse::statusCode).orElse(0);
   }
 
-  /** Registers the node, as its operator would. */
-  public void register() {
-    chain()
+  /** Registers the node, as its operator would; returns the number of its instance. */
+  public BigInteger register() {
+    return chain()
         .registerInstance(
             chain().kmsAppId(),
             DevChain.FIRST_VERSION,

@@ -21,36 +21,49 @@ class WarmStartIT {
           "MASTER_SECRET_HEX", "17".repeat(MasterSecret.BYTES));
 
   @Test
-  void nodeOnPayaraHasAnsweredRequestsOfItsOwnWhenItOpens() {
-    warmsUp("warm-payara", PayaraMicro::prepared, 1);
+  void nodeWarmsUpWhileItWaitsForItsRegistration() {
+    try (SingleNode node =
+        SingleNode.prepare("warm-payara", Jdks.ofThisTest(), PayaraMicro::prepared, SETTINGS)) {
+      Supplier<String> logged = node.server().logFromNow();
+      node.server().start();
+      node.awaitClosed("not_registered");
+      await().atMost(SingleNode.SOON).until(() -> logged.get().contains("warms up"));
+      node.register();
+      node.awaitServing();
+
+      awaitEndOfWarmUp(logged);
+    }
   }
 
   @Test
   @Tag("long")
-  void soHasOneThatRestartsOnEitherServer() {
-    warmsUp("warm-payara-again", PayaraMicro::prepared, 2);
-    warmsUp("warm-wildfly-again", WildFly::prepared, 2);
+  void nodeThatRestartsWarmsUpBeforeItOpensOnEitherServer() {
+    warmsUp("warm-payara-again", PayaraMicro::prepared);
+    warmsUp("warm-wildfly-again", WildFly::prepared);
   }
 
-  private static void warmsUp(
-      String name, Function<ServerPlan, ServerUnderTest> driver, int starts) {
+  private static void warmsUp(String name, Function<ServerPlan, ServerUnderTest> driver) {
     try (SingleNode node = SingleNode.prepare(name, Jdks.ofThisTest(), driver, SETTINGS)) {
       node.register();
-      for (int i = 0; i < starts; i++) {
+      for (int i = 0; i < 2; i++) {
         Supplier<String> logged = node.server().logFromNow();
         node.server().start();
         node.awaitServing();
 
         assertThat(logged.get()).containsSubsequence("warming_up", "gate open");
-        // Where the time runs out, the gate opens while the last of them are answered.
-        await()
-            .atMost(SingleNode.SOON)
-            .untilAsserted(
-                () ->
-                    assertThat(logged.get())
-                        .containsPattern("answered [1-9][\\d,]* requests of its own"));
+        awaitEndOfWarmUp(logged);
         node.server().stop();
       }
     }
+  }
+
+  /** Where the time runs out, the gate opens while the last requests are answered. */
+  private static void awaitEndOfWarmUp(Supplier<String> logged) {
+    await()
+        .atMost(SingleNode.SOON)
+        .untilAsserted(
+            () ->
+                assertThat(logged.get())
+                    .containsPattern("answered [1-9][\\d,]* requests of its own"));
   }
 }

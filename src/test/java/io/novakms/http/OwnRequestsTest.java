@@ -30,7 +30,7 @@ class OwnRequestsTest extends ServedApp {
     List<String> caches = cacheCounts();
     AuditLines log = new AuditLines();
     try {
-      server.own().start(() -> left.getAndDecrement() > 0, () -> over.complete(null));
+      server.own().start(answered -> left.getAndDecrement() > 0, () -> over.complete(null));
       over.get(30, TimeUnit.SECONDS);
 
       // One that fails would end them.
@@ -59,7 +59,8 @@ class OwnRequestsTest extends ServedApp {
     server
         .own()
         .start(
-            () -> statuses.add(other.get(DATA).answer().status()) && statuses.size() < 3, () -> {});
+            answered -> statuses.add(other.get(DATA).answer().status()) && statuses.size() < 3,
+            () -> {});
 
     assertThat(statuses).containsExactly(503, 503, 503);
   }

@@ -9,10 +9,10 @@ import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
-/** How long a node that is ready stays closed to warm up. */
+/** When a node warms up, and how long a ready one stays closed for it. */
 class WarmUpTest {
   private static final Duration MOST = Duration.ofSeconds(10);
 
@@ -23,14 +23,20 @@ class WarmUpTest {
 
   private static final class Practising implements WarmUp.Practice {
     private int begun;
-    private BooleanSupplier goesOn;
+    private int lookUps;
+    private IntPredicate goesOn;
     private Runnable whenOver;
 
     @Override
-    public void start(BooleanSupplier on, Runnable over) {
+    public void start(IntPredicate on, Runnable over) {
       begun++;
       goesOn = on;
       whenOver = over;
+    }
+
+    @Override
+    public void askRegistry() {
+      lookUps++;
     }
   }
 
@@ -50,15 +56,51 @@ class WarmUpTest {
   }
 
   @Test
+  void nodeThatWarmedUpWhileItWaitedOpensAtOnce() {
+    warmUp.with(practice);
+    time.advance(MOST.multipliedBy(2));
+    assertThat(practice.goesOn.test(WarmUp.ENOUGH)).isTrue();
+    assertThat(practice.lookUps).isZero();
+
+    assertThat(warmUp.missing()).isEmpty();
+    assertThat(practice.goesOn.test(WarmUp.ENOUGH + 1)).isFalse();
+    assertThat(practice.begun).isEqualTo(1);
+    assertThat(practice.lookUps).isEqualTo(1);
+  }
+
+  @Test
+  void nodeThatIsNeverReadyComesToRest() {
+    warmUp.with(practice);
+
+    assertThat(practice.goesOn.test(WarmUp.PLENTY)).isFalse();
+    assertThat(practice.goesOn.test(WarmUp.PLENTY - 1)).isTrue();
+    time.advance(WarmUp.WHILE_NOT_READY);
+    assertThat(practice.goesOn.test(WarmUp.PLENTY - 1)).isFalse();
+  }
+
+  @Test
+  void requestsThatFailedEarlyAreSentAgainWhenTheNodeIsReady() {
+    warmUp.with(practice);
+    practice.whenOver.run();
+    assertThat(openings).isZero();
+
+    assertThat(warmUp.missing()).isPresent();
+    assertThat(practice.begun).isEqualTo(2);
+
+    practice.whenOver.run();
+    assertThat(warmUp.missing()).isEmpty();
+  }
+
+  @Test
   void nodeOpensInTimeWhateverBecomesOfItsRequests() {
     warmUp.with(practice);
     warmUp.missing();
     time.advance(MOST.minusMillis(1));
-    assertThat(practice.goesOn.getAsBoolean()).isTrue();
+    assertThat(practice.goesOn.test(0)).isTrue();
     assertThat(warmUp.missing()).isPresent();
 
     time.advance(Duration.ofMillis(1));
-    assertThat(practice.goesOn.getAsBoolean()).isFalse();
+    assertThat(practice.goesOn.test(0)).isFalse();
     assertThat(warmUp.missing()).isEmpty();
   }
 
@@ -69,6 +111,7 @@ class WarmUpTest {
     warmUp.with(practice);
 
     assertThat(practice.begun).isEqualTo(1);
+    assertThat(practice.lookUps).isEqualTo(1);
   }
 
   @Test
@@ -85,7 +128,7 @@ class WarmUpTest {
     none.with(practice);
 
     assertThat(none.missing()).isEmpty();
-    assertThat(practice.begun).isZero();
+    assertThat(practice.begun + practice.lookUps).isZero();
   }
 
   @Test

@@ -17,7 +17,7 @@ import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,9 +28,6 @@ import java.util.function.Supplier;
 @NodeScoped
 public class OwnRequests implements WarmUp.Practice {
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
-
-  /** After so many, more of them make the next ones hardly quicker. */
-  private static final int ENOUGH = 3000;
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -63,27 +60,27 @@ public class OwnRequests implements WarmUp.Practice {
   }
 
   @Override
-  public void start(BooleanSupplier goesOn, Runnable whenOver) {
-    world.scheduler().execute(this::askRegistry);
+  public void start(IntPredicate goesOn, Runnable whenOver) {
     world.scheduler().execute(() -> attempt(goesOn, whenOver));
   }
 
-  /** A node that restarts is often ready before its server listens. */
-  private void attempt(BooleanSupplier goesOn, Runnable whenOver) {
+  /** The application is there before its server listens. */
+  private void attempt(IntPredicate goesOn, Runnable whenOver) {
     try {
-      if (goesOn.getAsBoolean() && !isDone(goesOn)) {
+      if (goesOn.test(0) && !isDone(goesOn)) {
         world.scheduler().after(PAUSE, () -> attempt(goesOn, whenOver));
         return;
       }
     } catch (IOException | RuntimeException e) {
-      LOG.log(Level.INFO, "a request of this node to itself failed: its warm-up ends here");
+      LOG.log(
+          Level.INFO, "a request of this node to itself failed: it sends no more of them for now");
       LOG.log(Level.DEBUG, "the request failed so", e);
     }
     entry = Optional.empty();
     whenOver.run();
   }
 
-  private boolean isDone(BooleanSupplier goesOn) throws IOException {
+  private boolean isDone(IntPredicate goesOn) throws IOException {
     if (entry.isEmpty()) {
       entry = Optional.of(ScratchEntry.of(node, world));
     }
@@ -103,10 +100,13 @@ public class OwnRequests implements WarmUp.Practice {
     return true;
   }
 
-  private void send(OwnClient client, BooleanSupplier goesOn) throws IOException {
+  private void send(OwnClient client, IntPredicate goesOn) throws IOException {
     long begun = world.ticker().nanos();
-    for (int round = 0; client.answered() < ENOUGH && goesOn.getAsBoolean(); round++) {
+    for (int round = 0; goesOn.test(client.answered()); round++) {
       client.round(round);
+      if (round == 0) {
+        LOG.log(Level.INFO, "this node warms up: it answers requests of its own");
+      }
     }
     LOG.log(
         Level.INFO,
@@ -115,8 +115,13 @@ public class OwnRequests implements WarmUp.Practice {
         Duration.ofNanos(world.ticker().nanos() - begun).toMillis());
   }
 
-  /** What a new caller costs is to be warm, too: the node is an instance of an app like others. */
-  private void askRegistry() {
+  @Override
+  public void askRegistry() {
+    world.scheduler().execute(this::findSelf);
+  }
+
+  /** The node is an instance of an app like others. */
+  private void findSelf() {
     try {
       node.directory().find(node.tee().wallet());
     } catch (KmsException e) {
