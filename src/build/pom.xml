@@ -22,8 +22,8 @@
     <kms.tries>1000</kms.tries>
     <!-- How many JVMs run classes of tests side by side. -->
     <kms.forks>3</kms.forks>
-    <!-- Most of a test's code runs a few times: only what runs often enough is compiled for speed. -->
-    <kms.test.jvm>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=100000 -XX:Tier4CompileThreshold=1000000 -XX:Tier4BackEdgeThreshold=4000000</kms.test.jvm>
+    <!-- Most of a test's code runs a few times: only what runs often enough is compiled for speed, and in small pieces. -->
+    <kms.test.jvm>-XX:+UseSerialGC -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=10000 -XX:Tier4CompileThreshold=100000 -XX:Tier4BackEdgeThreshold=400000 -XX:MaxInlineLevel=4 -XX:FreqInlineSize=70 -XX:InlineSmallCode=700</kms.test.jvm>
     <kms.unit.jvm>${kms.test.jvm}</kms.unit.jvm>
     <!-- Only a fuzzer that looks for new inputs needs them in every class. -->
     <kms.fuzz.hooks>false</kms.fuzz.hooks>

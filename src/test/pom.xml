@@ -301,7 +301,6 @@
               <forkCount>${kms.forks}</forkCount>
               <!-- Classes that take long are then not the last. -->
               <runOrder>reversealphabetical</runOrder>
-              <!-- Most of a short life goes to compiling: the first compiler takes half the CPU. -->
               <argLine>${kms.unit.jvm} ${argLine}</argLine>
               <excludedGroups>${kms.excluded}</excludedGroups>
               <classpathDependencyExcludes>

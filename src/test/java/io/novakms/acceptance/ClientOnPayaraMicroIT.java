@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
+@Tag("long")
 class ClientOnPayaraMicroIT implements ClientOnServerContract {
   @Override
   public Process start(ServerPlan plan, Path war, int port, Map<String, String> settings, Path log)

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * runs with {@code kms.schedules.scene}. A schedule that breaks one is in {@code
  * target/fray/report}.
  */
+@Tag("long")
 class SchedulesTest {
   /** More than it ever takes: a scene that hangs ends as a failure, and not never. */
   private static final int SECONDS = 600;
@@ -41,7 +42,7 @@ class SchedulesTest {
 
   @Test
   void scenesHoldUnderSomeSchedules() throws Exception {
-    String reported = run(Integer.getInteger("kms.schedules", 20), ALL);
+    String reported = run(Integer.getInteger("kms.schedules", 200), ALL);
 
     assertThat(reported).contains("exit 0").doesNotContain("BROKEN");
   }
@@ -51,14 +52,6 @@ class SchedulesTest {
     String reported = run(200, List.of(LostUpdate.class));
 
     assertThat(reported).contains("exit 1").contains("BROKEN updatesOfTwoThreadsAreBothCounted");
-  }
-
-  @Test
-  @Tag("long")
-  void scenesHoldUnderMoreSchedules() throws Exception {
-    String reported = run(200, ALL);
-
-    assertThat(reported).contains("exit 0").doesNotContain("BROKEN");
   }
 
   @Test

@@ -11,13 +11,14 @@ class RegisterTest {
   private static final int KEYS = 25;
 
   @Test
-  void oneOrderExplainsAllAnswersUnderKnownSeeds() {
-    explains(1, 2);
+  void oneOrderExplainsAllAnswersUnderAKnownSeed() {
+    explains(1, 1);
   }
 
   @Tag("long")
   @Test
-  void oneOrderExplainsAllAnswersUnderFreshSeeds() {
+  void oneOrderExplainsAllAnswersUnderAnotherAndAFreshOne() {
+    explains(2, 1);
     explains(new Random().nextInt(1 << 30), 1);
   }
 

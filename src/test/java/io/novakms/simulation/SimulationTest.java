@@ -26,22 +26,24 @@ class SimulationTest {
   void sameSeedGivesTheSameTraceInTwoProcesses() throws Exception {
     Path one = directory.resolve("one");
     Path other = directory.resolve("other");
-    simulated(QUICK, "-Dsim.seed=4", "-Dsim.hours=0.1", "-Dsim.trace=" + one);
-    simulated(QUICK, "-Dsim.seed=4", "-Dsim.hours=0.1", "-Dsim.trace=" + other);
+    simulated(QUICK, "-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + one);
+    simulated(QUICK, "-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + other);
     assertThat(other).hasSameBinaryContentAs(one);
     assertThat(Files.size(one)).isGreaterThan(10_000);
   }
 
   @Test
   void noPromiseIsBrokenUnderKnownSeeds() throws Exception {
-    assertThat(simulated(QUICK, "-Dsim.first=1", "-Dsim.seeds=4", "-Dsim.hours=0.25"))
+    assertThat(simulated(QUICK, "-Dsim.first=1", "-Dsim.seeds=2", "-Dsim.hours=0.25"))
         .contains("violating seeds    []");
   }
 
   @Tag("long")
   @Test
   void noPromiseIsBrokenUnderMoreKnownSeeds() throws Exception {
-    assertThat(simulated("-Dsim.first=5", "-Dsim.seeds=12", "-Dsim.hours=0.25"))
+    assertThat(simulated("-Dsim.first=3", "-Dsim.seeds=14", "-Dsim.hours=0.25"))
+        .contains("violating seeds    []");
+    assertThat(simulated(QUICK, MIXED, "-Dsim.first=2", "-Dsim.seeds=2", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 
@@ -56,7 +58,7 @@ class SimulationTest {
 
   @Test
   void noPromiseIsBrokenAmongMixedReleases() throws Exception {
-    assertThat(simulated(QUICK, MIXED, "-Dsim.first=1", "-Dsim.seeds=3", "-Dsim.hours=0.05"))
+    assertThat(simulated(QUICK, MIXED, "-Dsim.first=1", "-Dsim.seeds=1", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WalletRacesTest {
   private static final int NODES = 3;
   private static final int MOST_INSTANCES = 5;
-  private static final int RACES = Integer.getInteger("kms.races", 15);
+  private static final int RACES = Integer.getInteger("kms.races", 5);
 
   /** So many requests a call has at most. */
   private static final int STEPS = 6;
@@ -68,6 +69,15 @@ class WalletRacesTest {
   @ValueSource(ints = {2, MOST_INSTANCES})
   void noWalletIsUnusableOrReplaced(int count) {
     for (int race = 0; race < RACES; race++) {
+      race(count, race);
+    }
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(ints = {2, MOST_INSTANCES})
+  void norIsOneInMoreRaces(int count) {
+    for (int race = 0; race < 3 * RACES; race++) {
       race(count, race);
     }
   }

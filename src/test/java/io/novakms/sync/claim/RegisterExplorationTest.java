@@ -9,8 +9,14 @@ import org.junit.jupiter.api.Test;
 /** One order explains all answers of each history. */
 class RegisterExplorationTest {
   @Test
+  void oneOrderExplainsEachOfSomeHundredHistories() {
+    assertThat(RegisterExploration.search(1, 500)).isEmpty();
+  }
+
+  @Tag("long")
+  @Test
   void oneOrderExplainsEachOfSomeThousandHistories() {
-    assertThat(RegisterExploration.search(1, 3_000)).isEmpty();
+    assertThat(RegisterExploration.search(501, 2_500)).isEmpty();
   }
 
   /** In this history a read finds a value expired, while one member has accepted its successor. */
