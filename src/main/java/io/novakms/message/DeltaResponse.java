@@ -43,21 +43,10 @@ public record DeltaResponse(
     skipReasons = Collections.unmodifiableMap(new TreeMap<>(skipReasons));
   }
 
-  /** One that counts all that it has. */
-  public DeltaResponse(
-      long total,
-      long merged,
-      long skipped,
-      long rejected,
-      Map<String, Long> skipReasons,
-      Optional<String> epoch,
-      Optional<IncarnationView> view) {
-    this(total, merged, skipped, rejected, skipReasons, epoch, view, UncountedWrites.NONE);
-  }
-
   /** The acknowledgement of an empty batch, which is not sent. */
   public static DeltaResponse ofNothing() {
-    return new DeltaResponse(0, 0, 0, 0, Map.of(), Optional.empty(), Optional.empty());
+    return new DeltaResponse(
+        0, 0, 0, 0, Map.of(), Optional.empty(), Optional.empty(), UncountedWrites.NONE);
   }
 
   /**

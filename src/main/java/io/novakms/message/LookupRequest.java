@@ -1,13 +1,13 @@
 package io.novakms.message;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.MemoryState;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Asks what a member holds under some keys ({@code lookup}): only towards a node that names {@code
@@ -54,7 +54,7 @@ public record LookupRequest(MemoryState memory, List<RecordKey> keys) {
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("type", TYPE);
+    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
     IncarnationViewJson.write(body, memory);
     keys.forEach(recordKey -> recordKey.writeTo(body.withArrayProperty(KEYS).addObject()));
     return body;

@@ -13,6 +13,9 @@ import java.util.List;
  * @param updatedAtMs when it was written, in Unix milliseconds
  */
 public record OfferedRecord(int bucket, long hash, long updatedAtMs) {
+  /** The field of a message with the list. */
+  static final String OFFERED = "offered";
+
   private static final String BUCKET = "bucket";
   private static final String HASH = "hash";
   private static final String UPDATED_AT_MS = "updated_at_ms";
@@ -36,15 +39,11 @@ public record OfferedRecord(int bucket, long hash, long updatedAtMs) {
   /** Writes {@code data} and {@code offered} of a message. */
   static void write(ObjectNode message, RecordData data, List<OfferedRecord> offered) {
     message.set(SyncJson.DATA, data.json());
-    offered.forEach(record -> record.writeTo(message.withArrayProperty(OFFERED).addObject()));
-  }
-
-  /** The field of a message with the list. */
-  static final String OFFERED = "offered";
-
-  private void writeTo(ObjectNode json) {
-    json.put(BUCKET, bucket);
-    json.put(HASH, Hashes.of(hash).toString());
-    json.put(UPDATED_AT_MS, updatedAtMs);
+    for (OfferedRecord record : offered) {
+      ObjectNode json = message.withArrayProperty(OFFERED).addObject();
+      json.put(BUCKET, record.bucket);
+      json.put(HASH, Hashes.of(record.hash).toString());
+      json.put(UPDATED_AT_MS, record.updatedAtMs);
+    }
   }
 }

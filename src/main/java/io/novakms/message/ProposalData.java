@@ -19,7 +19,7 @@ public record ProposalData(Ballot ballot, Optional<JsonNode> record, RecentWrite
 
   /** What is sent of a proposal. */
   public static ProposalData of(Ballot ballot, Optional<DataRecord> record, RecentWrites past) {
-    return new ProposalData(ballot, record.map(one -> StoredRecord.of(one).toJson()), past);
+    return new ProposalData(ballot, record.map(StoredRecord::toJson), past);
   }
 
   /**

@@ -80,14 +80,10 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
       throw new IllegalArgumentException("too many writes");
     }
     Map<String, Effect> writes = new LinkedHashMap<>();
-    json.path(WRITES)
-        .properties()
-        .forEach(
-            one ->
-                writes.put(
-                    one.getKey(),
-                    new Effect(
-                        one.getValue().path(0).asLong(), one.getValue().path(1).asText(""))));
+    for (Map.Entry<String, JsonNode> write : json.path(WRITES).properties()) {
+      JsonNode effect = write.getValue();
+      writes.put(write.getKey(), new Effect(effect.path(0).asLong(), effect.path(1).asText("")));
+    }
     return new RecentWrites(json.path(SINCE).asLong(), writes);
   }
 

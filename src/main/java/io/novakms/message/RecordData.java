@@ -48,13 +48,11 @@ public record RecordData(JsonNode json) {
   /** The records of each app by itself; those under what is no app's id are left out. */
   public Map<AppId, RecordData> byApp() {
     Map<AppId, RecordData> byApp = new HashMap<>();
-    json.properties()
-        .forEach(
-            records -> {
-              ObjectNode alone = JsonNodeFactory.instance.objectNode();
-              alone.set(records.getKey(), records.getValue());
-              app(records.getKey()).ifPresent(app -> byApp.put(app, new RecordData(alone)));
-            });
+    for (Map.Entry<String, JsonNode> records : json.properties()) {
+      JsonNode alone =
+          JsonNodeFactory.instance.objectNode().set(records.getKey(), records.getValue());
+      app(records.getKey()).ifPresent(app -> byApp.put(app, new RecordData(alone)));
+    }
     return byApp;
   }
 
@@ -71,8 +69,7 @@ public record RecordData(JsonNode json) {
   public static RecordData of(Collection<Change> changes) {
     ObjectNode data = JsonNodeFactory.instance.objectNode();
     for (Change change : changes) {
-      data.withArrayProperty(change.app().toString())
-          .add(StoredRecord.of(change.record()).toJson());
+      data.withArrayProperty(change.app().toString()).add(StoredRecord.toJson(change.record()));
     }
     return new RecordData(data);
   }

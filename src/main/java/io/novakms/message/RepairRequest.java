@@ -1,14 +1,12 @@
 package io.novakms.message;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.store.StoreDigest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -123,7 +121,7 @@ public record RepairRequest(
 
   /** The request as it goes into the envelope. It names no sender, which keeps it small. */
   public ObjectNode toJson() {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("type", TYPE);
+    ObjectNode body = SyncJson.request(TYPE, Optional.empty());
     digest.ifPresent(
         all -> {
           body.put(DIGEST, Hashes.of(all.sum()).toString());
@@ -156,8 +154,6 @@ public record RepairRequest(
     if (json.size() > most) {
       throw new IllegalArgumentException("at most " + most + " numbers are allowed");
     }
-    List<Integer> numbers = new ArrayList<>();
-    json.forEach(number -> numbers.add(number(number, end)));
-    return numbers;
+    return json.valueStream().map(number -> number(number, end)).toList();
   }
 }

@@ -3,23 +3,10 @@ package io.novakms.message;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
-import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
-import io.novakms.store.VectorClock;
 
-/**
- * A record, as nodes exchange it (protocol, section 7). {@link RecordReader} reads it.
- *
- * @param value the stored value; null for a tombstone
- */
-@SuppressWarnings("ArrayRecordComponent")
-public record StoredRecord(
-    String key,
-    byte[] value,
-    VectorClock version,
-    long updatedAtMs,
-    boolean tombstone,
-    long ttlMs) {
+/** A record, as nodes exchange it (protocol, section 7). {@link RecordReader} reads it. */
+public final class StoredRecord {
   static final String KEY = "key";
   static final String VALUE = "value";
   static final String VERSION = "version";
@@ -27,27 +14,18 @@ public record StoredRecord(
   static final String TOMBSTONE = "tombstone";
   static final String TTL_MS = "ttl_ms";
 
-  /** What is sent of {@code record}. */
-  public static StoredRecord of(DataRecord record) {
-    return new StoredRecord(
-        record.key(),
-        record.ciphertext(),
-        record.version(),
-        record.updatedAtMs(),
-        record.isTombstone(),
-        record.ttlMs());
-  }
+  private StoredRecord() {}
 
-  /** The record as it stands in {@code data}. */
-  public ObjectNode toJson() {
+  /** {@code record} as it stands in {@code data}; the value of a tombstone is null. */
+  public static ObjectNode toJson(DataRecord record) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put(KEY, key);
-    json.put(VALUE, value == null ? null : Hex.encode(value));
+    json.put(KEY, record.key());
+    json.put(VALUE, record.isTombstone() ? null : Hex.encode(record.ciphertext()));
     ObjectNode counters = json.putObject(VERSION);
-    version.forEach((Wallet wallet, long count) -> counters.put(wallet.address(), count));
-    json.put(UPDATED_AT_MS, updatedAtMs);
-    json.put(TOMBSTONE, tombstone);
-    json.put(TTL_MS, ttlMs);
+    record.version().forEach((wallet, count) -> counters.put(wallet.address(), count));
+    json.put(UPDATED_AT_MS, record.updatedAtMs());
+    json.put(TOMBSTONE, record.isTombstone());
+    json.put(TTL_MS, record.ttlMs());
     return json;
   }
 }

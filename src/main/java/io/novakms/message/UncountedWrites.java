@@ -19,7 +19,7 @@ public record UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
   public static final UncountedWrites NONE = new UncountedWrites(-1, Map.of());
 
   static final String UNTIL = "claimed_until_ms";
-  static final String PLACES = "claimed";
+  static final String CLAIMED = "claimed";
   private static final String PROMISED = "promised_ms";
 
   /** Takes a copy. */
@@ -28,14 +28,14 @@ public record UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
   }
 
   static UncountedWrites of(JsonNode answer) {
-    if (!answer.has(UNTIL) && !answer.has(PLACES)) {
+    if (!answer.has(UNTIL) && !answer.has(CLAIMED)) {
       return NONE;
     }
     try {
       return new UncountedWrites(
           answer.path(UNTIL).asLong(-1),
           answer
-              .path(PLACES)
+              .path(CLAIMED)
               .valueStream()
               .collect(
                   Collectors.toMap(RecordKey::of, one -> one.path(PROMISED).asLong(), Math::max)));
@@ -51,7 +51,7 @@ public record UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
     }
     promises.forEach(
         (recordKey, promisedMs) -> {
-          ObjectNode one = answer.withArrayProperty(PLACES).addObject();
+          ObjectNode one = answer.withArrayProperty(CLAIMED).addObject();
           recordKey.writeTo(one);
           one.put(PROMISED, promisedMs);
         });

@@ -17,7 +17,7 @@ import java.util.Set;
  * an operator declared that what it held is lost. Not thread-safe.
  */
 public final class MemoryRecovery {
-  private final Map<Wallet, IncarnationView> catchUp = new HashMap<>();
+  private final Map<Wallet, IncarnationView> caughtUp = new HashMap<>();
   private final Map<Wallet, IncarnationView> merged = new HashMap<>();
   private final Set<Wallet> lost = new HashSet<>();
 
@@ -30,9 +30,9 @@ public final class MemoryRecovery {
   public void merged(IncarnationView view, boolean isCaughtUp) {
     merged.put(view.member(), view);
     if (isCaughtUp) {
-      catchUp.put(view.member(), view);
+      caughtUp.put(view.member(), view);
     } else {
-      catchUp.remove(view.member());
+      caughtUp.remove(view.member());
     }
   }
 
@@ -50,7 +50,7 @@ public final class MemoryRecovery {
    */
   public Set<Wallet> waitingFor(IncarnationView self, Collection<Wallet> others) {
     int need = new Majority(others.size() + 1).recovery();
-    if (counted(self, catchUp, others).size() >= need) {
+    if (counted(self, caughtUp, others).size() >= need) {
       return Set.of();
     }
     Set<Wallet> waiting = new HashSet<>(others);
@@ -60,10 +60,10 @@ public final class MemoryRecovery {
   }
 
   private static Set<Wallet> counted(
-      IncarnationView self, Map<Wallet, IncarnationView> view, Collection<Wallet> others) {
+      IncarnationView self, Map<Wallet, IncarnationView> views, Collection<Wallet> others) {
     List<IncarnationView> all = new ArrayList<>();
     all.add(self);
-    others.stream().filter(view::containsKey).map(view::get).forEach(all::add);
+    others.stream().filter(views::containsKey).map(views::get).forEach(all::add);
     Set<Wallet> counted = new HashSet<>(CrashConsistentQuorum.members(all));
     counted.remove(self.member());
     return counted;

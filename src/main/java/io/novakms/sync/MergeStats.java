@@ -3,6 +3,7 @@ package io.novakms.sync;
 import io.novakms.diagnostics.Counts;
 import io.novakms.message.DeltaResponse;
 import io.novakms.message.Rejection;
+import io.novakms.message.UncountedWrites;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.store.MergeOutcome;
 import java.util.EnumMap;
@@ -101,7 +102,8 @@ public final class MergeStats {
 
   /** The answer to the {@code delta} whose records these are. */
   DeltaResponse toResponse(Optional<String> epoch, Optional<IncarnationView> view) {
-    return new DeltaResponse(total(), merged(), skipped(), rejected(), reasons(), epoch, view);
+    return new DeltaResponse(
+        total(), merged(), skipped(), rejected(), reasons(), epoch, view, UncountedWrites.NONE);
   }
 
   /** The counts, for a log. */

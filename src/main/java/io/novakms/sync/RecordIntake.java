@@ -110,6 +110,17 @@ public final class RecordIntake {
     return batch.stats;
   }
 
+  /** As {@link #take}, app by app; returns the apps of which a record was rejected. */
+  public Set<AppId> takeByApp(VerifiedSecret secret, RecordData data, Wallet from) {
+    Set<AppId> refused = new HashSet<>();
+    for (Map.Entry<AppId, RecordData> ofApp : data.byApp().entrySet()) {
+      if (take(secret, ofApp.getValue(), from).rejected() > 0) {
+        refused.add(ofApp.getKey());
+      }
+    }
+    return refused;
+  }
+
   /**
    * Reads one record of {@code app} that a peer sent, and merges nothing.
    *
@@ -219,16 +230,12 @@ public final class RecordIntake {
       throw new RejectedException(Rejection.FUTURE_TIMESTAMP);
     }
     if (!record.isTombstone()) {
-      requireDecryptable(key, record.ciphertext());
+      try {
+        Arrays.fill(values.open(key, record.ciphertext()), (byte) 0);
+      } catch (DecryptionException e) {
+        throw new RejectedException(Rejection.DECRYPTION_FAILED);
+      }
     }
     return record;
-  }
-
-  private void requireDecryptable(DataKey key, byte[] stored) throws RejectedException {
-    try {
-      Arrays.fill(values.open(key, stored), (byte) 0);
-    } catch (DecryptionException e) {
-      throw new RejectedException(Rejection.DECRYPTION_FAILED);
-    }
   }
 }

@@ -40,4 +40,14 @@ public record SyncContext(
   public CompletableFuture<JsonNode> ask(Peer peer, ObjectNode request, VerifiedSecret secret) {
     return transport.sync(peer, request, Optional.of(secret.syncMac()), requestTime);
   }
+
+  /** Sends a request that {@code secret} authenticates. Never throws: the future fails instead. */
+  public CompletableFuture<JsonNode> tryAsk(
+      Peer peer, ObjectNode request, VerifiedSecret secret, Duration time) {
+    try {
+      return transport.sync(peer, request, Optional.of(secret.syncMac()), time);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
 }

@@ -227,7 +227,7 @@ class StoredRecordTest {
   }
 
   private static ObjectNode written(DataRecord record) {
-    return StrictJson.object(StoredRecord.of(record).toJson().toString());
+    return StrictJson.object(StoredRecord.toJson(record).toString());
   }
 
   /** A record that is fine but for {@code changed}, which is JSON with single quotes. */

@@ -52,7 +52,7 @@ class SyncMessagesFuzzTest {
     RecordReader reader = new RecordReader(MAX_VALUE);
     try {
       DataRecord record = reader.read(json);
-      assertThat(reader.read(StoredRecord.of(record).toJson())).isEqualTo(record);
+      assertThat(reader.read(StoredRecord.toJson(record))).isEqualTo(record);
     } catch (RejectedException e) {
       assertThat(e.rejection()).isNotNull();
     }

@@ -306,7 +306,7 @@ class DeltaHandlerTest {
   private static ArrayNode array(DataRecord... records) {
     ArrayNode array = JsonNodeFactory.instance.arrayNode();
     for (DataRecord record : records) {
-      array.add(StoredRecord.of(record).toJson());
+      array.add(StoredRecord.toJson(record));
     }
     return array;
   }

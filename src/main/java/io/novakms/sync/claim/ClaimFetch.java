@@ -92,7 +92,7 @@ final class ClaimFetch {
       if (!recovery.missing().contains(peer.wallet())) {
         asked.remove(peer.wallet());
       } else if (status
-          .filter(view -> view.protocol().contains(ClaimRequest.EXTENSION))
+          .filter(known -> known.protocol().contains(ClaimRequest.EXTENSION))
           .isEmpty()) {
         // It may say so in a moment.
         again();
@@ -107,12 +107,12 @@ final class ClaimFetch {
       }
     }
 
-    private void answered(JsonNode view, Throwable failure) {
+    private void answered(JsonNode json, Throwable failure) {
       try {
         if (failure != null) {
           throw new IllegalStateException(failure);
         }
-        take(ClaimPageResponse.of(view, peer.wallet()));
+        take(ClaimPageResponse.of(json, peer.wallet()));
       } catch (RuntimeException e) {
         String why = PushFailure.of(failure == null ? e : failure).detail();
         LOG.log(Level.DEBUG, "claims of peer {0}: {1}", peer.wallet(), why);

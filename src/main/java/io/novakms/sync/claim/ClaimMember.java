@@ -128,7 +128,7 @@ final class ClaimMember {
         incarnations.own(),
         Verdict.DONE,
         promise.formerMs(),
-        record.map(one -> StoredRecord.of(one).toJson()),
+        record.map(StoredRecord::toJson),
         Optional.of(accepted).filter(one -> one != Proposal.NONE).map(Proposal::toData));
   }
 
@@ -201,7 +201,7 @@ final class ClaimMember {
           new KeyClaim(
               recordKey,
               one.getValue().promised().timeMs(),
-              record.map(held -> StoredRecord.of(held).toJson()),
+              record.map(StoredRecord::toJson),
               Optional.of(accepted).filter(held -> held != Proposal.NONE).map(Proposal::toData)));
     }
     return new ClaimPageResponse(state, page, kept.size() == PAGE_KEYS);

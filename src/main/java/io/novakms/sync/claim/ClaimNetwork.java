@@ -1,6 +1,5 @@
 package io.novakms.sync.claim;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.Ballot;
@@ -170,7 +169,8 @@ final class ClaimNetwork implements Operation.Network {
   }
 
   private CompletableFuture<?> send(Operation operation, Round round, Peer peer, ObjectNode body) {
-    return call(operation.secret(), peer, body)
+    return context
+        .tryAsk(peer, body, operation.secret(), timeout)
         .whenCompleteAsync(
             (reported, failure) -> {
               try {
@@ -187,14 +187,6 @@ final class ClaimNetwork implements Operation.Network {
               }
             },
             context.scheduler());
-  }
-
-  private CompletableFuture<JsonNode> call(VerifiedSecret secret, Peer peer, ObjectNode body) {
-    try {
-      return context.transport().sync(peer, body, Optional.of(secret.syncMac()), timeout);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
   }
 
   private void take(Operation operation, Round round, Wallet from, ClaimResponse answer) {

@@ -67,14 +67,14 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     this.isJournalled = isJournalled;
     this.concern = settings.concern().atLeast(WriteConcern.MAJORITY);
     this.timeout = settings.timeout();
-    SyncContext context = claims.context();
+    SyncContext context = claims.context;
     this.waiting = new WaitingRequests(settings.timeout(), context.scheduler(), context.ticker());
   }
 
   @Override
   public Outcome write(VerifiedSecret secret, ConditionalWrite write) {
     requireAble();
-    RecordsUnderSecret stored = claims.member().current(secret);
+    RecordsUnderSecret stored = claims.member.current(secret);
     write
         .value()
         .ifPresent(
@@ -113,12 +113,12 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
 
   @Override
   public boolean isClaimed(AppId app, DataRecord record) {
-    return claims.member().isClaimed(new RecordKey(app, record.key()), record.updatedAtMs());
+    return claims.member.isClaimed(new RecordKey(app, record.key()), record.updatedAtMs());
   }
 
   @Override
   public boolean isOpen(VerifiedSecret secret, AppId app, String key) {
-    return claims.member().hides(secret, new RecordKey(app, key));
+    return claims.member.hides(secret, new RecordKey(app, key));
   }
 
   @Override
@@ -143,7 +143,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
 
   @Override
   public Set<Wallet> unable() {
-    return claims.able().lacking(claims.peers().get());
+    return claims.able.lacking(claims.peers.get());
   }
 
   @Override
@@ -151,10 +151,10 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     return new ClaimCounts(
         conflicts.sum(),
         undecided.sum(),
-        claims.network().rounds(),
-        claims.memory().keys(),
-        claims.memory().bytes(),
-        claims.recovery().state().isCaughtUp());
+        claims.network.rounds(),
+        claims.memory.keys(),
+        claims.memory.bytes(),
+        claims.recovery.state().isCaughtUp());
   }
 
   private void requireAble() {
@@ -163,16 +163,16 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
       throw lost("these members don't know conditional writes, or did not say so yet: " + lacking);
     }
     claims.know();
-    if (claims.recovery().isChanging()) {
+    if (claims.recovery.isChanging()) {
       throw lost("several members left at once; conditional writes wait until all nodes know it");
     }
   }
 
-  private Decided decide(VerifiedSecret secret, RecordKey recordKey, ChangeFunction wish) {
+  private Decided decide(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
     if (!waiting.begin()) {
       throw lost(waiting.count() + " conditional writes wait for other members");
     }
-    long begun = claims.context().ticker().nanos();
+    long begun = claims.context.ticker().nanos();
     CompletableFuture<Void> over = new CompletableFuture<>();
     try {
       CompletableFuture<Void> before = lanes.putIfAbsent(recordKey, over);
@@ -180,16 +180,16 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
         // Most of those that start together lose, and can be told so together.
         Operation look = look(secret, recordKey, before);
         Decided seen = waiting.await(look.result(), left(begun)).orElseThrow(() -> lost(why(look)));
-        Optional<Result> answer = wish.answer((Seen) seen.result());
+        Optional<Result> answer = change.answer((Seen) seen.result());
         if (answer.isPresent()) {
           waiting.answered();
           return new Decided(answer.get(), seen.record(), seen.replicas());
         }
         before = lanes.putIfAbsent(recordKey, over);
       }
-      Operation operation = new Operation(secret, recordKey, wish, claims.network());
+      Operation operation = new Operation(secret, recordKey, change, claims.network);
       try {
-        if (wish instanceof ChangeFunction.Read) {
+        if (change instanceof ChangeFunction.Read) {
           operation.look();
         } else {
           operation.claim();
@@ -209,18 +209,18 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   }
 
   private Duration left(long begun) {
-    return timeout.minusNanos(claims.context().ticker().nanos() - begun);
+    return timeout.minusNanos(claims.context.ticker().nanos() - begun);
   }
 
   /** The one look at a key of all that wait for the operation that ends with {@code before}. */
   private Operation look(
       VerifiedSecret secret, RecordKey recordKey, CompletableFuture<Void> before) {
-    Operation look = new Operation(secret, recordKey, new ChangeFunction.Read(), claims.network());
+    Operation look = new Operation(secret, recordKey, new ChangeFunction.Read(), claims.network);
     Operation shared = looks.putIfAbsent(before, look);
     if (shared != null) {
       return shared;
     }
-    SyncContext context = claims.context();
+    SyncContext context = claims.context;
     before.thenRunAsync(
         () -> {
           // Who comes later has not waited for it.
@@ -269,6 +269,6 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     return write
         .id()
         .map(id -> "id " + Sha256.hexOf(id.getBytes(StandardCharsets.UTF_8)))
-        .orElseGet(() -> "own " + claims.network().fresh());
+        .orElseGet(() -> "own " + claims.network.fresh());
   }
 }

@@ -46,15 +46,17 @@ public final class Claims {
   /** How far a ballot may be ahead of a member's clock. */
   private static final Duration MOST_AHEAD = Duration.ofSeconds(10);
 
-  private final SyncContext context;
+  // Shared with ClaimedWrites.
+  final SyncContext context;
+  final Supplier<PeerSet> peers;
+  final ClaimMemory memory;
+  final ClaimRecovery recovery;
+  final ClaimMember member;
+  final ClaimNetwork network;
+  final ClaimCapableMembers able;
+
   private final DataStore store;
   private final DeltaPush push;
-  private final Supplier<PeerSet> peers;
-  private final ClaimMemory memory;
-  private final ClaimRecovery recovery;
-  private final ClaimMember member;
-  private final ClaimNetwork network;
-  private final ClaimCapableMembers able;
   private final ClaimFetch fetch;
   private volatile Optional<VerifiedSecret> latest = Optional.empty();
   private volatile boolean areAllAble;
@@ -222,34 +224,6 @@ public final class Claims {
       push.pushSoon();
     }
     memory.settle(recordKey, stored.record(recordKey.app(), recordKey.key()));
-  }
-
-  SyncContext context() {
-    return context;
-  }
-
-  Supplier<PeerSet> peers() {
-    return peers;
-  }
-
-  ClaimMemory memory() {
-    return memory;
-  }
-
-  ClaimRecovery recovery() {
-    return recovery;
-  }
-
-  ClaimMember member() {
-    return member;
-  }
-
-  ClaimNetwork network() {
-    return network;
-  }
-
-  ClaimCapableMembers able() {
-    return able;
   }
 
   /** Whether the latest tick found that all members take part. */

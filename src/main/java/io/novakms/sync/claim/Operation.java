@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 final class Operation {
   private final VerifiedSecret secret;
   private final RecordKey recordKey;
-  private final ChangeFunction wish;
+  private final ChangeFunction change;
   private final Network network;
   private final CompletableFuture<Decided> result = new CompletableFuture<>();
 
@@ -140,10 +140,10 @@ final class Operation {
     }
   }
 
-  Operation(VerifiedSecret secret, RecordKey recordKey, ChangeFunction wish, Network network) {
+  Operation(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change, Network network) {
     this.secret = secret;
     this.recordKey = recordKey;
-    this.wish = wish;
+    this.change = change;
     this.network = network;
   }
 
@@ -299,7 +299,7 @@ final class Operation {
     long timeMs = ballot.map(Ballot::timeMs).orElseGet(network::nowMs);
     Found found = answered.asOf(timeMs);
     boolean mayEnd = ballot.isPresent() || found.isSettled();
-    Step step = wish.decide(found, timeMs, network.clock(found.clock(), timeMs), sent);
+    Step step = change.decide(found, timeMs, network.clock(found.clock(), timeMs), sent);
     if (step instanceof End end && mayEnd) {
       // Else it is what one member accepted, maybe: nobody may see that yet.
       Optional<DataRecord> decided = found.isSettled() ? found.record() : Optional.empty();

@@ -1,6 +1,5 @@
 package io.novakms.sync.legacy;
 
-import io.novakms.message.LookupRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
@@ -59,7 +58,7 @@ public final class LegacyMembers {
       LongSupplier openings) {
     this.peers = peers;
     this.health = health;
-    this.kinds = new MemberKinds(health::of, LookupRequest.TYPE);
+    this.kinds = new MemberKinds(health::of);
     this.catchUp = context.catchUp();
     this.scheduler = context.scheduler();
     this.pull = new LegacyPull(context, intake, health::of, openings, store::values, push::deliver);

@@ -90,8 +90,8 @@ final class LegacyPeer {
   /**
    * This is another incarnation of the node than that in which everything was taken: it is again.
    */
-  void lookIn(long now) {
-    demanded |= incarnation != now;
+  void lookIn(long current) {
+    demanded |= incarnation != current;
   }
 
   /** It does not answer. */
@@ -179,9 +179,12 @@ final class LegacyPeer {
         && fits(values);
   }
 
-  /** Where a pull goes on in this {@code incarnation} of the node; empty where it begins anew. */
-  Optional<String> cursor(long now) {
-    return cursor.filter(known -> givesPages() && incarnation == now);
+  /**
+   * Where a pull goes on in the {@code current} incarnation of the node; empty where it begins
+   * anew.
+   */
+  Optional<String> cursor(long current) {
+    return cursor.filter(known -> givesPages() && incarnation == current);
   }
 
   /** The apps of which this node refused a record when it last took everything. */
@@ -197,7 +200,7 @@ final class LegacyPeer {
    * All that the peer had after {@code from} is here, but for records of {@code without}.
    *
    * @param from where the pull went on; empty where it began anew
-   * @param next where the next one may go on, in this {@code now} incarnation of the node
+   * @param next where the next one may go on, in the {@code current} incarnation of the node
    * @param values how many values this node has now
    * @param refusals see {@link #lacksNothing}; of the moment before the pull
    * @param interval how long there is none where nothing is missing
@@ -205,14 +208,14 @@ final class LegacyPeer {
   void succeeded(
       Optional<String> from,
       Optional<String> next,
-      long now,
+      long current,
       Set<AppId> without,
       long values,
       OptionalLong refusals,
       Duration interval,
-      long time) {
+      long now) {
     cursor = next;
-    incarnation = now;
+    incarnation = current;
     refused = from.isEmpty() ? Set.copyOf(without) : union(refused, without);
     OptionalLong keys = status.details().keys();
     // It can have more only of what was refused here; else something was deleted meanwhile.
@@ -220,17 +223,17 @@ final class LegacyPeer {
     surplus = keys.isPresent() ? OptionalLong.of(Math.min(keys.getAsLong() - values, most)) : keys;
     lacking = refusals;
     wasAway = false;
-    countValidUntil = time + SHORT_REST * (time - startedAt);
+    countValidUntil = now + SHORT_REST * (now - startedAt);
     if (refused.isEmpty()) {
       failures = 0;
       demanded = false;
       long longest = LegacyPull.PERIOD.toNanos();
-      long rest = Math.min(REST * (time - startedAt), longest);
-      restsUntil = time + rest;
-      periodEnds = time + Math.min(Math.max(rest, interval.toNanos()), longest);
+      long rest = Math.min(REST * (now - startedAt), longest);
+      restsUntil = now + rest;
+      periodEnds = now + Math.min(Math.max(rest, interval.toNanos()), longest);
     } else if (from.isEmpty()) {
       // They are offered again, as it may be this node's clock that refused them.
-      failed(time);
+      failed(now);
     }
   }
 

@@ -8,6 +8,7 @@ import io.novakms.peer.Probe;
 import io.novakms.peer.Registration;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.Members;
+import io.novakms.sync.SyncExtensions;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -25,21 +26,13 @@ import java.util.function.Supplier;
  */
 final class MemberKinds {
   private final Function<Wallet, Optional<Probe>> lastProbe;
-  private final String extension;
 
   // Guarded by the lock of this object.
   private final Set<Wallet> legacy = new HashSet<>();
   private final Map<Wallet, Registration> known = new HashMap<>();
 
-  /**
-   * Nothing is known of any member.
-   *
-   * @param lastProbe the last probe of a peer
-   * @param extension what a member that can be asked names under {@code node.protocol}
-   */
-  MemberKinds(Function<Wallet, Optional<Probe>> lastProbe, String extension) {
+  MemberKinds(Function<Wallet, Optional<Probe>> lastProbe) {
     this.lastProbe = lastProbe;
-    this.extension = extension;
   }
 
   /**
@@ -63,7 +56,7 @@ final class MemberKinds {
   }
 
   private void note(Peer peer, PeerStatus status) {
-    if (status.protocol().contains(extension)) {
+    if (!SyncExtensions.isLegacy(status.protocol())) {
       legacy.remove(peer.wallet());
       known.put(peer.wallet(), Registration.of(peer));
     } else if (!Registration.of(peer).equals(known.get(peer.wallet()))) {

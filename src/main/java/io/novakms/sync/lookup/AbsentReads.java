@@ -1,7 +1,6 @@
 package io.novakms.sync.lookup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
@@ -32,12 +31,10 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -200,30 +197,24 @@ public final class AbsentReads {
     VerifiedSecret secret = batch.all().get(0).secret();
     LookupRequest request = new LookupRequest(catchUp.state(secret.hash()), batch.recordKeys());
     listener.asked(request.keys().size());
-    call(peer, secret, request.toJson())
-        .thenAcceptAsync(view -> take(peer, secret, request, batch, view), context.scheduler())
+    context
+        .tryAsk(peer, request.toJson(), secret, timeout)
+        .thenAcceptAsync(json -> take(peer, secret, request, batch, json), context.scheduler())
         .whenComplete((done, failure) -> ended(peer, batch, failure));
   }
 
-  private CompletableFuture<JsonNode> call(Peer peer, VerifiedSecret secret, ObjectNode body) {
-    try {
-      return context.transport().sync(peer, body, Optional.of(secret.syncMac()), timeout);
-    } catch (RuntimeException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
   private void take(
-      Peer peer, VerifiedSecret secret, LookupRequest request, Batch batch, JsonNode view) {
-    LookupResponse answer = LookupResponse.of(view, request, peer.wallet());
+      Peer peer, VerifiedSecret secret, LookupRequest request, Batch batch, JsonNode json) {
+    LookupResponse answer = LookupResponse.of(json, request, peer.wallet());
     if (answer.whole() == 0) {
       throw new IllegalStateException("the peer answered to no key");
     }
     catchUp.learn(answer.memory().view());
-    if (claimed.isPresent() && LookupResponse.isClaimed(view)) {
+    if (claimed.isPresent() && LookupResponse.isClaimed(json)) {
       batch.all().forEach(KeyLookup::claimed);
     }
-    Set<AppId> refused = merge(secret, answer, peer.wallet());
+    // Whatever a record is refused for, that the member has it does not speak for there being none.
+    Set<AppId> refused = intake.takeByApp(secret, answer.data(), peer.wallet());
     List<RecordKey> recordKeys = request.keys().subList(0, answer.whole());
     List<KeyLookup> rest = new ArrayList<>(batch.all());
     synchronized (this) {
@@ -247,24 +238,6 @@ public final class AbsentReads {
         settle(rest);
       }
     }
-  }
-
-  /**
-   * Merges what a member gave; returns the apps of which a record was refused. Whatever the reason,
-   * that the member has one does not speak for there being none.
-   */
-  private Set<AppId> merge(VerifiedSecret secret, LookupResponse answer, Wallet from) {
-    Set<AppId> refused = new HashSet<>();
-    answer
-        .data()
-        .byApp()
-        .forEach(
-            (app, data) -> {
-              if (intake.take(secret, data, from).rejected() > 0) {
-                refused.add(app);
-              }
-            });
-    return refused;
   }
 
   private void ended(Peer peer, Batch batch, Throwable failure) {
@@ -302,7 +275,7 @@ public final class AbsentReads {
   private UndecidedException undecided(KeyLookup question) {
     boolean isCaughtUp = catchUp.caughtUpView(question.secret().hash()).isPresent();
     synchronized (this) {
-      return new UndecidedException(question.words(isCaughtUp, catchUp.members()));
+      return new UndecidedException(question.describe(isCaughtUp, catchUp.members()));
     }
   }
 }

@@ -125,13 +125,13 @@ final class KeyLookup {
   }
 
   /** What is known, in words. */
-  String words(boolean isCaughtUp, Optional<Members> members) {
+  String describe(boolean isCaughtUp, Optional<Members> members) {
     int known = caughtUp.size() + (isCaughtUp ? 1 : 0);
     return "nothing is found here, and whether there is a value is not known: "
         + members
             .map(Members::majority)
             .map(all -> known + " of " + all.members() + " members confirm it, of " + all.size())
             .orElse("the members are not known yet")
-        + members.map(legacy::words).orElse("");
+        + members.map(legacy::describe).orElse("");
   }
 }

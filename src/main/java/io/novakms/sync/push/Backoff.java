@@ -10,9 +10,7 @@ import java.util.function.DoubleSupplier;
  * thread-safe.
  */
 final class Backoff {
-  /** The longest wait. */
   static final Duration LONGEST = Duration.ofMinutes(5);
-
   private static final Duration FIRST = Duration.ofSeconds(1);
 
   /** The longest wait where a write waits for the peer. */

@@ -121,7 +121,6 @@ final class BatchPush {
     }
   }
 
-  /** Cancels the push. */
   void cancel() {
     result.cancel(true);
   }

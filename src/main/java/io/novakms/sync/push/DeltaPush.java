@@ -185,10 +185,7 @@ public final class DeltaPush {
    * @param heeds whether members that promised something later don't count as holding it
    */
   synchronized PendingWrite expect(AppId app, String key, WriteConcern concern, boolean heeds) {
-    PendingWrite write = new PendingWrite(context.catchUp().own(), concern);
-    if (heeds) {
-      write.heed();
-    }
+    PendingWrite write = new PendingWrite(context.catchUp().own(), concern, heeds);
     writes.add(write, new RecordKey(app, key));
     return write;
   }

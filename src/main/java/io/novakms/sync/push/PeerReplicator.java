@@ -283,7 +283,6 @@ final class PeerReplicator {
     return peer;
   }
 
-  /** The peer's wallet. */
   Wallet wallet() {
     return peer.wallet();
   }
@@ -293,7 +292,6 @@ final class PeerReplicator {
     return backoff.failures();
   }
 
-  /** The progress, for status. */
   PeerProgress progress(long head, long now) {
     return stats.progress(
         position, head - position, isRunning(), backoff.left(now), retry.isPending());
@@ -324,7 +322,7 @@ final class PeerReplicator {
   }
 
   private boolean isFullPassDue(long now) {
-    return restarts.isVague() && !isBehind() && now - startedOver >= FULL_PASS.toNanos();
+    return restarts.hasNoEpoch() && !isBehind() && now - startedOver >= FULL_PASS.toNanos();
   }
 
   private void notTaken(BatchPush done, long now) {

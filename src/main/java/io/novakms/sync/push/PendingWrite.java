@@ -33,10 +33,10 @@ final class PendingWrite {
   private final Wallet self;
   private final long incarnation;
   private final WriteConcern concern;
+  private final boolean heeds;
   private final Map<Wallet, Ack> acks = new HashMap<>();
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
   private boolean isStored;
-  private boolean heeds;
   private long counter;
   private long atMs;
   private int holders;
@@ -51,11 +51,12 @@ final class PendingWrite {
    */
   private record Ack(long counter, int memory, IncarnationView view, long claimedMs) {}
 
-  /** A write of this node in its current incarnation, {@code own}. */
-  PendingWrite(IncarnationView own, WriteConcern concern) {
+  /** A write in the incarnation {@code own}; see {@link DeltaPush#expect} for {@code heeds}. */
+  PendingWrite(IncarnationView own, WriteConcern concern, boolean heeds) {
     this.self = own.member();
     this.incarnation = own.incarnation();
     this.concern = concern;
+    this.heeds = heeds;
   }
 
   /** It was stored as {@code record}. */
@@ -66,11 +67,6 @@ final class PendingWrite {
     if (concern == WriteConcern.LOCAL) {
       result.complete(1);
     }
-  }
-
-  /** Members that promised something later don't count as holding it. */
-  void heed() {
-    heeds = true;
   }
 
   /** Completes {@link #result} with {@link #CLAIMED} where a member that has it does not count. */

@@ -18,16 +18,16 @@ import java.util.function.ToIntFunction;
 /** The writes that wait to be answered. Not thread-safe: {@link DeltaPush} guards it. */
 final class PendingWrites {
   private final Map<PendingWrite, RecordKey> writes = new LinkedHashMap<>();
-  private final Map<RecordKey, Set<PendingWrite>> byPlace = new HashMap<>();
+  private final Map<RecordKey, Set<PendingWrite>> byKey = new HashMap<>();
 
   void add(PendingWrite write, RecordKey recordKey) {
     writes.put(write, recordKey);
-    byPlace.computeIfAbsent(recordKey, any -> new LinkedHashSet<>()).add(write);
+    byKey.computeIfAbsent(recordKey, any -> new LinkedHashSet<>()).add(write);
   }
 
   void remove(PendingWrite write) {
     RecordKey recordKey = writes.remove(write);
-    byPlace.computeIfPresent(
+    byKey.computeIfPresent(
         recordKey,
         (same, those) -> {
           those.remove(write);
@@ -42,8 +42,7 @@ final class PendingWrites {
   /** Whether one of {@code changes} is to a key that a write is waiting for. */
   boolean isAmong(Collection<Change> changes) {
     return changes.stream()
-        .anyMatch(
-            change -> byPlace.containsKey(new RecordKey(change.app(), change.record().key())));
+        .anyMatch(change -> byKey.containsKey(new RecordKey(change.app(), change.record().key())));
   }
 
   /**
@@ -57,7 +56,7 @@ final class PendingWrites {
     }
     for (Change change : changes) {
       RecordKey recordKey = new RecordKey(change.app(), change.record().key());
-      byPlace
+      byKey
           .getOrDefault(recordKey, Set.of())
           .forEach(
               write ->

@@ -10,10 +10,7 @@ import java.time.Duration;
  * It takes the same memory however many records there are. Not thread-safe.
  */
 final class RejectedRetry {
-  /** The first wait. */
   static final Duration FIRST = Duration.ofSeconds(30);
-
-  /** The longest wait. */
   static final Duration LONGEST = Duration.ofHours(1);
 
   private static final long NOTHING = -1;

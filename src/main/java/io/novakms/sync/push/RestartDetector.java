@@ -66,8 +66,7 @@ final class RestartDetector {
     wasAway = true;
   }
 
-  /** Whether no epoch of the peer is known. */
-  boolean isVague() {
+  boolean hasNoEpoch() {
     return epoch.isEmpty();
   }
 

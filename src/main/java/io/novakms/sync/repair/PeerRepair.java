@@ -11,8 +11,8 @@ final class PeerRepair {
   private long due;
   private int failures;
   private boolean isDiffering;
-  private boolean isAbreast;
-  private long abreastAt;
+  private boolean isInSync;
+  private long inSyncAt;
   private long deliveredTo = ChangeFeed.START;
 
   /** The session under way; null where there is none. */
@@ -43,7 +43,7 @@ final class PeerRepair {
    * @param isCaughtUp whether the peer has caught up
    */
   void equalAt(long head, boolean isCaughtUp, long now, long next) {
-    abreast(isCaughtUp, now);
+    inSync(isCaughtUp, now);
     deliveredTo = Math.max(deliveredTo, head);
     isDiffering = false;
     due = next;
@@ -53,7 +53,7 @@ final class PeerRepair {
   void ended(RepairSession.Result result, long head, long next) {
     failures = 0;
     isDiffering = result.buckets() > 0;
-    abreast(result.isComplete() && result.isCaughtUp(), begun);
+    inSync(result.isComplete() && result.isCaughtUp(), begun);
     due = next;
     if (result.isDelivered()) {
       deliveredTo = Math.max(deliveredTo, head);
@@ -72,14 +72,14 @@ final class PeerRepair {
     return deliveredTo;
   }
 
-  private void abreast(boolean is, long when) {
-    isAbreast = is;
-    abreastAt = when;
+  private void inSync(boolean is, long when) {
+    isInSync = is;
+    inSyncAt = when;
   }
 
   /** Whether this node has had, within that time, all that a peer that has caught up held. */
-  boolean isAbreast(long now, Duration time) {
-    return isAbreast && now - abreastAt <= time.toNanos();
+  boolean isInSync(long now, Duration time) {
+    return isInSync && now - inSyncAt <= time.toNanos();
   }
 
   /** Whether it held something else at the last comparison. */

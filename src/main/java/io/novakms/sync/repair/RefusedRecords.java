@@ -21,10 +21,7 @@ import java.util.Set;
  * Safe for use by many threads.
  */
 public final class RefusedRecords {
-  /** The first wait. */
   static final Duration FIRST = Duration.ofSeconds(30);
-
-  /** The longest wait. */
   static final Duration LONGEST = Duration.ofHours(1);
 
   /** How many are remembered. */

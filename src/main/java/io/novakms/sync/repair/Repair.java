@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * Compares this node's data with that of every peer that supports it, once in {@code
@@ -114,20 +113,18 @@ public final class Repair {
    */
   public synchronized boolean isComplete() {
     long now = ticker.nanos();
-    Set<Wallet> abreast =
-        peers.entrySet().stream()
-            .filter(peer -> peer.getValue().isAbreast(now, interval.multipliedBy(2)))
-            .map(Map.Entry::getKey)
-            .collect(Collectors.toSet());
     return catchUp.status().isCaughtUp()
         && catchUp
             .members()
-            .filter(known -> known.majority().size() <= 1 + common(known.askable(), abreast))
+            .filter(known -> known.majority().size() <= 1 + inSync(known.askable(), now))
             .isPresent();
   }
 
-  private static long common(Set<Wallet> some, Set<Wallet> others) {
-    return some.stream().filter(others::contains).count();
+  private long inSync(Set<Wallet> members, long now) {
+    return members.stream()
+        .map(peers::get)
+        .filter(peer -> peer != null && peer.isInSync(now, interval.multipliedBy(2)))
+        .count();
   }
 
   /** How many peers held something else than this node at the last comparison. */

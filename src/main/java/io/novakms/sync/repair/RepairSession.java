@@ -137,8 +137,8 @@ final class RepairSession {
       answer.cancel(true);
     }
     return answer.thenComposeAsync(
-        view -> {
-          step.answered().accept(RepairResponse.of(view, step.request(), peer.wallet()));
+        json -> {
+          step.answered().accept(RepairResponse.of(json, step.request(), peer.wallet()));
           return next();
         },
         context.scheduler());

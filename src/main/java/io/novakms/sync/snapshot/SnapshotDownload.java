@@ -245,19 +245,13 @@ public final class SnapshotDownload {
     return false;
   }
 
-  private void noteRefused(VerifiedSecret secret, AppId app, RecordData own) {
-    if (intake.take(secret, own, peer.wallet()).rejected() > 0) {
-      refused.add(app);
-    }
-  }
-
   /** Where it fails, the fault is this node's: its disk, or another secret by now. */
   private MergeStats merge(VerifiedSecret secret, RecordData data) {
     try {
       MergeStats merged = intake.take(secret, data, peer.wallet());
       if (merged.rejected() > 0) {
         // Those that were taken are ignored now.
-        data.byApp().forEach((app, own) -> noteRefused(secret, app, own));
+        refused.addAll(intake.takeByApp(secret, data, peer.wallet()));
       }
       return merged;
     } catch (KmsException e) {

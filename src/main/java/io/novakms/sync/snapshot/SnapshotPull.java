@@ -139,12 +139,6 @@ public final class SnapshotPull {
     }
   }
 
-  private void beginUnlessUnder(VerifiedSecret secret) {
-    if (!secret.hash().equals(under)) {
-      begin(secret);
-    }
-  }
-
   private Optional<NotReady> missingNow(VerifiedSecret secret, PeerSet peers) {
     beginUnlessUnder(secret);
     if (completeUnder != null) {
@@ -202,7 +196,10 @@ public final class SnapshotPull {
     context.catchUp().end();
   }
 
-  private void begin(VerifiedSecret secret) {
+  private void beginUnlessUnder(VerifiedSecret secret) {
+    if (secret.hash().equals(under)) {
+      return;
+    }
     end();
     SwitchOutcome done = intake.takeOnly(secret);
     if (done == SwitchOutcome.EMPTY && under != null) {

@@ -30,7 +30,7 @@ class MemberKindsTest {
 
   private final Map<Wallet, Probe> probes = new HashMap<>();
   private final MemberKinds kinds =
-      new MemberKinds(wallet -> Optional.ofNullable(probes.get(wallet)), "lookup");
+      new MemberKinds(wallet -> Optional.ofNullable(probes.get(wallet)));
   private TeePublicKey key = newKey();
 
   @Test

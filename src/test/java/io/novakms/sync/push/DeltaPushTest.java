@@ -97,7 +97,7 @@ class DeltaPushTest {
     assertThat(toLegacy.type()).isEqualTo("delta");
     assertThat(toLegacy.body().path("sender_wallet").textValue()).isEqualTo(a.wallet.address());
     assertThat(toLegacy.body().path("data").path("7").get(0))
-        .isEqualTo(StoredRecord.of(a.contents().get("7/k")).toJson());
+        .isEqualTo(StoredRecord.toJson(a.contents().get("7/k")));
   }
 
   @ParameterizedTest

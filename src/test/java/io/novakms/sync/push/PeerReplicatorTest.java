@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.DeltaResponse;
+import io.novakms.message.UncountedWrites;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -257,7 +258,15 @@ class PeerReplicatorTest {
 
   private boolean acknowledge(long rejected) {
     DeltaResponse answer =
-        new DeltaResponse(rejected, 0, 0, rejected, Map.of(), Optional.empty(), Optional.empty());
+        new DeltaResponse(
+            rejected,
+            0,
+            0,
+            rejected,
+            Map.of(),
+            Optional.empty(),
+            Optional.empty(),
+            UncountedWrites.NONE);
     return replicator.acknowledged(answer, store.feed().head(), time.nanos());
   }
 

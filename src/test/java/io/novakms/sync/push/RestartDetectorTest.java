@@ -19,9 +19,9 @@ class RestartDetectorTest {
 
   @Test
   void firstEpochIsNewsAsNothingIsKnownOfWhatWasBefore() {
-    assertThat(incarnation.isVague()).isTrue();
+    assertThat(incarnation.hasNoEpoch()).isTrue();
     assertThat(incarnation.probed(tells("1"))).isTrue();
-    assertThat(incarnation.isVague()).isFalse();
+    assertThat(incarnation.hasNoEpoch()).isFalse();
   }
 
   @Test
@@ -60,7 +60,7 @@ class RestartDetectorTest {
     incarnation.probed(tells("1"));
 
     assertThat(incarnation.probed(silent(true, true))).isTrue();
-    assertThat(incarnation.isVague()).isTrue();
+    assertThat(incarnation.hasNoEpoch()).isTrue();
   }
 
   @Test

@@ -52,11 +52,11 @@ class PeerRepairTest {
     assertThat(peer.deliveredTo()).isEqualTo(5);
     assertThat(peer.isDue(LATER - 1)).isFalse();
     assertThat(peer.isDue(LATER)).isTrue();
-    assertThat(peer.isAbreast(LATER, TIME)).isTrue();
-    assertThat(peer.isAbreast(LATER + 1, TIME)).isFalse();
+    assertThat(peer.isInSync(LATER, TIME)).isTrue();
+    assertThat(peer.isInSync(LATER + 1, TIME)).isFalse();
 
     peer.equalAt(6, false, NOW, LATER);
-    assertThat(peer.isAbreast(NOW, TIME)).as("it has not caught up").isFalse();
+    assertThat(peer.isInSync(NOW, TIME)).as("it has not caught up").isFalse();
   }
 
   @Test
@@ -69,8 +69,8 @@ class PeerRepairTest {
     assertThat(peer.isDiffering()).isTrue();
     assertThat(peer.deliveredTo()).isEqualTo(9);
     assertThat(peer.isDue(LATER - 1)).isFalse();
-    assertThat(peer.isAbreast(LATER, TIME)).isTrue();
-    assertThat(peer.isAbreast(LATER + 1, TIME)).isFalse();
+    assertThat(peer.isInSync(LATER, TIME)).isTrue();
+    assertThat(peer.isInSync(LATER + 1, TIME)).isFalse();
 
     peer.equalAt(9, true, NOW, LATER);
     assertThat(peer.isDiffering()).isFalse();
@@ -82,10 +82,10 @@ class PeerRepairTest {
 
     assertThat(peer.isDiffering()).isFalse();
     assertThat(peer.deliveredTo()).isEqualTo(ChangeFeed.START);
-    assertThat(peer.isAbreast(NOW, TIME)).isFalse();
+    assertThat(peer.isInSync(NOW, TIME)).isFalse();
 
     peer.ended(new RepairSession.Result(false, false, true, 0, true), 9, LATER);
-    assertThat(peer.isAbreast(NOW, TIME)).as("it lacks something").isFalse();
+    assertThat(peer.isInSync(NOW, TIME)).as("it lacks something").isFalse();
   }
 
   private void assertDueAfter(Duration wait) {
