@@ -10,7 +10,6 @@ import io.novakms.model.Wallet;
 import io.novakms.testing.Members;
 import java.util.List;
 import java.util.Optional;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +35,7 @@ class MalformedMessagesTest {
         "{'buckets':[1],'held':['" + HASH + "','" + HASH + "']}"
       })
   void comparisonIsRefused(String request) {
-    assertBadRequest(() -> RepairRequest.of(json(request), PEER));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> RepairRequest.of(json(request), PEER));
   }
 
   @ParameterizedTest
@@ -50,7 +49,7 @@ class MalformedMessagesTest {
         "{'keys':[{'app_id':'-7','key':'k'}]}"
       })
   void lookupIsRefused(String request) {
-    assertBadRequest(() -> LookupRequest.of(json(request), PEER));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> LookupRequest.of(json(request), PEER));
   }
 
   @ParameterizedTest
@@ -108,10 +107,6 @@ class MalformedMessagesTest {
   private static void assertNone(String answer, RepairRequest request) {
     assertThatExceptionOfType(NotAcknowledgedException.class)
         .isThrownBy(() -> RepairResponse.of(json(answer), request, PEER));
-  }
-
-  private static void assertBadRequest(ThrowingCallable reading) {
-    assertRefusedAs(Kind.BAD_REQUEST, reading);
   }
 
   private static ObjectNode json(String text) {

@@ -1,5 +1,6 @@
 package io.novakms.quorum;
 
+import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,9 +9,9 @@ import io.novakms.journal.IncarnationMark;
 import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.secret.TestSecrets;
 import io.novakms.testing.ManualTime;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,8 @@ class CatchUpTest {
   private static final Wallet SELF = wallet(1);
   private static final Wallet B = wallet(2);
   private static final Wallet C = wallet(3);
-  private static final SecretHash SECRET = secret(1);
-  private static final SecretHash OTHER = secret(2);
+  private static final SecretHash SECRET = TestSecrets.secret(1).hash();
+  private static final SecretHash OTHER = TestSecrets.secret(2).hash();
 
   private final Set<Wallet> members = new HashSet<>(List.of(B, C));
   private UUID memory = UUID.randomUUID();
@@ -91,8 +92,7 @@ class CatchUpTest {
 
   @Test
   void twoOfThreeThatHaveCaughtUpBringANodeUpToDate() {
-    catchUp.begin(SECRET, true, false);
-    catchUp.know(of(B, C, wallet(4), wallet(5)));
+    startBeside(B, C, wallet(4), wallet(5));
     merged(B, true);
     merged(C, true);
     assertThat(catchUp.status().waitingFor()).containsExactly(wallet(4), wallet(5));
@@ -105,8 +105,7 @@ class CatchUpTest {
 
   @Test
   void membersThatAreAllAccountedForNeedNotHaveCaughtUp() {
-    catchUp.begin(SECRET, true, false);
-    catchUp.know(of(B, C));
+    startBeside(B, C);
     merged(B, false);
     assertThat(catchUp.status().isCaughtUp()).isFalse();
 
@@ -118,17 +117,12 @@ class CatchUpTest {
 
   @Test
   void whatAMemberGaveBeforeItHeardOfThisIncarnationDoesNotCount() {
-    catchUp.begin(SECRET, true, false);
-    catchUp.know(of(B));
+    startBeside(B);
 
+    long own = incarnations.incarnation();
     catchUp.merged(
-        incarnations.incarnation(),
-        new MemoryState(new IncarnationView(B, 5, Incarnations.NONE.with(B, 5)), true));
-    catchUp.merged(
-        incarnations.incarnation(),
-        new MemoryState(
-            new IncarnationView(B, 5, Incarnations.NONE.with(SELF, incarnations.incarnation() - 1)),
-            true));
+        own, new MemoryState(new IncarnationView(B, 5, Incarnations.NONE.with(B, 5)), true));
+    catchUp.merged(own, new MemoryState(knowing(B, own - 1), true));
     assertThat(catchUp.status().isCaughtUp()).isFalse();
 
     merged(B, false);
@@ -137,19 +131,14 @@ class CatchUpTest {
 
   @Test
   void anIncarnationThatIsRaisedStartsOver() {
-    catchUp.begin(SECRET, true, false);
-    catchUp.know(of(B));
+    startBeside(B);
     long former = incarnations.incarnation();
     merged(B, true);
     assertThat(catchUp.status().isCaughtUp()).isTrue();
 
-    incarnations.learn(new IncarnationView(B, 5, Incarnations.NONE.with(SELF, former + 1000)));
+    incarnations.learn(knowing(B, former + 1000));
     assertThat(catchUp.caughtUpView(SECRET)).isEmpty();
-    catchUp.merged(
-        former,
-        new MemoryState(
-            new IncarnationView(B, 5, Incarnations.NONE.with(SELF, incarnations.incarnation())),
-            true));
+    catchUp.merged(former, new MemoryState(knowing(B, incarnations.incarnation()), true));
     assertThat(catchUp.caughtUpView(SECRET)).as("begun in a former life").isEmpty();
 
     merged(B, true);
@@ -166,7 +155,7 @@ class CatchUpTest {
     assertThat(restarted.catchUp.caughtUpView(SECRET)).contains(restarted.incarnations.own());
     assertThat(restarted.incarnations.incarnation()).isEqualTo(7);
 
-    restarted.incarnations.learn(new IncarnationView(B, 5, Incarnations.NONE.with(SELF, 8)));
+    restarted.incarnations.learn(knowing(B, 8));
     assertThat(restarted.catchUp.caughtUpView(SECRET)).isEmpty();
   }
 
@@ -177,9 +166,8 @@ class CatchUpTest {
     assertThat(restarted.catchUp.caughtUpView(SECRET)).isEmpty();
     assertThat(restarted.incarnations.isComplete(7)).isFalse();
 
-    Incarnations known = Incarnations.NONE.with(SELF, 7);
-    restarted.catchUp.merged(7, new MemoryState(new IncarnationView(B, 5, known), true));
-    restarted.catchUp.merged(7, new MemoryState(new IncarnationView(C, 5, known), true));
+    restarted.catchUp.merged(7, new MemoryState(knowing(B, 7), true));
+    restarted.catchUp.merged(7, new MemoryState(knowing(C, 7), true));
 
     assertThat(restarted.catchUp.caughtUpView(SECRET)).isPresent();
     assertThat(restarted.incarnations.isComplete(7)).as("for the next process").isTrue();
@@ -224,8 +212,7 @@ class CatchUpTest {
 
   @Test
   void anOperatorsWordCountsUntilTheIncarnationEnds() {
-    catchUp.begin(SECRET, true, false);
-    catchUp.know(of(B, C));
+    startBeside(B, C);
     merged(B, true);
     catchUp.lost(List.of(C));
     assertThatThrownBy(() -> catchUp.lost(List.of(B, wallet(9))))
@@ -252,8 +239,7 @@ class CatchUpTest {
 
   @Test
   void aMemberWithoutAnIncarnationIsNotCaughtUp() {
-    catchUp.begin(SECRET, true, false);
-    catchUp.know(of(B, C));
+    startBeside(B, C);
 
     catchUp.merged(incarnations.incarnation(), MemoryState.unknown(B));
     catchUp.merged(incarnations.incarnation(), MemoryState.unknown(C));
@@ -272,25 +258,26 @@ class CatchUpTest {
     catchUp.begin(hash, isBack, false);
   }
 
+  /** A memory begins that is not the first under its secret. */
+  private void startBeside(Wallet... askable) {
+    catchUp.begin(SECRET, true, false);
+    catchUp.know(of(askable));
+  }
+
   private void merged(Wallet from, boolean isCaughtUp) {
+    long own = incarnations.incarnation();
     IncarnationView view =
-        new IncarnationView(
-            from, 5, Incarnations.NONE.with(from, 5).with(SELF, incarnations.incarnation()));
-    catchUp.merged(incarnations.incarnation(), new MemoryState(view, isCaughtUp));
+        new IncarnationView(from, 5, Incarnations.NONE.with(from, 5).with(SELF, own));
+    catchUp.merged(own, new MemoryState(view, isCaughtUp));
+  }
+
+  /** What {@code member} reports, which knows of that incarnation of this node. */
+  private static IncarnationView knowing(Wallet member, long incarnation) {
+    return new IncarnationView(member, 5, Incarnations.NONE.with(SELF, incarnation));
   }
 
   private static Members of(Wallet... askable) {
     return new Members(Set.of(askable), Set.of());
-  }
-
-  private static SecretHash secret(int fill) {
-    byte[] bytes = new byte[32];
-    Arrays.fill(bytes, (byte) fill);
-    return SecretHash.of(bytes);
-  }
-
-  private static Wallet wallet(int number) {
-    return new Wallet(String.format("0x%040x", number));
   }
 
   @Test

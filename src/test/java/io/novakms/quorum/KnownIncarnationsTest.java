@@ -40,6 +40,7 @@ class KnownIncarnationsTest {
   private final KnownIncarnations incarnations =
       new KnownIncarnations(() -> SELF, () -> memory, members::contains, time);
   private final long born = time.millis();
+  private final IncarnationMark seventh = new IncarnationMark(7, true, Map.of(), born);
 
   @Test
   void incarnationIsTheTimeAtWhichItBeganAndStaysTheSame() {
@@ -131,30 +132,26 @@ class KnownIncarnationsTest {
 
   @Test
   void anotherIncarnationBeginsInAnEnclave() {
-    IncarnationMark former = new IncarnationMark(7, true, Map.of(), time.millis());
-
-    assertThat(afterwards(Optional.empty(), former, true).incarnation()).isEqualTo(born);
+    assertThat(afterwards(Optional.empty(), seventh, true).incarnation()).isEqualTo(born);
   }
 
   @Test
   void anotherIncarnationBeginsWhereTheNodeWasAwayForTooLong() {
-    IncarnationMark former = new IncarnationMark(7, true, Map.of(), time.millis());
     time.advance(Duration.ofDays(1));
-    assertThat(afterwards(DAY, former, true).incarnation()).isEqualTo(7);
+    assertThat(afterwards(DAY, seventh, true).incarnation()).isEqualTo(7);
 
     time.advance(Duration.ofMillis(1));
-    assertThat(afterwards(DAY, former, true).incarnation()).isEqualTo(time.millis());
+    assertThat(afterwards(DAY, seventh, true).incarnation()).isEqualTo(time.millis());
   }
 
   @Test
   void anotherIncarnationBeginsWhereAMemberKnowsThatThisOneIsOver() {
-    IncarnationMark former = new IncarnationMark(7, true, Map.of(), time.millis());
     KnownIncarnations next = kept(DAY);
     next.learn(new IncarnationView(PEER, 5, Incarnations.NONE.with(SELF, 8)));
-    next.begin(SECRET, Optional.of(former), true, journal::append);
+    next.begin(SECRET, Optional.of(seventh), true, journal::append);
     assertThat(next.incarnation()).isEqualTo(born);
 
-    KnownIncarnations later = afterwards(DAY, former, true);
+    KnownIncarnations later = afterwards(DAY, seventh, true);
     assertThat(later.incarnation()).isEqualTo(7);
     later.learn(new IncarnationView(PEER, 5, Incarnations.NONE.with(SELF, 8)));
 
@@ -165,8 +162,7 @@ class KnownIncarnationsTest {
 
   @Test
   void incarnationGoesOnOnceInAProcess() {
-    KnownIncarnations next =
-        afterwards(DAY, new IncarnationMark(7, true, Map.of(), time.millis()), true);
+    KnownIncarnations next = afterwards(DAY, seventh, true);
     memory = new UUID(0, 2);
     assertThat(next.reported()).isEmpty();
 
@@ -192,8 +188,7 @@ class KnownIncarnationsTest {
 
   @Test
   void nothingIsStatedThatARestartWouldForget() {
-    KnownIncarnations next =
-        afterwards(DAY, new IncarnationMark(7, true, Map.of(), time.millis()), true);
+    KnownIncarnations next = afterwards(DAY, seventh, true);
     journal.isFull = true;
     next.learn(new IncarnationView(PEER, 5, Incarnations.NONE));
 
@@ -225,8 +220,7 @@ class KnownIncarnationsTest {
 
   @Test
   void journalIsToldNowAndThenThatTheIncarnationGoesOn() {
-    KnownIncarnations next =
-        afterwards(DAY, new IncarnationMark(7, true, Map.of(), time.millis()), true);
+    KnownIncarnations next = afterwards(DAY, seventh, true);
     time.advance(Duration.ofHours(3));
     next.goesOn();
     assertThat(journal.reported).hasSize(1);

@@ -1,9 +1,12 @@
 package io.novakms.quorum;
 
+import static io.novakms.quorum.CrashConsistentQuorum.holders;
+import static io.novakms.quorum.IncarnationView.ofLegacyMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.Wallet;
 import io.novakms.quorum.QuorumModel.Broken;
+import io.novakms.testing.Members;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -18,7 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The promises {@code kept} and {@code absent}, in courses that seeds make. */
 class QuorumModelTest {
   private static final List<Wallet> WALLETS =
-      IntStream.range(1, 6).mapToObj(i -> new Wallet(String.format("0x%040x", i))).toList();
+      IntStream.range(1, 6).mapToObj(Members::wallet).toList();
+
+  private final IncarnationView restarted = view(0, 2);
+  private final MemoryRecovery recovery = new MemoryRecovery();
 
   @Tag("long")
   @ParameterizedTest
@@ -70,25 +76,22 @@ class QuorumModelTest {
     IncarnationView later = new IncarnationView(WALLETS.get(2), 1, known.with(WALLETS.get(2), 1));
     IncarnationView self = view(0, 1);
 
-    assertThat(CrashConsistentQuorum.holders(self, List.of(former, later)))
+    assertThat(holders(self, List.of(former, later)))
         .containsExactlyInAnyOrder(WALLETS.get(0), WALLETS.get(2));
-    assertThat(CrashConsistentQuorum.holders(self, List.of(former))).hasSize(2);
+    assertThat(holders(self, List.of(former))).hasSize(2);
   }
 
   @Test
   void aSnapshotOfAMemberThatHasNotCaughtUpCountsForThatMemberOnly() {
-    IncarnationView self = view(0, 2);
     List<Wallet> others = WALLETS.subList(1, 5);
-    MemoryRecovery recovery = new MemoryRecovery();
 
-    recovery.merged(IncarnationView.ofLegacyMember(others.get(0)), true);
-    recovery.merged(IncarnationView.ofLegacyMember(others.get(1)), true);
-    recovery.merged(IncarnationView.ofLegacyMember(others.get(2)), false);
-    assertThat(recovery.waitingFor(self, others)).isNotEmpty();
-    assertThat(recovery.waitingFor(self, others)).containsExactly(others.get(3));
+    recovery.merged(ofLegacyMember(others.get(0)), true);
+    recovery.merged(ofLegacyMember(others.get(1)), true);
+    recovery.merged(ofLegacyMember(others.get(2)), false);
+    assertThat(recovery.waitingFor(restarted, others)).containsExactly(others.get(3));
 
-    recovery.merged(IncarnationView.ofLegacyMember(others.get(2)), true);
-    assertThat(recovery.waitingFor(self, others)).isEmpty();
+    recovery.merged(ofLegacyMember(others.get(2)), true);
+    assertThat(recovery.waitingFor(restarted, others)).isEmpty();
   }
 
   /** The third member knows that the second one has lost its memory since it gave its snapshot. */
@@ -96,27 +99,23 @@ class QuorumModelTest {
   void aSnapshotOfAnIncarnationThatIsOverDoesNotCount() {
     Wallet second = WALLETS.get(1);
     Wallet third = WALLETS.get(2);
-    IncarnationView self = view(0, 2);
-    MemoryRecovery recovery = new MemoryRecovery();
 
-    recovery.merged(new IncarnationView(second, 1, Incarnations.NONE.with(second, 1)), true);
+    recovery.merged(view(1, 1), true);
     Incarnations known = Incarnations.NONE.with(second, 2).with(third, 1);
     recovery.merged(new IncarnationView(third, 1, known), true);
 
-    assertThat(recovery.waitingFor(self, List.of(second, third))).containsExactly(second);
+    assertThat(recovery.waitingFor(restarted, List.of(second, third))).containsExactly(second);
   }
 
   @Test
   void aMemberThatAnOperatorGaveUpIsAccountedFor() {
-    IncarnationView self = view(0, 2);
     List<Wallet> others = WALLETS.subList(1, 3);
-    MemoryRecovery recovery = new MemoryRecovery();
 
-    recovery.merged(IncarnationView.ofLegacyMember(others.get(0)), true);
-    assertThat(recovery.waitingFor(self, others)).isNotEmpty();
+    recovery.merged(ofLegacyMember(others.get(0)), true);
+    assertThat(recovery.waitingFor(restarted, others)).isNotEmpty();
 
     recovery.lost(others.get(1));
-    assertThat(recovery.waitingFor(self, others)).isEmpty();
+    assertThat(recovery.waitingFor(restarted, others)).isEmpty();
   }
 
   @Test
@@ -124,20 +123,14 @@ class QuorumModelTest {
     IncarnationView self = view(0, 1);
     Incarnations known = Incarnations.NONE.with(WALLETS.get(0), 2).with(WALLETS.get(1), 1);
 
-    assertThat(
-            CrashConsistentQuorum.holders(
-                self, List.of(new IncarnationView(WALLETS.get(1), 1, known))))
-        .isEmpty();
+    assertThat(holders(self, List.of(new IncarnationView(WALLETS.get(1), 1, known)))).isEmpty();
   }
 
   @Test
   void aMemberOfAnotherKindCountsByItsWord() {
     IncarnationView self = view(0, 5);
 
-    assertThat(
-            CrashConsistentQuorum.holders(
-                self, List.of(IncarnationView.ofLegacyMember(WALLETS.get(1)))))
-        .hasSize(2);
+    assertThat(holders(self, List.of(ofLegacyMember(WALLETS.get(1))))).hasSize(2);
   }
 
   /** Of a member that knows no incarnation but its own. */
