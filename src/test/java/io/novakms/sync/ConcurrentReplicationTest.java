@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.sync.FakeNetwork.Weather;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.Test;
 
 /** Replicas with real threads, which write, push, fail and flush at the same time. */
 class ConcurrentReplicationTest {
-  private static final AppId APP = AppId.of(7);
   private static final int WRITES = 1500;
   private static final List<Weather> WEATHERS =
       List.of(Weather.FINE, Weather.DROP, Weather.LOSE_ANSWER, Weather.CORRUPT, Weather.CLOSED);
@@ -74,7 +72,7 @@ class ConcurrentReplicationTest {
   /** Keys of its own, and some that all replicas write. */
   private static void write(Replica replica) {
     for (int i = 0; i < WRITES; i++) {
-      replica.put(APP, i % 3 == 0 ? "shared-" + i % 50 : replica.wallet + "/" + i % 100, "v" + i);
+      replica.put(i % 3 == 0 ? "shared-" + i % 50 : replica.wallet + "/" + i % 100, "v" + i);
     }
   }
 

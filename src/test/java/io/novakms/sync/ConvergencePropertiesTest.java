@@ -1,9 +1,9 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock.Order;
 import io.novakms.sync.FakeNetwork.Weather;
@@ -30,11 +30,9 @@ import net.jqwik.api.constraints.Size;
  */
 class ConvergencePropertiesTest {
   private static final int REPLICAS = 3;
-  private static final AppId APP = AppId.of(7);
 
   /** Small batches, so that a push takes several and can fail in the middle. */
-  private static final KmsConfig.Sync SETTINGS =
-      new KmsConfig.Sync(Replica.INTERVAL, 2, 1 << 20, false);
+  private static final KmsConfig.Sync SETTINGS = Replica.settings(2, 1 << 20);
 
   /** Longer than a back-off lasts. */
   private static final Duration LONG = Duration.ofMinutes(20);

@@ -22,7 +22,6 @@ import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.RegisteredApps.Standing;
 import io.novakms.secret.TestSecrets;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
@@ -69,11 +68,11 @@ class DeltaHandlerTest {
     DataRecord first = sealed(APP, "k", 1, time.millis());
     DataRecord second = sealed(APP, "k", 2, time.millis());
 
-    assertThat(push(Map.of(APP, array(first))))
+    assertThat(push(APP, first))
         .isEqualTo(
             json(
                 "{'status':'ok','total':1,'merged':1,'skipped':0,'rejected':0,'skip_reasons':{}}"));
-    assertThat(push(Map.of(APP, array(second, first, second, sealed(APP, "j", 1, 0)))))
+    assertThat(push(APP, second, first, second, sealed(APP, "j", 1, 0)))
         .isEqualTo(
             json(
                 "{'status':'ok','total':4,'merged':2,'skipped':2,'rejected':0,'skip_reasons':"
@@ -133,11 +132,10 @@ class DeltaHandlerTest {
   void recordWhoseAppCanNotBeAskedForIsRefusedUntilItCan() {
     standings.put(APP, Standing.UNKNOWN);
     DataRecord record = sealed(APP, "k", 1, 0);
-    assertThat(push(Map.of(APP, array(record))).at("/skip_reasons/app_unknown").intValue())
-        .isEqualTo(1);
+    assertThat(push(APP, record).at("/skip_reasons/app_unknown").intValue()).isEqualTo(1);
 
     standings.clear();
-    assertThat(push(Map.of(APP, array(record))).path("merged").intValue()).isEqualTo(1);
+    assertThat(push(APP, record).path("merged").intValue()).isEqualTo(1);
   }
 
   private Map<AppId, Standing> standings(Set<AppId> apps) {
@@ -153,8 +151,7 @@ class DeltaHandlerTest {
       byte[] flipped = stored.clone();
       flipped[bit / 8] ^= (byte) (1 << bit % 8);
 
-      assertThat(push(Map.of(APP, array(value("k", flipped, 0)))).path("rejected").intValue())
-          .isEqualTo(1);
+      assertThat(push(APP, value("k", flipped, 0)).path("rejected").intValue()).isEqualTo(1);
     }
     assertThat(store.totals().values()).isZero();
   }
@@ -165,13 +162,7 @@ class DeltaHandlerTest {
     DataRecord record = value("k", VALUES.seal(SECRET.keys().dataKey(APP), longest), 0);
 
     assertThat(record.ciphertextBytes()).isEqualTo(MAX_VALUE_BYTES + 128);
-    assertThat(push(Map.of(APP, array(record))).path("merged").intValue()).isEqualTo(1);
-  }
-
-  @Test
-  void oldTimestampIsNoReasonToReject() {
-    assertThat(push(Map.of(APP, array(sealed(APP, "k", 1, 0)))).path("merged").intValue())
-        .isEqualTo(1);
+    assertThat(push(APP, record).path("merged").intValue()).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -192,7 +183,7 @@ class DeltaHandlerTest {
   void recordOfTheClusterItselfIsRejectedEvenWhereItDecrypts() {
     DataRecord own = sealed(AppId.CLUSTER, "k", 1, 0);
 
-    assertThat(push(Map.of(AppId.CLUSTER, array(own))).path("rejected").intValue()).isEqualTo(1);
+    assertThat(push(AppId.CLUSTER, own).path("rejected").intValue()).isEqualTo(1);
   }
 
   @ParameterizedTest
@@ -207,7 +198,7 @@ class DeltaHandlerTest {
         "{'data': {'x': 7}}"
       })
   void bodyOfAnotherStructureIsABadRequest(String body) {
-    assertRefusedAs(Kind.BAD_REQUEST, () -> handler.answer(request(json(body), SECRET)));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> answer(json(body)));
   }
 
   @Test
@@ -224,8 +215,7 @@ class DeltaHandlerTest {
   void epochIsToldToThoseWhoAskOnly() {
     ObjectNode body = json("{'data': {}, 'tell_epoch': true}");
 
-    assertThat(handler.answer(request(body, SECRET)).path("epoch").textValue())
-        .isEqualTo(store.feed().epoch().toString());
+    assertThat(answer(body).path("epoch").textValue()).isEqualTo(store.feed().epoch().toString());
     assertThat(push(Map.of()).has("epoch")).isFalse();
   }
 
@@ -233,7 +223,7 @@ class DeltaHandlerTest {
   void incarnationIsToldToThoseWhoTellTheirsAndWhatTheyHeardIsRemembered() {
     ObjectNode body = json("{'data': {}, 'life': 7, 'lives': {'" + PEER.address() + "': 9}}");
 
-    IncarnationView view = view(handler.answer(request(body, SECRET)));
+    IncarnationView view = view(answer(body));
 
     assertThat(view.incarnation()).isEqualTo(incarnations.incarnation());
     assertThat(view.known().of(PEER)).isEqualTo(9);
@@ -247,7 +237,7 @@ class DeltaHandlerTest {
     ObjectNode body =
         json("{'data': {}, 'life': 7, 'lives': {'" + SELF.address() + "': " + later + "}}");
 
-    IncarnationView view = view(handler.answer(request(body, SECRET)));
+    IncarnationView view = view(answer(body));
 
     assertThat(view.incarnation()).isEqualTo(later + 1);
     assertThat(view.known().of(SELF)).isEqualTo(later + 1);
@@ -255,26 +245,13 @@ class DeltaHandlerTest {
 
   @Test
   void mergedRecordIsNotPassedBackToItsSender() {
-    push(Map.of(APP, array(sealed(APP, "k", 1, 0))));
+    push(APP, sealed(APP, "k", 1, 0));
 
     assertThat(store.feed().after(0, PEER::equals, Payload.batch(10, 1 << 20)).changes()).isEmpty();
   }
 
-  @Test
-  void serviceRefusesAnUnknownTypeAndTakesTheNextRequest() {
-    TestCluster cluster = new TestCluster(2);
-    Replica receiver = cluster.get(1);
-    Wallet sender = cluster.get(0).wallet;
-
-    assertRefusedAs(
-        Kind.BAD_REQUEST,
-        () -> receiver.answer(sender, json("{'type': 'of_the_future'}"), SECRET.syncMac()));
-    assertThat(
-            receiver
-                .answer(sender, json("{'type': 'delta', 'data': {}}"), SECRET.syncMac())
-                .path("status")
-                .textValue())
-        .isEqualTo("ok");
+  private ObjectNode push(AppId app, DataRecord... records) {
+    return push(Map.of(app, array(records)));
   }
 
   private ObjectNode push(Map<AppId, JsonNode> records) {
@@ -284,14 +261,13 @@ class DeltaHandlerTest {
   }
 
   private ObjectNode push(ObjectNode data) {
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    body.set("data", data);
-    String answer = handler.answer(request(body, SECRET)).toString();
-    return StrictJson.object(answer);
+    JsonNode body = JsonNodeFactory.instance.objectNode().set("data", data);
+    return StrictJson.object(answer(body).toString());
   }
 
-  private static SyncRequest request(JsonNode inner, VerifiedSecret secret) {
-    return new SyncRequest(secret, PEER, null, inner, Optional.empty(), bytes -> {});
+  private ObjectNode answer(JsonNode inner) {
+    return handler.answer(
+        new SyncRequest(SECRET, PEER, null, inner, Optional.empty(), bytes -> {}));
   }
 
   private static DataRecord sealed(AppId app, String key, long counter, long updatedAtMs) {

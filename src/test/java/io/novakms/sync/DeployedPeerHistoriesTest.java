@@ -1,10 +1,11 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.model.AppId;
 import io.novakms.peer.PeerFaults;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.testing.DeployedNode;
@@ -23,12 +24,10 @@ import net.jqwik.api.ShrinkingMode;
  * never, and takes theirs or not.
  */
 class DeployedPeerHistoriesTest {
-  private static final AppId APP = AppId.of(7);
-  private static final Duration TICK = Duration.ofSeconds(5);
   private static final int STEPS = 40;
 
   private static final class History {
-    final TestCluster cluster = new TestCluster(2, Replica.SETTINGS, Runnable::run);
+    final TestCluster cluster = TestCluster.immediate(2);
     final DeployedNode deployed = new DeployedNode(Members.wallet(100), SECRET, cluster.time);
     final ModelHost host =
         new ModelHost(deployed.wallet(), deployed::status, (from, body) -> answer(body));
@@ -43,8 +42,7 @@ class DeployedPeerHistoriesTest {
 
     History(long seed) {
       random = new Random(seed);
-      cluster.network.add(host);
-      cluster.legacy.add(deployed.wallet());
+      cluster.join(host);
       cluster.pass(TICK.multipliedBy(4));
     }
 
@@ -71,7 +69,8 @@ class DeployedPeerHistoriesTest {
           deployed.put(APP, key, key);
           there.add(key);
           boolean arrives = random.nextInt(3) == 0;
-          cluster.replicas.forEach(to -> deployed.push(to.wallet, b -> arrives && take(to, b)));
+          cluster.replicas.forEach(
+              to -> deployed.push(to.wallet, b -> arrives && host.isTaken(to, b)));
         }
         case 7 ->
             refusal =
@@ -88,13 +87,9 @@ class DeployedPeerHistoriesTest {
       }
     }
 
-    boolean take(Replica to, ObjectNode body) {
-      return host.isTaken(to, body);
-    }
-
     void write(String key) {
       Replica node = any();
-      node.put(APP, key, "1");
+      node.put(key, "1");
       if (random.nextBoolean()) {
         node.push.pushSoon();
       }
@@ -107,7 +102,7 @@ class DeployedPeerHistoriesTest {
       String key = there.get(random.nextInt(there.size()));
       events.add("?" + key);
       try {
-        assertThat(any().find(APP, key)).as(events.toString()).contains(key);
+        assertThat(any().find(key)).as(events.toString()).contains(key);
       } catch (UndecidedException e) {
         // That is no lie.
         events.add("undecided");

@@ -1,31 +1,31 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.model.AppId;
 import io.novakms.peer.PeerFaults;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.testing.DeployedNode;
 import io.novakms.testing.Members;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What two nodes of this kind say to be absent beside one of the kind that is deployed. */
 class DeployedPeerMissesTest {
-  private static final AppId APP = AppId.of(7);
-  private static final Duration TICK = Duration.ofSeconds(5);
   private static final String TOO_LARGE = "too large for it";
 
   /** How long it takes for an answer. */
   private static final Duration ANSWER = Duration.ofMillis(10);
 
-  private final TestCluster cluster = new TestCluster(2, Replica.SETTINGS, Runnable::run);
+  private final TestCluster cluster = TestCluster.immediate(2);
   private final Replica a = cluster.get(0);
   private final DeployedNode deployed = new DeployedNode(Members.wallet(100), SECRET, cluster.time);
   private final ModelHost host =
@@ -33,10 +33,9 @@ class DeployedPeerMissesTest {
 
   @BeforeEach
   void join() {
-    cluster.network.add(host);
-    cluster.legacy.add(deployed.wallet());
+    cluster.join(host);
     deployed.put(APP, "old", "1");
-    a.put(APP, "ours", "1");
+    a.put("ours", "1");
     cluster.pass(TICK.multipliedBy(4));
     assertThat(a.catchUp.status().isCaughtUp()).isTrue();
     cluster.network.sent.clear();
@@ -48,10 +47,6 @@ class DeployedPeerMissesTest {
     }
     cluster.time.advance(ANSWER);
     return deployed.answer(body);
-  }
-
-  private Optional<String> find(String key) {
-    return a.find(APP, key);
   }
 
   private void writeThatReachesNoOther(String key, String value) {
@@ -67,7 +62,7 @@ class DeployedPeerMissesTest {
   void whatItTookWhileItReachedNoOtherIsNotSaidToBeAbsent() {
     writeThatReachesNoOther("k", "v");
 
-    assertThat(find("k")).contains("v");
+    assertThat(a.find("k")).contains("v");
   }
 
   @Test
@@ -75,25 +70,25 @@ class DeployedPeerMissesTest {
     deployed.delete(APP, "old");
     writeThatReachesNoOther("k", "v");
 
-    assertThat(find("k")).as("though the number of its keys is the same").contains("v");
+    assertThat(a.find("k")).as("though the number of its keys is the same").contains("v");
   }
 
   @Test
   void soItIsWhileItLacksAsManyValuesOfThisNode() {
-    a.put(APP, "on its way", "1");
+    a.put("on its way", "1");
     writeThatReachesNoOther("k", "v");
 
-    assertThat(find("k")).contains("v");
+    assertThat(a.find("k")).contains("v");
   }
 
   @Test
   void soItIsWhereItRefusedAsManyValuesOfThisNode() {
-    a.put(APP, TOO_LARGE, "1");
+    a.put(TOO_LARGE, "1");
     writeThatReachesNoOther("k", "v");
-    assertThat(find("k")).contains("v");
+    assertThat(a.find("k")).contains("v");
     cluster.network.sent.clear();
 
-    assertThat(find("never")).isEmpty();
+    assertThat(a.find("never")).isEmpty();
 
     assertThat(snapshots()).as("nothing changed since").isZero();
   }
@@ -103,11 +98,11 @@ class DeployedPeerMissesTest {
     a.put(APP, "short", "1", Duration.ofSeconds(1));
     cluster.pass(TICK.multipliedBy(4), Duration.ofMillis(100));
     a.put(APP, "short", "1", Duration.ofSeconds(1));
-    assertThat(find("never")).isEmpty();
+    assertThat(a.find("never")).isEmpty();
     cluster.time.advance(Duration.ofSeconds(2));
     writeThatReachesNoOther("k", "v");
 
-    assertThat(find("k")).contains("v");
+    assertThat(a.find("k")).contains("v");
   }
 
   @Test
@@ -118,63 +113,46 @@ class DeployedPeerMissesTest {
 
     cluster.pass(TICK);
 
-    assertThat(a.get(APP, "old")).isEqualTo("2");
-    assertThat(cluster.get(1).get(APP, "k")).isEqualTo("v");
+    assertThat(a.get("old")).isEqualTo("2");
+    assertThat(cluster.get(1).get("k")).isEqualTo("v");
   }
 
   @Test
   void missesThatFollowEachOtherCostOneSnapshotWhereTheNumberOfKeysFits() {
-    assertThat(find("never")).isEmpty();
-    a.put(APP, "here", "1");
-    assertThat(find("never")).isEmpty();
-    assertThat(find("neither")).isEmpty();
+    assertThat(a.find("never")).isEmpty();
+    a.put("here", "1");
+    assertThat(a.find("never")).isEmpty();
+    assertThat(a.find("neither")).isEmpty();
 
     assertThat(snapshots()).isEqualTo(1);
   }
 
-  @Test
-  void missIsUndecidedWhileWhatItHasCanNotBeTaken() {
+  /** Neither one failed pull, nor several that it did not admit, hold off the next. */
+  @ParameterizedTest
+  @CsvSource({"BAD_REQUEST, 1", "FORBID, 3"})
+  void missIsUndecidedWhileWhatItHasCanNotBeTakenAndNoLonger(Weather weather, int misses) {
     writeThatReachesNoOther("k", "v");
-    cluster.network.set(a, host, Weather.BAD_REQUEST);
-
-    assertThatThrownBy(() -> find("k"))
-        .isInstanceOf(UndecidedException.class)
-        .hasMessageContaining("1 of the legacy members may hold more");
-  }
-
-  @Test
-  void oneFailedPullKeepsNoQuestionWaiting() {
-    writeThatReachesNoOther("k", "v");
-    cluster.network.set(a, host, Weather.BAD_REQUEST);
-    assertThatThrownBy(() -> find("k")).isInstanceOf(UndecidedException.class);
-
-    cluster.network.set(a, host, Weather.FINE);
-
-    assertThat(find("k")).contains("v");
-  }
-
-  @Test
-  void nodeThatItDidNotAdmitForAWhileAsksAgainWithTheNextMiss() {
-    writeThatReachesNoOther("k", "v");
-    cluster.network.set(a, host, Weather.FORBID);
-    for (int i = 0; i < 3; i++) {
-      assertThatThrownBy(() -> find("k")).isInstanceOf(UndecidedException.class);
+    cluster.network.set(a, host, weather);
+    for (int i = 0; i < misses; i++) {
+      assertThatThrownBy(() -> a.find("k"))
+          .isInstanceOf(UndecidedException.class)
+          .hasMessageContaining("1 of the legacy members may hold more");
     }
 
     cluster.network.set(a, host, Weather.FINE);
 
-    assertThat(find("k")).contains("v");
+    assertThat(a.find("k")).contains("v");
   }
 
   @Test
   void majorityDecidesWhileItDoesNotAnswerAndItIsPulledFromOnceItDoes() {
     host.up = false;
-    assertThat(find("k")).isEmpty();
+    assertThat(a.find("k")).isEmpty();
     cluster.pass(Replica.PROBE_LIFE);
     deployed.delete(APP, "old");
     writeThatReachesNoOther("k", "v");
     host.up = true;
 
-    assertThat(find("k")).as("though the number of its keys is the same").contains("v");
+    assertThat(a.find("k")).as("though the number of its keys is the same").contains("v");
   }
 }

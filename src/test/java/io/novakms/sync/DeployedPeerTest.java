@@ -1,10 +1,11 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.model.AppId;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.secret.SecretStatus.Origin;
@@ -12,7 +13,6 @@ import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.testing.DeployedNode;
 import io.novakms.testing.Members;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,20 +20,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes of this kind beside one of the kind that is deployed. */
 class DeployedPeerTest {
-  private static final AppId APP = AppId.of(7);
-  private static final Duration TICK = Duration.ofSeconds(5);
-
   private final TestCluster cluster = new TestCluster(2);
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
   private final DeployedNode deployed = new DeployedNode(Members.wallet(100), SECRET, cluster.time);
-  private final ModelHost host =
-      new ModelHost(deployed.wallet(), deployed::status, (from, body) -> deployed.answer(body));
+  private final ModelHost host = cluster.join(new ModelHost(deployed));
 
   @BeforeEach
   void join() {
-    cluster.network.add(host);
-    cluster.legacy.add(deployed.wallet());
     cluster.pass(Replica.INTERVAL);
   }
 
@@ -49,15 +43,33 @@ class DeployedPeerTest {
     cluster.time.advance(Duration.ofMillis(10));
   }
 
+  /** The deployed node takes a value, and its pushes to these nodes are lost. */
+  private void writeUnheard(String value, Replica... those) {
+    deployed.put(APP, "k", value);
+    for (Replica to : those) {
+      deployed.push(to.wallet, body -> false);
+    }
+  }
+
+  /** A node that starts as the deployed one's only peer, and has no room for its snapshot. */
+  private Replica joinWithTooLittleRoom(boolean opensWithoutSnapshot) {
+    deployed.put(APP, "k", "x".repeat(40_000));
+    cluster.members.clear();
+    Replica joining =
+        cluster.add(new KmsConfig.Sync(Replica.INTERVAL, 500, 64 << 10, opensWithoutSnapshot));
+    joining.restartWithoutSnapshot(Origin.SEEDED);
+    return joining;
+  }
+
   @Test
   void writesGoBothWays() {
     deployed.put(APP, "theirs", "1");
-    a.put(APP, "ours", "2");
+    a.put("ours", "2");
     push(a);
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
 
-    assertThat(a.get(APP, "theirs")).isEqualTo("1");
-    assertThat(b.get(APP, "theirs")).isEqualTo("1");
+    assertThat(a.get("theirs")).isEqualTo("1");
+    assertThat(b.get("theirs")).isEqualTo("1");
     assertThat(deployed.get(APP, "ours")).contains("2");
   }
 
@@ -70,8 +82,8 @@ class DeployedPeerTest {
     assertThat(push(a)).isTrue();
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
 
-    assertThat(a.get(APP, key)).isEqualTo("value");
-    assertThat(b.get(APP, key)).isEqualTo("value");
+    assertThat(a.get(key)).isEqualTo("value");
+    assertThat(b.get(key)).isEqualTo("value");
     deployed.restart();
     cluster.pass(TICK.multipliedBy(3));
     assertThat(deployed.get(APP, key)).contains("value");
@@ -85,7 +97,7 @@ class DeployedPeerTest {
     later();
     deployed.delete(APP, "k");
     push(a);
-    assertThat(a.get(APP, "k")).isNull();
+    assertThat(a.get("k")).isNull();
     later();
     deployed.forget();
     deployed.put(APP, "k", "new");
@@ -94,10 +106,10 @@ class DeployedPeerTest {
 
     push(a);
 
-    assertThat(a.get(APP, "k")).isEqualTo("new");
+    assertThat(a.get("k")).isEqualTo("new");
     cluster.pass(Duration.ofMinutes(130), Duration.ofSeconds(30));
     assertThat(deployed.get(APP, "k")).contains("new");
-    assertThat(b.get(APP, "k")).isEqualTo("new");
+    assertThat(b.get("k")).isEqualTo("new");
   }
 
   @Test
@@ -114,9 +126,9 @@ class DeployedPeerTest {
     cluster.pass(Duration.ofMinutes(130), Duration.ofSeconds(30));
 
     assertThat(deployed.get(APP, "k")).contains("new");
-    assertThat(a.get(APP, "k")).isEqualTo("new");
-    assertThat(cluster.network.sent)
-        .filteredOn(sent -> sent.to().equals(deployed.wallet()) && sent.type().equals("delta"))
+    assertThat(a.get("k")).isEqualTo("new");
+    assertThat(cluster.network.sentTo(host))
+        .filteredOn(sent -> sent.type().equals("delta"))
         .noneMatch(sent -> sent.body().path("data").toString().contains("\"ttl_ms\":1000"));
   }
 
@@ -128,7 +140,7 @@ class DeployedPeerTest {
 
     assertThat(push(a)).isTrue();
 
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test
@@ -139,38 +151,36 @@ class DeployedPeerTest {
     assertThat(push(a)).as("its cursor has moved on").isFalse();
     a.serving = true;
     cluster.pass(TICK);
-    assertThat(a.get(APP, "k")).isNull();
+    assertThat(a.get("k")).isNull();
 
     a.reopen();
     cluster.pass(TICK);
 
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test
   void snapshotIsPulledAfterItWasUnreachable() {
     host.up = false;
     cluster.pass(Replica.PROBE_LIFE.multipliedBy(2));
-    deployed.put(APP, "k", "1");
-    deployed.push(a.wallet, body -> false);
+    writeUnheard("1", a);
     host.up = true;
 
     cluster.pass(Replica.PROBE_LIFE.plus(TICK));
 
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test
   void snapshotIsPulledAfterItWasClosed() {
     deployed.closed = true;
     cluster.pass(TICK.multipliedBy(2));
-    deployed.put(APP, "k", "1");
-    deployed.push(a.wallet, body -> false);
+    writeUnheard("1", a);
     deployed.closed = false;
 
     cluster.pass(TICK.multipliedBy(2));
 
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test
@@ -179,28 +189,25 @@ class DeployedPeerTest {
     push(a);
     push(b);
     later();
-    deployed.put(APP, "k", "2");
-    deployed.push(a.wallet, body -> false);
-    deployed.push(b.wallet, body -> false);
+    writeUnheard("2", a, b);
 
     cluster.pass(Replica.INTERVAL.plus(TICK));
 
-    assertThat(a.get(APP, "k")).isEqualTo("2");
-    assertThat(b.get(APP, "k")).isEqualTo("2");
+    assertThat(a.get("k")).isEqualTo("2");
+    assertThat(b.get("k")).isEqualTo("2");
   }
 
   @Test
   void pullThatFailsIsTriedAgain() {
     cluster.network.set(a, host, Weather.HANG);
     a.reopen();
-    deployed.put(APP, "k", "1");
-    deployed.push(a.wallet, body -> false);
+    writeUnheard("1", a);
     cluster.pass(Duration.ofSeconds(30));
     cluster.network.allFine();
 
     cluster.pass(Duration.ofMinutes(3));
 
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test
@@ -211,29 +218,25 @@ class DeployedPeerTest {
     cluster.network.allFine();
     deployed.put(APP, "k", "1");
 
-    cluster.time.advance(Replica.REQUEST_TIME.multipliedBy(2).minusNanos(1));
-    cluster.tick(a);
-    assertThat(a.get(APP, "k")).isNull();
-    cluster.time.advance(Duration.ofNanos(1));
-    cluster.tick(a);
+    cluster.tickAfter(Replica.REQUEST_TIME.multipliedBy(2).minusNanos(1), a);
+    assertThat(a.get("k")).isNull();
+    cluster.tickAfter(Duration.ofNanos(1), a);
     cluster.tick(a);
 
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test
   void snapshotOfAppsThatTheRegistryDidNotTellOfIsPulledAgainSoon() {
     a.registryAnswers = false;
-    deployed.put(APP, "k", "1");
-    deployed.push(a.wallet, body -> false);
-    deployed.push(b.wallet, body -> false);
+    writeUnheard("1", a, b);
     a.reopen();
     cluster.pass(TICK);
     a.registryAnswers = true;
 
     cluster.pass(Duration.ofMinutes(1));
 
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test
@@ -251,7 +254,7 @@ class DeployedPeerTest {
   @Test
   void seededNodeThatRestartedQuicklyGetsEverythingWithinATick() {
     for (int i = 0; i < 20; i++) {
-      a.put(APP, "key " + i, "value " + i);
+      a.put("key " + i, "value " + i);
     }
     deployed.put(APP, "its own", "1");
     push(a);
@@ -267,33 +270,24 @@ class DeployedPeerTest {
 
   @Test
   void snapshotThatIsTooLargeForThisNodeIsAReasonOfItsOwn() {
-    deployed.put(APP, "k", "x".repeat(40_000));
-    cluster.members.clear();
-    Replica joining = cluster.add(new KmsConfig.Sync(Replica.INTERVAL, 500, 64 << 10, false));
-    joining.restartWithoutSnapshot(Origin.SEEDED);
+    Replica joining = joinWithTooLittleRoom(false);
 
-    Optional<NotReady> missing = joining.pull.missing(SECRET, cluster.peersOf(joining));
+    NotReady missing = cluster.missing(joining).orElseThrow();
 
-    assertThat(missing).isPresent();
-    assertThat(missing.get().reason()).isEqualTo(Reason.SNAPSHOT_TOO_LARGE);
-    assertThat(missing.get().detail())
+    assertThat(missing.reason()).isEqualTo(Reason.SNAPSHOT_TOO_LARGE);
+    assertThat(missing.detail())
         .contains("https://" + deployed.wallet() + ".example", "KMS_OPEN_WITHOUT_SNAPSHOT");
     assertThat(joining.pull.isComplete(SECRET.hash())).isFalse();
     // Once there is room, the snapshot is taken, and the node opens.
     deployed.restart();
     deployed.put(APP, "k", "small");
-    assertThat(joining.pull.missing(SECRET, cluster.peersOf(joining))).isEmpty();
-    assertThat(joining.get(APP, "k")).isEqualTo("small");
+    assertThat(cluster.missing(joining)).isEmpty();
+    assertThat(joining.get("k")).isEqualTo("small");
     assertThat(joining.pull.isComplete(SECRET.hash())).isTrue();
   }
 
   @Test
   void operatorCanOpenWithoutASnapshotThatIsTooLarge() {
-    deployed.put(APP, "k", "x".repeat(40_000));
-    cluster.members.clear();
-    Replica joining = cluster.add(new KmsConfig.Sync(Replica.INTERVAL, 500, 64 << 10, true));
-    joining.restartWithoutSnapshot(Origin.SEEDED);
-
-    assertThat(joining.pull.missing(SECRET, cluster.peersOf(joining))).isEmpty();
+    assertThat(cluster.missing(joinWithTooLittleRoom(true))).isEmpty();
   }
 }

@@ -15,11 +15,13 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.tee.TeeException;
 import io.novakms.testing.ScriptedPeers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -59,9 +61,7 @@ public final class FakeNetwork {
   public record Sent(Wallet from, Wallet to, ObjectNode body) {
     /** How many records it has. */
     public int records() {
-      int[] count = {0};
-      body.path("data").forEach(app -> count[0] += app.size());
-      return count[0];
+      return body.path("data").valueStream().mapToInt(JsonNode::size).sum();
     }
 
     public String type() {
@@ -106,9 +106,21 @@ public final class FakeNetwork {
     weather.put(new Way(from.wallet(), to.wallet()), now);
   }
 
-  /** Sets the weather of all requests to a replica. */
-  public void setTo(Host to, Weather now) {
-    hosts.values().forEach(from -> set(from, to, now));
+  /** Sets the weather of all requests to these replicas. */
+  public void setTo(Weather now, Host... those) {
+    for (Host to : those) {
+      hosts.values().forEach(from -> set(from, to, now));
+    }
+  }
+
+  /** Sets the weather of all requests of a replica. */
+  public void setFrom(Weather now, Host from) {
+    hosts.values().forEach(to -> set(from, to, now));
+  }
+
+  /** The requests that were sent to a node. */
+  public List<Sent> sentTo(Host to) {
+    return sent.stream().filter(one -> one.to().equals(to.wallet())).toList();
   }
 
   public void allFine() {
@@ -116,7 +128,7 @@ public final class FakeNetwork {
   }
 
   /** Lets what was delayed arrive now, in the order of {@code random}. */
-  public void deliverDelayed(java.util.Random random) {
+  public void deliverDelayed(Random random) {
     List<Runnable> now = new ArrayList<>(delayed);
     delayed.clear();
     Collections.shuffle(now, random);
@@ -135,19 +147,14 @@ public final class FakeNetwork {
 
   /** How {@code from} asks for a status. */
   public CompletableFuture<PeerStatus> status(Wallet from, Peer peer) {
-    if (peer.fault().isPresent()) {
-      return CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE));
+    Weather now = weather(from, peer.wallet());
+    if (peer.fault().isEmpty() && now == Weather.HANG) {
+      return new CompletableFuture<>();
     }
-    return switch (weather(from, peer.wallet())) {
-      case DROP -> CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE));
-      case HANG -> new CompletableFuture<>();
-      default -> {
-        Host to = hosts.get(peer.wallet());
-        yield to.isUp()
-            ? CompletableFuture.completedFuture(to.status())
-            : CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE));
-      }
-    };
+    Host to = hosts.get(peer.wallet());
+    return peer.fault().isEmpty() && now != Weather.DROP && to.isUp()
+        ? CompletableFuture.completedFuture(to.status())
+        : CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE));
   }
 
   private CompletableFuture<JsonNode> send(Wallet from, Wallet to, ObjectNode body, SyncMac mac) {
@@ -214,7 +221,7 @@ public final class FakeNetwork {
     int spkiHex = 240;
     int nonceAndTagHex = 24 + 32;
     String names = "{\"sender_tee_pubkey\":\"\",\"nonce\":\"\",\"encrypted_data\":\"\"}";
-    int utf8 = text.getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
+    int utf8 = text.getBytes(StandardCharsets.UTF_8).length;
     return 2L * utf8 + spkiHex + nonceAndTagHex + names.length();
   }
 

@@ -1,11 +1,12 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.model.AppId;
 import io.novakms.peer.PeerFaults;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.testing.FormerNode;
@@ -13,22 +14,18 @@ import io.novakms.testing.Members;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A node of this build beside two of the first release, as in the middle of an upgrade. */
 class FormerPeerTest {
-  private static final AppId APP = AppId.of(7);
-  private static final Duration TICK = Duration.ofSeconds(5);
-
-  private final TestCluster cluster = new TestCluster(1, Replica.SETTINGS, Runnable::run);
+  private final TestCluster cluster = TestCluster.immediate(1);
   private final Replica node = cluster.get(0);
   private final FormerNode one = former(100);
   private final FormerNode other = former(101);
-  private final ModelHost oneHost = host(one);
-  private final ModelHost otherHost = host(other);
+  private final ModelHost oneHost = cluster.join(new ModelHost(one));
+  private final ModelHost otherHost = cluster.join(new ModelHost(other));
 
   private FormerNode former(int number) {
     return new FormerNode(
@@ -39,24 +36,14 @@ class FormerPeerTest {
         new SecureRandom());
   }
 
-  private static ModelHost host(FormerNode former) {
-    return new ModelHost(former.wallet(), former::status, former::answer);
-  }
-
   @BeforeEach
   void join() {
-    for (ModelHost host : List.of(oneHost, otherHost)) {
+    for (FormerNode former : List.of(one, other)) {
       for (int i = 0; i < 700; i++) {
-        (host == oneHost ? one : other).put(APP, "of " + host.wallet() + " " + i, "v", 0);
+        former.put(APP, "of " + former.wallet() + " " + i, "v", 0);
       }
-      cluster.network.add(host);
-      cluster.legacy.add(host.wallet());
     }
     cluster.pass(TICK.multipliedBy(3));
-  }
-
-  private Optional<String> find(String key) {
-    return node.find(APP, key);
   }
 
   @Test
@@ -64,7 +51,7 @@ class FormerPeerTest {
     assertThat(node.catchUp.status().waitingFor()).isEmpty();
     assertThat(node.catchUp.status().isCaughtUp()).isTrue();
     assertThat(node.contents()).hasSize(1400);
-    assertThat(find("never")).isEmpty();
+    assertThat(node.find("never")).isEmpty();
   }
 
   @Test
@@ -83,7 +70,7 @@ class FormerPeerTest {
   @Test
   void pageThatIsRefusedOnceCostsNoneOfThoseBeforeIt() {
     AtomicInteger pages = new AtomicInteger();
-    cluster.network.add(
+    cluster.join(
         new ModelHost(
             one.wallet(),
             one::status,
@@ -105,46 +92,46 @@ class FormerPeerTest {
   void valueThatOneTookJustNowIsFoundAndNoMissIsALie() {
     other.put(APP, "k", "just now", 0);
 
-    assertThat(find("k")).contains("just now");
+    assertThat(node.find("k")).contains("just now");
     cluster.time.advance(Duration.ofMillis(5));
     node.store.delete(APP, "k");
     cluster.time.advance(Duration.ofMillis(5));
     other.put(APP, "k", "anew", 0);
-    assertThat(find("k")).contains("anew");
+    assertThat(node.find("k")).contains("anew");
   }
 
   @Test
   void questionTakesOnlyWhatChanged() {
-    find("never");
-    find("never");
+    node.find("never");
+    node.find("never");
     cluster.network.sent.clear();
     one.put(APP, "k", "v", 0);
 
-    assertThat(find("never")).isEmpty();
+    assertThat(node.find("never")).isEmpty();
 
     assertThat(cluster.network.sent).hasSizeLessThan(10);
-    assertThat(node.get(APP, "k")).isEqualTo("v");
+    assertThat(node.get("k")).isEqualTo("v");
   }
 
   @Test
   void oneThatIsDownKeepsNoMissFromBeingAnswered() {
     oneHost.up = false;
 
-    assertThat(find("never")).isEmpty();
+    assertThat(node.find("never")).isEmpty();
 
     otherHost.up = false;
-    assertThatThrownBy(() -> find("never")).isInstanceOf(UndecidedException.class);
+    assertThatThrownBy(() -> node.find("never")).isInstanceOf(UndecidedException.class);
     // What an operator says to be lost is waited for no more.
     cluster.pass(TICK);
     node.catchUp.lost(List.of(other.wallet()));
-    assertThat(find("never")).isEmpty();
+    assertThat(node.find("never")).isEmpty();
   }
 
   @Test
   void oneWhoseServerRunsWithoutItCountsAsDown() {
     oneHost.isServerOnly = true;
 
-    assertThat(find("never")).isEmpty();
+    assertThat(node.find("never")).isEmpty();
   }
 
   @Test
@@ -154,7 +141,7 @@ class FormerPeerTest {
     one.put(APP, "k", "v", 0);
     oneHost.up = true;
 
-    assertThat(find("k")).contains("v");
+    assertThat(node.find("k")).contains("v");
   }
 
   @Test

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.Test;
 
 /** What an operator has a node of a cluster do. */
 class MaintenanceTest {
-  private static final AppId APP = AppId.of(7);
   private static final Duration TIME = Duration.ofSeconds(30);
 
   private final TestCluster cluster = new TestCluster(3);
@@ -65,15 +63,15 @@ class MaintenanceTest {
 
   @Test
   void drainedNodeHasGivenEverythingToEveryPeer() {
-    a.put(APP, "k", "1");
+    a.put("k", "1");
 
     DrainResult drained = doing(() -> maintenance.drain(TIME));
 
     assertThat(drained.complete()).isTrue();
     assertThat(drained.members()).hasSize(2);
     assertThat(heart.gate().state()).isInstanceOf(Unavailable.class);
-    assertThat(b.get(APP, "k")).isEqualTo("1");
-    assertThat(c.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
+    assertThat(c.get("k")).isEqualTo("1");
   }
 
   @Test
@@ -82,11 +80,11 @@ class MaintenanceTest {
     CompletableFuture<DrainResult> drained =
         CompletableFuture.supplyAsync(() -> maintenance.drain(TIME));
     await().until(heart.gate()::isDrained);
-    a.put(APP, "k", "written late");
+    a.put("k", "written late");
     request.close();
 
     assertThat(cluster.finish(drained).complete()).isTrue();
-    assertThat(b.get(APP, "k")).isEqualTo("written late");
+    assertThat(b.get("k")).isEqualTo("written late");
   }
 
   @Test
@@ -104,7 +102,7 @@ class MaintenanceTest {
   @Test
   void requestThatDoesNotEndLeavesTimeToGivePeersWhatIsThere() {
     Maintenance inRealTime = maintenance(System::nanoTime);
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     DrainResult drained;
     try (GatePermit endless = heart.gate().enter()) {
       assertThat(endless.secret()).isEqualTo(SECRET);
@@ -113,32 +111,31 @@ class MaintenanceTest {
 
     assertThat(drained.requestsEnded()).isFalse();
     assertThat(drained.lacking()).isEmpty();
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
   }
 
   @Test
   void peerThatIsDownIsNamedWithWhatItLacks() {
-    network.setTo(c, Weather.DROP);
-    a.put(APP, "k", "1");
+    network.setTo(Weather.DROP, c);
+    a.put("k", "1");
 
     DrainResult drained = doing(() -> maintenance.drain(TIME));
 
     assertThat(drained.requestsEnded()).isTrue();
     assertThat(drained.lacking()).containsOnlyKeys(c.wallet);
     assertThat(drained.lacking().get(c.wallet)).contains("up to 1 records");
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
 
     network.allFine();
     assertThat(doing(() -> maintenance.pushNow(TIME)).complete()).isTrue();
-    assertThat(c.get(APP, "k")).isEqualTo("1");
+    assertThat(c.get("k")).isEqualTo("1");
   }
 
   @Test
   void drainSaysWhatEachMemberTookAndWhatTooFewHold() {
-    network.setTo(b, Weather.FORBID);
-    network.setTo(c, Weather.FORBID);
-    a.put(APP, "k", "1");
-    a.put(APP, "l", "2");
+    network.setTo(Weather.FORBID, b, c);
+    a.put("k", "1");
+    a.put("l", "2");
 
     DrainResult cutOff = doing(() -> maintenance(System::nanoTime).drain(Duration.ofMillis(500)));
 
@@ -158,9 +155,8 @@ class MaintenanceTest {
 
   @Test
   void nodeThatStopsTriesAgainUntilEnoughMembersHoldEverything() {
-    network.setTo(b, Weather.DROP);
-    network.setTo(c, Weather.DROP);
-    a.put(APP, "k", "1");
+    network.setTo(Weather.DROP, b, c);
+    a.put("k", "1");
     network.sent.clear();
     CompletableFuture<DrainResult> stopped =
         CompletableFuture.supplyAsync(() -> maintenance(System::nanoTime).stop(TIME));
@@ -180,16 +176,15 @@ class MaintenanceTest {
   /** Others take it until they find the removal themselves. */
   @Test
   void nodeThatTheRegistryRemovedGivesAwayWhatIsPending() {
-    network.setTo(b, Weather.DROP);
-    network.setTo(c, Weather.DROP);
-    a.put(APP, "k", "1");
+    network.setTo(Weather.DROP, b, c);
+    a.put("k", "1");
     cluster.pass(INTERVAL);
     heart.close();
     network.set(a, b, Weather.FINE);
 
     DrainResult removed = doing(() -> maintenance.removed(TIME));
 
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
     assertThat(removed.notReplicated()).isZero();
     assertThat(removed.members().get(b.wallet)).isEqualTo(new Delivered(1, null));
     assertThat(removed.lacking()).containsOnlyKeys(c.wallet);
@@ -198,7 +193,7 @@ class MaintenanceTest {
   @Test
   void peerThatRefusedSomeChangesLacksThem() {
     c.clock.offset(Duration.ofHours(-1));
-    a.put(APP, "k", "from the future");
+    a.put("k", "from the future");
 
     DrainResult delivered = doing(() -> maintenance.pushNow(TIME));
 
@@ -232,41 +227,41 @@ class MaintenanceTest {
         CompletableFuture.supplyAsync(() -> maintenance.stop(TIME));
     await().until(() -> heart.gate().state() instanceof Unavailable);
     cluster.tasks.runAll();
-    a.put(APP, "k", "written late");
+    a.put("k", "written late");
     request.close();
 
     assertThat(cluster.finish(stopped).complete()).isTrue();
-    assertThat(b.get(APP, "k")).isEqualTo("written late");
-    assertThat(c.get(APP, "k")).isEqualTo("written late");
+    assertThat(b.get("k")).isEqualTo("written late");
+    assertThat(c.get("k")).isEqualTo("written late");
   }
 
   @Test
   void requestThatDoesNotEndKeepsAStoppingNodeFromNothingElse() {
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     GatePermit request = heart.gate().enter();
 
     assertThat(doing(() -> maintenance.stop(Duration.ofMillis(200))).complete()).isFalse();
 
     request.close();
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
   }
 
   @Test
   void peerThatIsDownIsToldOfByANodeThatStops() {
-    network.setTo(c, Weather.DROP);
-    a.put(APP, "k", "1");
+    network.setTo(Weather.DROP, c);
+    a.put("k", "1");
 
     assertThat(doing(() -> maintenance.stop(TIME)).complete()).isFalse();
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
   }
 
   @Test
   void snapshotIsPulledWhileDrained() throws Exception {
     doing(() -> maintenance.drain(TIME));
-    b.put(APP, "k", "1");
+    b.put("k", "1");
 
     assertThat(maintenance.pullSnapshot(b.wallet, TIME).merged()).isEqualTo(1);
-    assertThat(a.get(APP, "k")).isEqualTo("1");
+    assertThat(a.get("k")).isEqualTo("1");
   }
 
   @Test

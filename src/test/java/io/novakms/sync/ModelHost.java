@@ -6,6 +6,8 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerFaults;
 import io.novakms.peer.PeerStatus;
+import io.novakms.testing.DeployedNode;
+import io.novakms.testing.FormerNode;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -21,9 +23,6 @@ final class ModelHost implements FakeNetwork.Host {
   /** Whether its server answers without it, as it does while it starts. */
   boolean isServerOnly;
 
-  /** How long an envelope it takes. */
-  long maxPayloadBytes = Long.MAX_VALUE;
-
   ModelHost(
       Wallet wallet,
       Supplier<ObjectNode> status,
@@ -31,6 +30,14 @@ final class ModelHost implements FakeNetwork.Host {
     this.wallet = wallet;
     this.status = status;
     this.answer = answer;
+  }
+
+  ModelHost(DeployedNode node) {
+    this(node.wallet(), node::status, (from, body) -> node.answer(body));
+  }
+
+  ModelHost(FormerNode node) {
+    this(node.wallet(), node::status, node::answer);
   }
 
   /** Whether {@code to} takes all of {@code body}, which this node sends. */
@@ -59,7 +66,7 @@ final class ModelHost implements FakeNetwork.Host {
 
   @Override
   public long maxPayloadBytes() {
-    return maxPayloadBytes;
+    return Long.MAX_VALUE;
   }
 
   @Override

@@ -1,30 +1,27 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.config.KmsConfig;
 import io.novakms.message.RecordData;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.registry.RegisteredApps.Standing;
-import io.novakms.store.ChangeFeed;
-import java.util.stream.Collectors;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of a peer's records. */
 class RecordIntakeTest {
-  private static final AppId APP = AppId.of(7);
-
   private final TestCluster cluster = new TestCluster(2);
   private final Replica sender = cluster.get(0);
   private final Replica receiver = cluster.get(1);
 
   @BeforeEach
   void threeRecordsAreThere() {
-    sender.put(APP, "a", "1");
-    sender.put(APP, "b", "2");
+    sender.put("a", "1");
+    sender.put("b", "2");
     sender.put(AppId.of(8), "c", "3");
   }
 
@@ -33,7 +30,6 @@ class RecordIntakeTest {
     RecordIntake failing =
         intake(
             Replica.ALL_APPS,
-            Replica.LIMITS,
             () -> {
               throw new KmsException(KmsException.Kind.UNAVAILABLE, "the disk failed");
             });
@@ -43,7 +39,7 @@ class RecordIntakeTest {
 
   @Test
   void everyRecordIsCounted() {
-    RecordIntake intake = intake(Replica.ALL_APPS, Replica.LIMITS, () -> {});
+    RecordIntake intake = intake(Replica.ALL_APPS, () -> {});
 
     assertThat(take(intake)).hasToString("3 records, 3 merged, 0 rejected {}");
     MergeStats again = take(intake);
@@ -55,29 +51,21 @@ class RecordIntakeTest {
   @Test
   void appsThatTheRegistryDidNotTellOfAreCountedApart() {
     RecordIntake.Apps unknown =
-        (apps, member) ->
-            apps.stream()
-                .collect(
-                    Collectors.toMap(
-                        app -> app,
-                        app -> app.equals(APP) ? Standing.UNKNOWN : Standing.REGISTERED));
+        (apps, member) -> Map.of(APP, Standing.UNKNOWN, AppId.of(8), Standing.REGISTERED);
 
-    MergeStats stats = take(intake(unknown, Replica.LIMITS, () -> {}));
+    MergeStats stats = take(intake(unknown, () -> {}));
 
     assertThat(stats.ofUnknownApps()).isEqualTo(2);
     assertThat(stats.withoutRoom()).isZero();
     assertThat(stats.merged()).isOne();
   }
 
-  private RecordIntake intake(RecordIntake.Apps apps, KmsConfig.Store limits, Runnable durable) {
-    return new RecordIntake(receiver.store, Replica.VALUES, limits, receiver.clock, apps, durable);
+  private RecordIntake intake(RecordIntake.Apps apps, Runnable durable) {
+    return new RecordIntake(
+        receiver.store, Replica.VALUES, Replica.LIMITS, receiver.clock, apps, durable);
   }
 
   private MergeStats take(RecordIntake intake) {
-    return intake.take(
-        Replica.SECRET,
-        RecordData.of(
-            sender.store.feed().after(ChangeFeed.START, Payload.batch(100, 1 << 20)).changes()),
-        sender.wallet);
+    return intake.take(Replica.SECRET, RecordData.of(Replica.changes(sender.store)), sender.wallet);
   }
 }

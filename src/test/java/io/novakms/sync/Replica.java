@@ -55,13 +55,16 @@ import java.util.stream.Collectors;
  * step, and says what its status and its gate show to peers.
  */
 public final class Replica implements FakeNetwork.Host {
+  /** The app of each value for which a test names none. */
+  public static final AppId APP = AppId.of(7);
+
   public static final VerifiedSecret SECRET = TestSecrets.verified(1);
   public static final StoredValues VALUES = new StoredValues(CryptoProviders.available());
   public static final Duration INTERVAL = Duration.ofSeconds(60);
   public static final Duration REQUEST_TIME = Duration.ofSeconds(10);
   public static final Duration PROBE_LIFE = Duration.ofSeconds(30);
   public static final Duration SKEW = Duration.ofSeconds(30);
-  public static final KmsConfig.Sync SETTINGS = new KmsConfig.Sync(INTERVAL, 500, 50L << 20, false);
+  public static final KmsConfig.Sync SETTINGS = settings(500, 50L << 20);
   public static final KmsConfig.Store LIMITS =
       new KmsConfig.Store(1L << 24, 1L << 30, 1 << 20, Duration.ofDays(1), SKEW);
 
@@ -92,11 +95,7 @@ public final class Replica implements FakeNetwork.Host {
       Executor executor,
       ManualTime time,
       KmsConfig.Sync settings,
-      KmsConfig.Store limits) {
-    Setup with(KmsConfig.Sync changed) {
-      return new Setup(network, executor, time, changed, limits);
-    }
-  }
+      KmsConfig.Store limits) {}
 
   public final Wallet wallet;
   public final SkewedClock clock;
@@ -147,6 +146,11 @@ public final class Replica implements FakeNetwork.Host {
     start();
     openAlone();
     setup.network().add(this);
+  }
+
+  /** The usual settings, but for the records of a batch and the bytes of a payload. */
+  public static KmsConfig.Sync settings(int batchSize, long maxPayloadBytes) {
+    return new KmsConfig.Sync(INTERVAL, batchSize, maxPayloadBytes, false);
   }
 
   /** A new process with nothing in its memory, which needs no snapshot. */
@@ -215,6 +219,10 @@ public final class Replica implements FakeNetwork.Host {
     graph.replication().legacy.classify(members);
   }
 
+  public DataRecord put(String key, String value) {
+    return put(APP, key, value);
+  }
+
   public DataRecord put(AppId app, String key, String value) {
     return put(app, key, value, Duration.ZERO);
   }
@@ -226,10 +234,14 @@ public final class Replica implements FakeNetwork.Host {
   }
 
   /** Writes so many values, under {@code key-0} and on. */
-  public void fill(AppId app, int records) {
+  public void fill(int records) {
     for (int i = 0; i < records; i++) {
-      put(app, "key-" + i, "v" + i);
+      put("key-" + i, "v" + i);
     }
+  }
+
+  public String get(String key) {
+    return get(APP, key);
   }
 
   /** The value in plain; null where there is none. */
@@ -243,8 +255,8 @@ public final class Replica implements FakeNetwork.Host {
    *
    * @throws io.novakms.sync.lookup.UndecidedException where nobody can tell
    */
-  public Optional<String> find(AppId app, String key) {
-    return graph.absent().find(secret, app, key).map(found -> plain(app, found));
+  public Optional<String> find(String key) {
+    return graph.absent().find(secret, APP, key).map(found -> plain(APP, found));
   }
 
   private String plain(AppId app, DataRecord record) {
@@ -254,11 +266,15 @@ public final class Replica implements FakeNetwork.Host {
 
   /** Everything that it holds, deletions included. */
   public Map<String, DataRecord> contents() {
-    BatchLimit all = new BatchLimit(Integer.MAX_VALUE, Long.MAX_VALUE, record -> 0);
-    List<Change> changes = store.feed().after(ChangeFeed.START, all).changes();
     Map<String, DataRecord> contents = new TreeMap<>();
-    changes.forEach(c -> contents.put(c.app() + "/" + c.record().key(), c.record()));
+    changes(store).forEach(c -> contents.put(c.app() + "/" + c.record().key(), c.record()));
     return contents;
+  }
+
+  /** Everything in the feed of {@code store}. */
+  public static List<Change> changes(DataStore store) {
+    BatchLimit all = new BatchLimit(Integer.MAX_VALUE, Long.MAX_VALUE, record -> 0);
+    return store.feed().after(ChangeFeed.START, all).changes();
   }
 
   /** How its pushes to {@code peer} go. */

@@ -1,6 +1,8 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
+import static io.novakms.sync.Replica.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
@@ -11,12 +13,11 @@ import io.novakms.sync.FakeNetwork.Weather;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whole replicas that write, fail and restart: what they hold in the end. */
 class ReplicationTest {
-  private static final AppId APP = AppId.of(7);
-
   private final TestCluster cluster = new TestCluster(3);
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
@@ -24,30 +25,30 @@ class ReplicationTest {
 
   @Test
   void writesAndDeletesReachEveryReplica() {
-    a.put(APP, "k", "from a");
+    a.put("k", "from a");
     b.put(AppId.of(8), "k", "from b");
-    c.put(APP, "gone", "x");
+    c.put("gone", "x");
     cluster.settle();
-    assertThat(a.get(APP, "gone")).isEqualTo("x");
+    assertThat(a.get("gone")).isEqualTo("x");
     a.store.delete(APP, "gone");
 
     cluster.settle();
 
-    assertThat(c.get(APP, "k")).isEqualTo("from a");
+    assertThat(c.get("k")).isEqualTo("from a");
     assertThat(a.get(AppId.of(8), "k")).isEqualTo("from b");
-    assertThat(c.get(APP, "gone")).isNull();
+    assertThat(c.get("gone")).isNull();
     assertThat(c.contents()).hasSize(3);
   }
 
   @Test
   void lastOfConcurrentWritesWinsEverywhere() {
-    a.put(APP, "k", "first");
+    a.put("k", "first");
     cluster.time.advance(Duration.ofMillis(1));
-    b.put(APP, "k", "second");
+    b.put("k", "second");
 
     cluster.settle();
 
-    assertThat(cluster.replicas).extracting(r -> r.get(APP, "k")).containsOnly("second");
+    assertThat(cluster.replicas).extracting(r -> r.get("k")).containsOnly("second");
   }
 
   @ParameterizedTest
@@ -56,9 +57,9 @@ class ReplicationTest {
       names = {"DROP", "LOSE_ANSWER", "HANG", "CORRUPT", "CLOSED", "FORBID", "BAD_REQUEST"})
   void failingPeerDelaysNoOtherAndMissesNothing(Weather weather) {
     cluster.settle();
-    cluster.network.setTo(c, weather);
+    cluster.network.setTo(weather, c);
     for (int i = 0; i < 100; i++) {
-      a.put(APP, "key-" + i, "v" + i);
+      a.put("key-" + i, "v" + i);
       cluster.pass(Duration.ofSeconds(5));
     }
     cluster.pass(INTERVAL);
@@ -71,98 +72,70 @@ class ReplicationTest {
 
   @Test
   void replicaThatIsDownGetsWhatWasWrittenMeanwhile() {
-    a.put(APP, "before", "1");
+    a.put("before", "1");
     cluster.settle();
     c.up = false;
-    b.put(APP, "meanwhile", "2");
+    b.put("meanwhile", "2");
     cluster.pass(Duration.ofHours(3));
-    assertThat(a.get(APP, "meanwhile")).isEqualTo("2");
+    assertThat(a.get("meanwhile")).isEqualTo("2");
 
     c.up = true;
     cluster.settle();
 
-    assertThat(c.get(APP, "meanwhile")).isEqualTo("2");
+    assertThat(c.get("meanwhile")).isEqualTo("2");
   }
 
   @Test
   void valueThatOneThatExpiredHadReplacedDoesNotComeBack() {
-    a.put(APP, "k", "v1");
+    a.put("k", "v1");
     cluster.settle();
-    cluster.network.setTo(b, Weather.DROP);
-    cluster.network.set(b, a, Weather.DROP);
-    cluster.network.set(b, c, Weather.DROP);
+    cluster.network.setTo(Weather.DROP, b);
+    cluster.network.setFrom(Weather.DROP, b);
     a.put(APP, "k", "v2", Duration.ofSeconds(60));
     cluster.pass(Duration.ofMinutes(20));
-    assertThat(c.get(APP, "k")).isNull();
-    assertThat(b.get(APP, "k")).isEqualTo("v1");
+    assertThat(c.get("k")).isNull();
+    assertThat(b.get("k")).isEqualTo("v1");
 
     cluster.network.allFine();
     cluster.settle();
 
-    assertThat(cluster.replicas).extracting(r -> r.get(APP, "k")).containsOnlyNulls();
+    assertThat(cluster.replicas).extracting(r -> r.get("k")).containsOnlyNulls();
   }
 
   @ParameterizedTest
-  @EnumSource(Restart.class)
-  void restartedReplicaGetsEverythingAgain(Restart restart) {
-    a.put(APP, "from-a", "1");
-    b.put(APP, "from-b", "2");
-    c.put(APP, "from-c", "3");
+  @CsvSource({"true, NONE", "true, DOWN", "false, NONE", "false, DOWN", "false, CLOSED"})
+  void restartedReplicaGetsEverythingAgain(boolean tellsEpoch, Sign sign) {
+    a.put("from-a", "1");
+    b.put("from-b", "2");
+    c.put("from-c", "3");
     cluster.settle();
+    if (!tellsEpoch) {
+      c.ofThisKind = false;
+      cluster.pass(INTERVAL);
+    }
 
-    restart.run(cluster, c);
+    if (sign == Sign.DOWN) {
+      c.up = false;
+      cluster.pass(INTERVAL);
+      c.up = true;
+    }
+    c.restart();
+    if (sign == Sign.CLOSED) {
+      c.serving = false;
+      cluster.pass(INTERVAL);
+      c.serving = true;
+    }
     assertThat(c.contents()).isEmpty();
     cluster.settle();
 
     assertThat(c.contents()).hasSize(3);
   }
 
-  /** How a replica loses its memory, and what others can see of it. */
-  enum Restart {
-    UNSEEN_BETWEEN_TWO_PROBES {
-      @Override
-      void run(TestCluster cluster, Replica replica) {
-        replica.restart();
-      }
-    },
-    SEEN_TO_BE_DOWN {
-      @Override
-      void run(TestCluster cluster, Replica replica) {
-        replica.up = false;
-        cluster.pass(INTERVAL);
-        replica.restart();
-        replica.up = true;
-      }
-    },
-    OF_ONE_THAT_TELLS_NO_EPOCH {
-      @Override
-      void run(TestCluster cluster, Replica replica) {
-        replica.ofThisKind = false;
-        cluster.pass(INTERVAL);
-        SEEN_TO_BE_DOWN.run(cluster, replica);
-      }
-    },
-    CLOSED_OF_ONE_THAT_TELLS_NO_EPOCH {
-      @Override
-      void run(TestCluster cluster, Replica replica) {
-        replica.ofThisKind = false;
-        cluster.pass(INTERVAL);
-        replica.restart();
-        replica.serving = false;
-        cluster.pass(INTERVAL);
-        replica.serving = true;
-      }
-    },
-    UNSEEN_OF_ONE_THAT_TELLS_NO_EPOCH {
-      @Override
-      void run(TestCluster cluster, Replica replica) {
-        replica.ofThisKind = false;
-        cluster.pass(INTERVAL);
-        replica.restart();
-      }
-    };
-
-    abstract void run(TestCluster cluster, Replica replica);
+  /** What the others can see of a restart. */
+  enum Sign {
+    NONE,
+    DOWN,
+    CLOSED
   }
 
   @Test
@@ -171,10 +144,9 @@ class ReplicationTest {
     Replica sender = small.get(0);
     Replica receiver = small.get(1);
     small.tickAll();
-    sender.fill(APP, 100);
+    sender.fill(100);
     small.network.set(sender, receiver, Weather.DELAY);
-    small.time.advance(INTERVAL);
-    small.tick(sender);
+    small.tickAfter(INTERVAL, sender);
     for (int batch = 0; batch < 5; batch++) {
       small.deliver();
     }
@@ -200,21 +172,21 @@ class ReplicationTest {
     ahead.clock.offset(Replica.SKEW.dividedBy(2));
     quick.settle();
     for (int round = 0; round < 20; round++) {
-      ahead.put(APP, "shared", "of the peer " + round);
+      ahead.put("shared", "of the peer " + round);
       quick.pass(moment.multipliedBy(2), moment);
-      node.put(APP, "shared", "before " + round);
-      node.put(APP, "before-" + round, "1");
+      node.put("shared", "before " + round);
+      node.put("before-" + round, "1");
       quick.pass(moment.multipliedBy(2), moment);
-      assertThat(ahead.get(APP, "shared")).isEqualTo("before " + round);
+      assertThat(ahead.get("shared")).isEqualTo("before " + round);
 
       node.restartWithoutSnapshot(Origin.SEEDED);
-      assertThat(node.pull.missing(node.secret, quick.peersOf(node))).isEmpty();
-      node.put(APP, "shared", "after " + round);
-      node.put(APP, "after-" + round, "1");
+      assertThat(quick.missing(node)).isEmpty();
+      node.put("shared", "after " + round);
+      node.put("after-" + round, "1");
       quick.settle();
 
       assertThat(quick.replicas)
-          .extracting(replica -> replica.get(APP, "shared"))
+          .extracting(replica -> replica.get("shared"))
           .containsOnly("after " + round);
     }
     assertThat(ahead.contents()).hasSize(1 + 2 * 20);
@@ -222,15 +194,15 @@ class ReplicationTest {
 
   @Test
   void replicaThatRestartsGivesItsRecordsBackToTheOneThatWroteThem() {
-    a.put(APP, "k", "v");
+    a.put("k", "v");
     cluster.members.remove(c);
     cluster.pass(INTERVAL);
-    assertThat(b.get(APP, "k")).isEqualTo("v");
+    assertThat(b.get("k")).isEqualTo("v");
 
     a.restart();
     cluster.pass(INTERVAL);
 
-    assertThat(a.get(APP, "k")).isEqualTo("v");
+    assertThat(a.get("k")).isEqualTo("v");
   }
 
   @Test
@@ -238,9 +210,8 @@ class ReplicationTest {
     cluster.members.remove(c);
     cluster.settle(a, b);
     cluster.network.set(b, a, Weather.DELAY);
-    b.put(APP, "k", "v");
-    cluster.time.advance(INTERVAL);
-    cluster.tick(b);
+    b.put("k", "v");
+    cluster.tickAfter(INTERVAL, b);
     b.restart();
     cluster.time.advance(Duration.ofSeconds(1));
     cluster.network.allFine();
@@ -249,27 +220,27 @@ class ReplicationTest {
     cluster.deliver();
     cluster.settle(a, b);
 
-    assertThat(b.get(APP, "k")).isEqualTo("v");
+    assertThat(b.get("k")).isEqualTo("v");
   }
 
   @Test
   void restartedSenderPushesItsNewFeedFromItsStart() {
-    a.put(APP, "old", "1");
+    a.put("old", "1");
     cluster.settle();
     a.restart();
     cluster.time.advance(Duration.ofSeconds(1));
-    a.put(APP, "new", "2");
-    a.put(APP, "old", "3");
+    a.put("new", "2");
+    a.put("old", "3");
 
     cluster.settle();
 
-    assertThat(b.get(APP, "new")).isEqualTo("2");
-    assertThat(c.get(APP, "old")).isEqualTo("3");
+    assertThat(b.get("new")).isEqualTo("2");
+    assertThat(c.get("old")).isEqualTo("3");
   }
 
   @Test
   void removedAndReturnedMemberGetsEverythingEvenWhereItRestartedUnseen() {
-    c.put(APP, "from-c", "1");
+    c.put("from-c", "1");
     cluster.settle();
     cluster.members.remove(c);
     cluster.pass(INTERVAL);
@@ -279,7 +250,7 @@ class ReplicationTest {
 
     cluster.settle();
 
-    assertThat(c.get(APP, "from-c")).isEqualTo("1");
+    assertThat(c.get("from-c")).isEqualTo("1");
   }
 
   @Test
@@ -307,7 +278,7 @@ class ReplicationTest {
   @Test
   void bodiesStayWellBelowALargeLimitOfPayloads() {
     for (int i = 0; i < 40; i++) {
-      a.put(APP, "key-" + i, "x".repeat(100_000));
+      a.put("key-" + i, "x".repeat(100_000));
     }
 
     cluster.settle();
@@ -323,7 +294,7 @@ class ReplicationTest {
   void recordThatCameFromAPeerIsNotSentBackToIt() {
     cluster.settle();
     cluster.network.sent.clear();
-    a.put(APP, "k", "v");
+    a.put("k", "v");
 
     cluster.settle();
     cluster.pass(INTERVAL.multipliedBy(3));
@@ -335,7 +306,7 @@ class ReplicationTest {
 
   @Test
   void quietClusterOnlyComparesDigests() {
-    a.put(APP, "k", "v");
+    a.put("k", "v");
     cluster.settle();
     cluster.pass(INTERVAL);
     cluster.network.sent.clear();
@@ -352,16 +323,16 @@ class ReplicationTest {
   void recordOfTooFarAheadAClockArrivesOnceItsTimeHasCome() {
     cluster.settle();
     a.clock.offset(Duration.ofMinutes(5));
-    a.put(APP, "early", "1");
-    b.put(APP, "other", "2");
+    a.put("early", "1");
+    b.put("other", "2");
     cluster.pass(INTERVAL);
-    assertThat(b.get(APP, "early")).isNull();
+    assertThat(b.get("early")).isNull();
     assertThat(a.progress(b).recordsRejected()).isPositive();
     assertThat(a.progress(b).retriesRejected()).isTrue();
 
     cluster.pass(Duration.ofMinutes(15));
 
-    assertThat(b.get(APP, "early")).isEqualTo("1");
+    assertThat(b.get("early")).isEqualTo("1");
     assertThat(a.progress(b).retriesRejected()).isFalse();
     cluster.settle();
   }
@@ -371,24 +342,24 @@ class ReplicationTest {
     TestCluster mixed = new TestCluster(1, settings(500, 50L << 20));
     Replica large = mixed.get(0);
     Replica small = mixed.add(settings(500, 65_536));
-    large.put(APP, "a", "1");
-    large.put(APP, "large", "x".repeat(100_000));
-    large.put(APP, "z", "2");
+    large.put("a", "1");
+    large.put("large", "x".repeat(100_000));
+    large.put("z", "2");
 
     mixed.pass(INTERVAL);
 
-    assertThat(small.get(APP, "a")).isEqualTo("1");
-    assertThat(small.get(APP, "z")).isEqualTo("2");
+    assertThat(small.get("a")).isEqualTo("1");
+    assertThat(small.get("z")).isEqualTo("2");
     assertThat(large.progress(small).recordsSkipped()).isPositive();
-    large.put(APP, "large", "now it fits");
+    large.put("large", "now it fits");
     mixed.settle();
-    assertThat(small.get(APP, "large")).isEqualTo("now it fits");
+    assertThat(small.get("large")).isEqualTo("now it fits");
   }
 
   @Test
   void peerThatRefusesLargeBodiesGetsSmallOnes() {
     cluster.settle();
-    a.fill(APP, 40);
+    a.fill(40);
     cluster.network.set(a, b, Weather.ONE_AT_A_TIME);
 
     cluster.pass(INTERVAL.multipliedBy(2));
@@ -400,9 +371,9 @@ class ReplicationTest {
   @Test
   void senderRemembersNoMoreOfAPeerThatIsAwayHoweverMuchItMisses() {
     cluster.settle();
-    cluster.network.setTo(c, Weather.HANG);
+    cluster.network.setTo(Weather.HANG, c);
     for (int i = 0; i < 50; i++) {
-      a.fill(APP, 200);
+      a.fill(200);
       cluster.pass(INTERVAL);
     }
 
@@ -413,9 +384,5 @@ class ReplicationTest {
     assertThat(cluster.network.sent)
         .extracting(Sent::records)
         .allMatch(records -> records <= Replica.SETTINGS.batchSize());
-  }
-
-  private static KmsConfig.Sync settings(int batchSize, long maxPayloadBytes) {
-    return new KmsConfig.Sync(INTERVAL, batchSize, maxPayloadBytes, false);
   }
 }

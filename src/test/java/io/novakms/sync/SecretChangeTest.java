@@ -1,11 +1,10 @@
 package io.novakms.sync;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.model.AppId;
-import io.novakms.model.NotReady;
 import io.novakms.model.WriteConcern;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster whose master secret becomes another one while its nodes run. */
 class SecretChangeTest {
-  private static final AppId APP = AppId.of(7);
   private static final VerifiedSecret NEXT = TestSecrets.verified(2);
 
   private final TestCluster cluster = new TestCluster(3);
@@ -28,9 +26,9 @@ class SecretChangeTest {
 
   @BeforeEach
   void allHoldTheSame() {
-    a.put(APP, "old", "1");
+    a.put("old", "1");
     cluster.settle();
-    assertThat(c.get(APP, "old")).isEqualTo("1");
+    assertThat(c.get("old")).isEqualTo("1");
   }
 
   @Test
@@ -38,19 +36,16 @@ class SecretChangeTest {
     String epoch = a.status().bootEpoch().orElseThrow();
     a.serving = false;
     nextSecret(b, c);
-    b.put(APP, "new", "2");
+    b.put("new", "2");
 
-    a.secret = NEXT;
-    cluster.network.setTo(b, Weather.CLOSED);
-    cluster.network.setTo(c, Weather.CLOSED);
-    assertThat(catchUp(a)).isPresent();
+    nextSecretWithoutASnapshot();
     assertThat(a.contents()).isEmpty();
     assertThat(StoreStats.of(a.store)).isEqualTo(StoreStats.EMPTY);
-    cluster.network.setTo(b, Weather.FINE);
-    assertThat(catchUp(a)).isEmpty();
+    cluster.network.setTo(Weather.FINE, b);
+    assertThat(cluster.missing(a)).isEmpty();
 
     assertThat(a.contents()).containsOnlyKeys("7/new");
-    assertThat(a.get(APP, "new")).isEqualTo("2");
+    assertThat(a.get("new")).isEqualTo("2");
     assertThat(a.status().bootEpoch()).isNotEqualTo(Optional.of(epoch));
   }
 
@@ -58,7 +53,7 @@ class SecretChangeTest {
   void nothingOfTheSecretBeforeIsPushed() {
     nextSecret(a, b, c);
     cluster.network.sent.clear();
-    a.put(APP, "new", "2");
+    a.put("new", "2");
     cluster.settle();
 
     assertThat(cluster.replicas)
@@ -69,13 +64,9 @@ class SecretChangeTest {
 
   @Test
   void nothingIsPushedUnderTheSecretBeforeUntilTheNextTick() {
-    a.secret = NEXT;
-    a.serving = false;
-    cluster.network.setTo(b, Weather.CLOSED);
-    cluster.network.setTo(c, Weather.CLOSED);
-    assertThat(catchUp(a)).isPresent();
+    nextSecretWithoutASnapshot();
     cluster.network.allFine();
-    a.put(APP, "new", "2");
+    a.put("new", "2");
     cluster.network.sent.clear();
 
     a.push.flush(WriteConcern.ALL, Duration.ZERO);
@@ -84,7 +75,7 @@ class SecretChangeTest {
     assertThat(cluster.network.sent).isEmpty();
     nextSecret(a, b, c);
     cluster.settle();
-    assertThat(b.get(APP, "new")).isEqualTo("2");
+    assertThat(b.get("new")).isEqualTo("2");
   }
 
   @Test
@@ -92,14 +83,14 @@ class SecretChangeTest {
     c.serving = false;
     nextSecret(a, b);
     c.serving = true;
-    c.put(APP, "late", "1");
+    c.put("late", "1");
     cluster.pass(INTERVAL.multipliedBy(2));
 
     assertThat(a.contents()).isEmpty();
     assertThat(b.contents()).isEmpty();
 
     nextSecret(c);
-    a.put(APP, "new", "2");
+    a.put("new", "2");
     cluster.settle();
     assertThat(c.contents()).containsOnlyKeys("7/new");
   }
@@ -107,41 +98,36 @@ class SecretChangeTest {
   @Test
   void formerSecretComesBackWithItsDataAndNothingIsWaitedFor() {
     nextSecret(a, b, c);
-    a.put(APP, "new", "2");
+    a.put("new", "2");
     cluster.settle();
 
     cluster.replicas.forEach(replica -> replica.secret = SECRET);
     cluster.replicas.forEach(replica -> replica.serving = false);
-    cluster.replicas.forEach(replica -> assertThat(catchUp(replica)).isEmpty());
+    cluster.replicas.forEach(replica -> assertThat(cluster.missing(replica)).isEmpty());
     cluster.replicas.forEach(replica -> replica.serving = true);
-    a.put(APP, "later", "3");
+    a.put("later", "3");
     cluster.settle();
 
     assertThat(cluster.replicas)
         .allSatisfy(replica -> assertThat(replica.contents()).containsOnlyKeys("7/later", "7/old"));
-    assertThat(c.get(APP, "old")).isEqualTo("1");
+    assertThat(c.get("old")).isEqualTo("1");
   }
 
   @Test
   void nodeThatSawAnotherSecretForAWhileHearsWhatItMissed() {
-    a.serving = false;
-    a.secret = NEXT;
-    cluster.network.setTo(b, Weather.CLOSED);
-    cluster.network.setTo(c, Weather.CLOSED);
-    assertThat(catchUp(a)).isPresent();
+    nextSecretWithoutASnapshot();
     cluster.network.allFine();
     b.store.delete(APP, "old");
-    b.put(APP, "missed", "2");
+    b.put("missed", "2");
     cluster.pass(INTERVAL.multipliedBy(2));
 
     a.secret = SECRET;
-    assertThat(catchUp(a)).isEmpty();
+    assertThat(cluster.missing(a)).isEmpty();
     a.serving = true;
     cluster.settle();
 
-    assertThat(a.get(APP, "missed")).isEqualTo("2");
-    assertThat(cluster.replicas)
-        .allSatisfy(replica -> assertThat(replica.get(APP, "old")).isNull());
+    assertThat(a.get("missed")).isEqualTo("2");
+    assertThat(cluster.replicas).allSatisfy(replica -> assertThat(replica.get("old")).isNull());
   }
 
   private void nextSecret(Replica... replicas) {
@@ -150,12 +136,16 @@ class SecretChangeTest {
       replica.serving = false;
     }
     for (Replica replica : replicas) {
-      assertThat(catchUp(replica)).isEmpty();
+      assertThat(cluster.missing(replica)).isEmpty();
       replica.serving = true;
     }
   }
 
-  private Optional<NotReady> catchUp(Replica replica) {
-    return replica.pull.missing(replica.secret, cluster.peersOf(replica));
+  /** Node a finds the next secret, while no other gives it a snapshot. */
+  private void nextSecretWithoutASnapshot() {
+    a.secret = NEXT;
+    a.serving = false;
+    cluster.network.setTo(Weather.CLOSED, b, c);
+    assertThat(cluster.missing(a)).isPresent();
   }
 }

@@ -36,20 +36,12 @@ class SyncServiceTest {
               MasterSecretRequest.TYPE,
               new MasterSecretHandler(SEALING, TestHandovers.off()),
               "echo",
-              request ->
-                  object()
-                      .put("status", "ok")
-                      .put("said", request.inner().path("say").textValue())));
+              request -> object().put("status", "ok").set("said", request.inner().get("say"))));
 
   @Test
   void masterSecretComesSealedForTheFreshKeyOfTheRequest() {
     P384KeyPair fresh = SEALING.requestKeys();
-    ObjectNode answer =
-        answer(
-            object()
-                .put("type", "master_secret_request")
-                .put("ecdh_pubkey", fresh.publicKey().hex()),
-            Optional.empty());
+    ObjectNode answer = answer(secretRequest(fresh), Optional.empty());
 
     assertThat(answer.path("status").textValue()).isEqualTo("ok");
     assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed()))
@@ -58,11 +50,11 @@ class SyncServiceTest {
 
   @Test
   void masterSecretRequestWithoutAProperKeyIsRefused() {
-    assertRefused(object().put("type", "master_secret_request"), Kind.BAD_REQUEST);
-    assertRefused(
-        object().put("type", "master_secret_request").put("ecdh_pubkey", "00ff"), Kind.BAD_REQUEST);
-    assertRefused(
-        object().put("type", "master_secret_request").put("ecdh_pubkey", 7), Kind.BAD_REQUEST);
+    ObjectNode inner = object().put("type", "master_secret_request");
+
+    assertRefused(inner, Kind.BAD_REQUEST);
+    assertRefused(inner.put("ecdh_pubkey", "00ff"), Kind.BAD_REQUEST);
+    assertRefused(inner.put("ecdh_pubkey", 7), Kind.BAD_REQUEST);
   }
 
   @Test
@@ -86,6 +78,9 @@ class SyncServiceTest {
     assertRefusedAs(
         Kind.BAD_REQUEST, () -> answer(inner, Optional.of(secret.syncMac().sign(envelope))));
     assertRefused(inner, Kind.FORBIDDEN);
+    ObjectNode next =
+        answer(inner.put("type", "echo"), Optional.of(secret.syncMac().sign(envelope)));
+    assertThat(next.path("status").textValue()).as("the next request").isEqualTo("ok");
   }
 
   @Test
@@ -96,21 +91,13 @@ class SyncServiceTest {
 
   @Test
   void senderWalletHasToBeTheCallersWhereItIsThere() {
-    P384KeyPair fresh = SEALING.requestKeys();
-    ObjectNode inner =
-        object().put("type", "master_secret_request").put("ecdh_pubkey", fresh.publicKey().hex());
+    ObjectNode inner = secretRequest(SEALING.requestKeys());
 
-    assertThat(
-            answer(
-                inner
-                    .deepCopy()
-                    .put("sender_wallet", CALLER.address().replace("0x", "0X").toUpperCase()),
-                Optional.empty()))
-        .isNotNull();
-    assertRefused(
-        inner.deepCopy().put("sender_wallet", Members.wallet(9).address()), Kind.FORBIDDEN);
-    assertRefused(inner.deepCopy().put("sender_wallet", 9), Kind.FORBIDDEN);
-    assertRefused(inner.deepCopy().put("sender_wallet", "x"), Kind.FORBIDDEN);
+    inner.put("sender_wallet", CALLER.address().toUpperCase());
+    assertThat(answer(inner, Optional.empty())).isNotNull();
+    assertRefused(inner.put("sender_wallet", Members.wallet(9).address()), Kind.FORBIDDEN);
+    assertRefused(inner.put("sender_wallet", 9), Kind.FORBIDDEN);
+    assertRefused(inner.put("sender_wallet", "x"), Kind.FORBIDDEN);
   }
 
   private ObjectNode answer(ObjectNode inner, Optional<String> mac) {
@@ -120,6 +107,10 @@ class SyncServiceTest {
 
   private void assertRefused(ObjectNode inner, Kind kind) {
     assertRefusedAs(kind, () -> answer(inner, Optional.empty()));
+  }
+
+  private static ObjectNode secretRequest(P384KeyPair keys) {
+    return object().put("type", "master_secret_request").put("ecdh_pubkey", keys.publicKey().hex());
   }
 
   private static ObjectNode object() {

@@ -3,6 +3,7 @@ package io.novakms.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.model.NotReady;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
@@ -26,6 +27,7 @@ import org.awaitility.Awaitility;
 
 /** Replicas that know each other, over a network in memory, in a time of their own. */
 public final class TestCluster {
+  public static final Duration TICK = Duration.ofSeconds(5);
 
   public final ManualTime time = new ManualTime();
   public final FakeNetwork network = new FakeNetwork();
@@ -35,12 +37,10 @@ public final class TestCluster {
   /** Who is a member; all at first. */
   public final List<Replica> members = new ArrayList<>();
 
-  /** Legacy members. */
-  public final List<Wallet> legacy = new ArrayList<>();
-
   /** Members, too, of which the chain's node does not say what their record is. */
   public final Set<Wallet> unknown = new HashSet<>();
 
+  private final List<Wallet> legacy = new ArrayList<>();
   private final Map<Wallet, String> urls = new HashMap<>();
   private final Replica.Setup setup;
   private final Map<PeerCache, PeerSet> peerSets = new HashMap<>();
@@ -64,9 +64,23 @@ public final class TestCluster {
     }
   }
 
+  /** A cluster that does all work at once, in the thread that hands it in. */
+  public static TestCluster immediate(int size) {
+    return new TestCluster(size, Replica.SETTINGS, Runnable::run);
+  }
+
+  /** Has a legacy node join, or take the place of the one with its wallet. */
+  ModelHost join(ModelHost host) {
+    network.add(host);
+    if (!legacy.contains(host.wallet())) {
+      legacy.add(host.wallet());
+    }
+    return host;
+  }
+
   /** Another member, with settings of its own. */
   public Replica add(KmsConfig.Sync settings) {
-    return add(setup.with(settings));
+    return add(new Replica.Setup(network, setup.executor(), time, settings, Replica.LIMITS));
   }
 
   /** As above, which takes values, and keys, of so many bytes at most. */
@@ -138,6 +152,17 @@ public final class TestCluster {
     }
   }
 
+  /** As {@link #tick}, once {@code span} has passed without any. */
+  public void tickAfter(Duration span, Replica replica) {
+    time.advance(span);
+    tick(replica);
+  }
+
+  /** Has {@code replica} go on with its pull of a snapshot; returns what it still lacks. */
+  public Optional<NotReady> missing(Replica replica) {
+    return replica.pull.missing(replica.secret, peersOf(replica));
+  }
+
   /** A tick of every replica. */
   public void tickAll() {
     replicas.forEach(this::tick);
@@ -161,9 +186,16 @@ public final class TestCluster {
     return assertThat(work).succeedsWithin(Duration.ZERO).actual();
   }
 
+  /** Two ticks of every replica, by which each has probed the others, and knows them. */
+  public TestCluster acquainted() {
+    tickAll();
+    tickAll();
+    return this;
+  }
+
   /** Lets time pass in steps of a tick. */
   public void pass(Duration span) {
-    pass(span, Duration.ofSeconds(5));
+    pass(span, TICK);
   }
 
   /** Lets time pass in steps of that length. */

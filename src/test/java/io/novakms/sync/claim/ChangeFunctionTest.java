@@ -25,17 +25,14 @@ import org.junit.jupiter.api.Test;
 /** What follows from the answers of a majority. */
 class ChangeFunctionTest {
   private static final long NOW = 100;
-  private static final long NOT_SENT = Long.MAX_VALUE;
 
   private final DataRecord old = record(1, 10, 0);
   private final DataRecord later = record(2, 20, 0);
 
   @Test
   void creatorWinsWhereNothingIs() {
-    Step step = decide(create("id"), found(answer(null, 0), answer(null, 0)), NOT_SENT);
+    Propose proposal = (Propose) decide(create("id"), found(answer(null, 0), answer(null, 0)));
 
-    assertThat(step).isInstanceOf(Propose.class);
-    Propose proposal = (Propose) step;
     assertThat(proposal.result()).isInstanceOf(Written.class);
     assertThat(proposal.record().orElseThrow().updatedAtMs()).isEqualTo(NOW);
     assertThat(proposal.past().of("id")).isPresent();
@@ -43,7 +40,7 @@ class ChangeFunctionTest {
 
   @Test
   void creatorLosesAtOnceWhereAllHaveTheSame() {
-    Step step = decide(create("id"), found(answer(old, 0), answer(old, 10)), NOT_SENT);
+    Step step = decide(create("id"), found(answer(old, 0), answer(old, 10)));
     assertThat(step).isEqualTo(new End(new Present(Optional.of(old))));
   }
 
@@ -56,9 +53,7 @@ class ChangeFunctionTest {
   }
 
   private void assertProposesAgain(Found found) {
-    Step step = decide(create("id"), found, NOT_SENT);
-    assertThat(step).isInstanceOf(Propose.class);
-    Propose proposal = (Propose) step;
+    Propose proposal = (Propose) decide(create("id"), found);
     assertThat(proposal.result()).isEqualTo(new Present(Optional.of(later)));
     assertThat(proposal.record().orElseThrow().valueVersion()).isEqualTo(later.valueVersion());
     assertThat(proposal.record().orElseThrow().updatedAtMs()).isEqualTo(NOW);
@@ -74,7 +69,7 @@ class ChangeFunctionTest {
       new Answer(Optional.of(old), accepted, 40)
     };
 
-    assertThat(decide(create("id"), found(answers), NOT_SENT))
+    assertThat(decide(create("id"), found(answers)))
         .isEqualTo(new End(new Present(Optional.of(later))));
     // What this operation proposed later than that may still be decided, or be known already.
     assertThat(Found.among(List.of(answers), 19).isSettled()).isTrue();
@@ -87,7 +82,7 @@ class ChangeFunctionTest {
     Proposal accepted = new Proposal(new Ballot(20, 1), Optional.empty(), past);
     Found found = found(new Answer(Optional.of(later), accepted, 20), answer(later, 0));
 
-    Propose proposal = (Propose) decide(create("id"), found, NOT_SENT);
+    Propose proposal = (Propose) decide(create("id"), found);
 
     assertThat(proposal.result()).isEqualTo(new Written(new Effect(15, "version")));
     assertThat(proposal.record().orElseThrow().valueVersion()).isEqualTo(later.valueVersion());
@@ -105,7 +100,7 @@ class ChangeFunctionTest {
   @Test
   void expiredValueIsNone() {
     DataRecord over = record(3, 20, 30);
-    Step step = decide(create("id"), found(answer(over, 0), answer(over, 0)), NOT_SENT);
+    Step step = decide(create("id"), found(answer(over, 0), answer(over, 0)));
     assertThat(((Propose) step).result()).isInstanceOf(Written.class);
   }
 
@@ -113,22 +108,19 @@ class ChangeFunctionTest {
   void valueThatIsProposedAgainEndsWhenItWouldHave() {
     DataRecord short1 = record(3, 20, 300);
     Found found = found(answer(short1, 50), answer(short1, 0));
-    Propose proposal = (Propose) decide(create("id"), found, NOT_SENT);
+    Propose proposal = (Propose) decide(create("id"), found);
     assertThat(proposal.record().orElseThrow().expiresAtMs()).isEqualTo(short1.expiresAtMs());
   }
 
   @Test
   void plainWriteThatWasReplacedIsNotSaidToBeThere() {
-    Step step =
-        decide(
-            new ChangeFunction.Replace(old), found(answer(later, 0), answer(later, 0)), NOT_SENT);
+    Step step = decide(new ChangeFunction.Replace(old), found(answer(later, 0), answer(later, 0)));
     assertThat(step).isEqualTo(new End(new ChangeFunction.Unknown()));
   }
 
   @Test
   void plainWriteThatMetAPromiseGetsALaterTime() {
-    Step step =
-        decide(new ChangeFunction.Replace(old), found(answer(null, 50), answer(null, 0)), NOT_SENT);
+    Step step = decide(new ChangeFunction.Replace(old), found(answer(null, 50), answer(null, 0)));
     DataRecord written = ((Propose) step).record().orElseThrow();
     assertThat(written.updatedAtMs()).isEqualTo(NOW);
     assertThat(written.valueVersion()).isEqualTo(old.valueVersion());
@@ -145,8 +137,9 @@ class ChangeFunctionTest {
     assertThat(past.sinceMs()).isEqualTo(1_000);
   }
 
-  private static Step decide(ChangeFunction wish, Found found, long sentMs) {
-    return wish.decide(found, NOW, VectorClock.EMPTY, sentMs);
+  /** For an operation that has proposed nothing yet. */
+  private static Step decide(ChangeFunction change, Found found) {
+    return change.decide(found, NOW, VectorClock.EMPTY, Long.MAX_VALUE);
   }
 
   private static Change create(String id) {

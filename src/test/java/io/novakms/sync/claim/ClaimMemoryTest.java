@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ClaimMemoryTest {
-  private static final RecordKey PLACE = new RecordKey(AppId.of(2), "key");
+  private static final RecordKey KEY = new RecordKey(AppId.of(2), "key");
   private static final Duration STALE = Duration.ofSeconds(5);
 
   private final ManualTime time = new ManualTime();
@@ -24,39 +24,39 @@ class ClaimMemoryTest {
 
   @Test
   void promisesOnlyWhatIsLater() {
-    assertThat(promise(PLACE, 5, 1)).isEqualTo(Taken.YES);
-    assertThat(promise(PLACE, 5, 2)).isEqualTo(Taken.LATER);
-    assertThat(promise(PLACE, 4, 3)).isEqualTo(Taken.LATER);
-    assertThat(promise(PLACE, 5, 1)).isEqualTo(Taken.YES);
-    assertThat(promise(PLACE, 6, 4)).isEqualTo(Taken.YES);
+    assertThat(promise(KEY, 5, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(KEY, 5, 2)).isEqualTo(Taken.LATER);
+    assertThat(promise(KEY, 4, 3)).isEqualTo(Taken.LATER);
+    assertThat(promise(KEY, 5, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(KEY, 6, 4)).isEqualTo(Taken.YES);
   }
 
   @Test
   void acceptsOnlyUnderItsLatestPromise() {
-    promise(PLACE, 5, 1);
-    promise(PLACE, 6, 2);
+    promise(KEY, 5, 1);
+    promise(KEY, 6, 2);
 
-    assertThat(memory.accept(PLACE, proposal(5, 1))).isEqualTo(Taken.LATER);
-    assertThat(memory.accept(PLACE, proposal(6, 2))).isEqualTo(Taken.YES);
-    assertThat(memory.of(PLACE).accepted().ballot()).isEqualTo(new Ballot(6, 2));
+    assertThat(memory.accept(KEY, proposal(5, 1))).isEqualTo(Taken.LATER);
+    assertThat(memory.accept(KEY, proposal(6, 2))).isEqualTo(Taken.YES);
+    assertThat(memory.of(KEY).accepted().ballot()).isEqualTo(new Ballot(6, 2));
   }
 
   @Test
   void promiseThatWasTakenOverBindsAndLetsNothingBeAccepted() {
-    memory.merge(PLACE, 7, Proposal.NONE);
+    memory.merge(KEY, 7, Proposal.NONE);
 
-    assertThat(promise(PLACE, 7, 9)).isEqualTo(Taken.LATER);
-    assertThat(memory.accept(PLACE, proposal(7, 9))).isEqualTo(Taken.LATER);
-    assertThat(promise(PLACE, 8, 1)).isEqualTo(Taken.YES);
+    assertThat(promise(KEY, 7, 9)).isEqualTo(Taken.LATER);
+    assertThat(memory.accept(KEY, proposal(7, 9))).isEqualTo(Taken.LATER);
+    assertThat(promise(KEY, 8, 1)).isEqualTo(Taken.YES);
   }
 
   @Test
   void proposalStaysUntilTheStoreHasItAndNobodyAsksAnyMore() {
-    promise(PLACE, 5, 1);
-    memory.accept(PLACE, proposal(5, 1));
+    promise(KEY, 5, 1);
+    memory.accept(KEY, proposal(5, 1));
     time.advance(RecentWrites.KEPT.plusSeconds(1));
 
-    assertThat(memory.sweep(recordKey -> Optional.empty(), STALE.toNanos())).containsExactly(PLACE);
+    assertThat(memory.sweep(recordKey -> Optional.empty(), STALE.toNanos())).containsExactly(KEY);
     assertThat(memory.keys()).isOne();
     assertThat(memory.sweep(recordKey -> Optional.of(record(5)), STALE.toNanos())).isEmpty();
     assertThat(memory.keys()).isZero();
@@ -65,11 +65,11 @@ class ClaimMemoryTest {
 
   @Test
   void nothingIsForgottenEarly() {
-    promise(PLACE, 5, 1);
+    promise(KEY, 5, 1);
     time.advance(RecentWrites.KEPT.minusSeconds(1));
     memory.sweep(recordKey -> Optional.empty(), STALE.toNanos());
 
-    assertThat(promise(PLACE, 4, 1)).isEqualTo(Taken.LATER);
+    assertThat(promise(KEY, 4, 1)).isEqualTo(Taken.LATER);
   }
 
   @Test

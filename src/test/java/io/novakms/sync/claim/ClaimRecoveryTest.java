@@ -1,5 +1,6 @@
 package io.novakms.sync.claim;
 
+import static io.novakms.testing.Members.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.Wallet;
@@ -123,9 +124,5 @@ class ClaimRecoveryTest {
             Optional.empty(),
             Optional.empty()),
         SELF);
-  }
-
-  private static Wallet wallet(int number) {
-    return Wallet.parse("0x" + "0".repeat(39) + number);
   }
 }

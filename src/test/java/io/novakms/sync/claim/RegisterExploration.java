@@ -1,9 +1,10 @@
 package io.novakms.sync.claim;
 
+import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.testing.Members.KEY;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.SyncMac;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimPageResponse;
 import io.novakms.message.ClaimPageResponse.KeyClaim;
@@ -12,21 +13,16 @@ import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
-import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
-import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerTransport;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.Majority;
 import io.novakms.quorum.MemoryState;
-import io.novakms.secret.TestSecrets;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.simulation.RegisterHistory;
 import io.novakms.simulation.RegisterHistory.Call;
 import io.novakms.simulation.RegisterHistory.Kind;
@@ -43,14 +39,13 @@ import io.novakms.sync.claim.ChangeFunction.Seen;
 import io.novakms.sync.claim.ChangeFunction.Written;
 import io.novakms.sync.claim.ConditionalWrite.SealedValue;
 import io.novakms.sync.claim.Operation.Decided;
-import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
+import io.novakms.testing.ScriptedPeers;
+import io.novakms.testing.UtcClock;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -60,7 +55,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -70,13 +65,13 @@ import java.util.stream.IntStream;
  * the end a majority is left, and says what the value is.
  */
 public final class RegisterExploration {
-  private static final VerifiedSecret SECRET = TestSecrets.verified(1);
-  private static final TeePublicKey KEY =
-      TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey();
-  private static final RecordKey PLACE = new RecordKey(AppId.of(2), "key");
+  private static final RecordKey RECORD_KEY = new RecordKey(AppId.of(2), "key");
   private static final List<SealedValue> VALUES =
       IntStream.range(0, 32).mapToObj(RegisterExploration::sealed).toList();
-  private static final Map<String, Integer> UIDS = uids();
+  private static final Map<String, Integer> UIDS =
+      IntStream.range(0, VALUES.size())
+          .boxed()
+          .collect(Collectors.toMap(RegisterExploration::version, uid -> uid));
 
   private static final int SKEW = 12;
   private static final int PATIENCE = 500;
@@ -249,20 +244,12 @@ public final class RegisterExploration {
 
   private static SealedValue sealed(int uid) {
     byte[] plain = ByteBuffer.allocate(Integer.BYTES).putInt(uid).array();
-    byte[] value = Replica.VALUES.seal(SECRET.keys().dataKey(PLACE.app()), plain);
+    byte[] value = Replica.VALUES.seal(SECRET.keys().dataKey(RECORD_KEY.app()), plain);
     return new SealedValue(value, uid % 4 == 0 ? TTL : 0);
   }
 
   private static int uid(Optional<DataRecord> record) {
     return record.map(found -> UIDS.get(found.valueVersion())).orElse(0);
-  }
-
-  private static Map<String, Integer> uids() {
-    Map<String, Integer> uids = new HashMap<>();
-    for (int uid = 0; uid < VALUES.size(); uid++) {
-      uids.put(version(uid), uid);
-    }
-    return uids;
   }
 
   private static String version(int uid) {
@@ -271,7 +258,7 @@ public final class RegisterExploration {
   }
 
   /** One member, in one incarnation after the other. */
-  private final class Member implements PeerTransport, Scheduler {
+  private final class Member implements Scheduler {
     private final int number;
     private final Wallet wallet;
     private final PeerSet peers;
@@ -310,7 +297,7 @@ public final class RegisterExploration {
       }
 
       void run(ChangeFunction wish) {
-        operation = new Operation(SECRET, PLACE, wish, network);
+        operation = new Operation(SECRET, RECORD_KEY, wish, network);
         Operation begun = operation;
         begun.result().thenAccept(decided -> decided(begun, decided));
         if (call.kind == Kind.READ) {
@@ -340,11 +327,12 @@ public final class RegisterExploration {
       void write() {
         plain =
             call.kind == Kind.PUT
-                ? stored().put(PLACE.app(), PLACE.key(), VALUES.get(call.uid).ciphertext(), 0)
-                : stored().delete(PLACE.app(), PLACE.key()).orElse(null);
+                ? stored()
+                    .put(RECORD_KEY.app(), RECORD_KEY.key(), VALUES.get(call.uid).ciphertext(), 0)
+                : stored().delete(RECORD_KEY.app(), RECORD_KEY.key()).orElse(null);
         if (plain == null) {
           end(RegisterHistory.UNKNOWN);
-        } else if (part.isClaimed(PLACE, plain.updatedAtMs())) {
+        } else if (part.isClaimed(RECORD_KEY, plain.updatedAtMs())) {
           run(new ChangeFunction.Replace(plain));
         } else {
           push();
@@ -353,14 +341,14 @@ public final class RegisterExploration {
 
       private void push() {
         // What the feed has by now: the record, or what took its place.
-        DataRecord latest = stored().record(PLACE.app(), PLACE.key()).orElseThrow();
+        DataRecord latest = held().orElseThrow();
         for (Member other : members) {
           if (other != Member.this) {
             send(
                 other,
                 () -> {
                   other.merge(latest);
-                  boolean isClaimed = other.part.isClaimed(PLACE, plain.updatedAtMs());
+                  boolean isClaimed = other.part.isClaimed(RECORD_KEY, plain.updatedAtMs());
                   IncarnationView view = other.records.own();
                   other.send(Member.this, () -> acknowledged(latest, view, isClaimed));
                 });
@@ -386,20 +374,10 @@ public final class RegisterExploration {
       }
     }
 
-    private final class MemberClock extends Clock {
+    private final class MemberClock extends UtcClock {
       @Override
       public Instant instant() {
         return Instant.ofEpochMilli(time + offset);
-      }
-
-      @Override
-      public ZoneId getZone() {
-        return ZoneOffset.UTC;
-      }
-
-      @Override
-      public Clock withZone(ZoneId zone) {
-        throw new UnsupportedOperationException("always UTC");
       }
     }
 
@@ -434,7 +412,7 @@ public final class RegisterExploration {
       SyncContext context =
           new SyncContext(
               () -> wallet,
-              this,
+              ScriptedPeers.answering((peer, body, mac, deadline) -> sync(peer, body)),
               Replica.SETTINGS,
               Replica.REQUEST_TIME,
               this,
@@ -463,6 +441,10 @@ public final class RegisterExploration {
 
     private RecordsUnderSecret stored() {
       return store.under(SECRET.hash());
+    }
+
+    private Optional<DataRecord> held() {
+      return stored().record(RECORD_KEY.app(), RECORD_KEY.key());
     }
 
     private boolean isWell() {
@@ -500,8 +482,8 @@ public final class RegisterExploration {
     }
 
     private void merge(DataRecord record) {
-      stored().merge(PLACE.app(), record, wallet);
-      part.hides(SECRET, PLACE);
+      stored().merge(RECORD_KEY.app(), record, wallet);
+      part.hides(SECRET, RECORD_KEY);
     }
 
     private void commit(DataRecord record) {
@@ -510,14 +492,12 @@ public final class RegisterExploration {
     }
 
     void push(Member to) {
-      stored()
-          .record(PLACE.app(), PLACE.key())
-          .ifPresent(record -> send(to, () -> to.merge(record)));
+      held().ifPresent(record -> send(to, () -> to.merge(record)));
     }
 
     void look() {
       stored()
-          .get(PLACE.app(), PLACE.key())
+          .get(RECORD_KEY.app(), RECORD_KEY.key())
           .ifPresent(record -> history.shown(UIDS.get(record.valueVersion()), time));
     }
 
@@ -580,8 +560,8 @@ public final class RegisterExploration {
               : new ChangeFunction.Change(
                   "request " + call.uid,
                   new ConditionalWrite(
-                      PLACE.app(),
-                      PLACE.key(),
+                      RECORD_KEY.app(),
+                      RECORD_KEY.key(),
                       condition,
                       call.kind == Kind.SWAP ? Optional.of(VALUES.get(call.uid)) : Optional.empty(),
                       Optional.empty(),
@@ -620,7 +600,7 @@ public final class RegisterExploration {
           () -> {
             from.records.learn(mine);
             MemoryState given = from.records.state(SECRET.hash());
-            Optional<DataRecord> record = from.stored().record(PLACE.app(), PLACE.key());
+            Optional<DataRecord> record = from.held();
             from.reply(
                 this,
                 asked,
@@ -670,20 +650,7 @@ public final class RegisterExploration {
       }
     }
 
-    @Override
-    public CompletableFuture<JsonNode> syncProven(
-        Peer peer, Function<String, ObjectNode> body, Duration deadline) {
-      throw new UnsupportedOperationException("nobody asks for the secret");
-    }
-
-    @Override
-    public CompletableFuture<PeerStatus> status(Peer peer) {
-      throw new UnsupportedOperationException("nobody asks");
-    }
-
-    @Override
-    public CompletableFuture<JsonNode> sync(
-        Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
+    private CompletableFuture<JsonNode> sync(Peer peer, ObjectNode body) {
       CompletableFuture<JsonNode> result = new CompletableFuture<>();
       Member to =
           members.stream().filter(one -> one.wallet.equals(peer.wallet())).findFirst().get();

@@ -1,10 +1,11 @@
 package io.novakms.sync.lookup;
 
+import static io.novakms.sync.Replica.APP;
+import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.metrics.ScrapeFormat;
-import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
@@ -12,12 +13,12 @@ import io.novakms.sync.TestCluster;
 import io.novakms.sync.lookup.LookupListener.Result;
 import io.novakms.testing.Exposition;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of what is not here, in clusters in memory. */
 class AbsentReadsTest {
-  private static final AppId APP = AppId.of(7);
-  private static final Duration TICK = Duration.ofSeconds(5);
-
-  private final TestCluster cluster = new TestCluster(3, Replica.SETTINGS, Runnable::run);
+  private final TestCluster cluster = TestCluster.immediate(3);
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
   private final Replica c = cluster.get(2);
@@ -51,30 +49,30 @@ class AbsentReadsTest {
   @Test
   void aValueThatAnotherMemberHoldsIsMergedAndAnswered() {
     DataRecord written = writtenWhileAIsCutOff("v");
-    assertThat(a.get(APP, "k")).isNull();
+    assertThat(a.get("k")).isNull();
 
     assertThat(find(a, "k")).contains(written);
-    assertThat(a.get(APP, "k")).isEqualTo("v");
+    assertThat(a.get("k")).isEqualTo("v");
     assertOneLookupEnded(Result.FOUND);
   }
 
   @Test
   void aTombstoneHereDoesNotHideALaterValueElsewhere() {
-    a.put(APP, "k", "old");
+    a.put("k", "old");
     cluster.settle();
     a.store.delete(APP, "k");
     cluster.settle();
     assertThat(find(a, "k")).isEmpty();
     writtenWhileAIsCutOff("new");
-    assertThat(a.get(APP, "k")).isNull();
+    assertThat(a.get("k")).isNull();
 
     assertThat(find(a, "k")).isPresent();
-    assertThat(a.get(APP, "k")).isEqualTo("new");
+    assertThat(a.get("k")).isEqualTo("new");
   }
 
   @Test
   void anOlderValueElsewhereLosesAgainstTheTombstoneHere() {
-    a.put(APP, "k", "old");
+    a.put("k", "old");
     cluster.settle();
     a.store.delete(APP, "k");
 
@@ -86,7 +84,7 @@ class AbsentReadsTest {
     b.store.put(APP, "k", new byte[40], 0);
     c.up = false;
 
-    assertThatThrownBy(() -> find(a, "k")).isInstanceOf(UndecidedException.class);
+    assertUndecided(a, "k");
   }
 
   @Test
@@ -94,30 +92,27 @@ class AbsentReadsTest {
     b.up = false;
     c.up = false;
 
-    assertThatThrownBy(() -> find(a, "never"))
-        .isInstanceOf(UndecidedException.class)
-        .hasMessageContaining("1 of 3 members confirm");
+    assertUndecided(a, "never").hasMessageContaining("1 of 3 members confirm");
     assertOneLookupEnded(Result.UNDECIDED);
 
     c.up = true;
     cluster.time.advance(PeerLookups.RETRY);
     // The first question after the pause finds out that the member answers again.
-    assertThatThrownBy(() -> find(a, "never")).isInstanceOf(UndecidedException.class);
+    assertUndecided(a, "never");
     assertThat(find(a, "never")).isEmpty();
   }
 
   @Test
   void aMemberThatDoesNotAnswerHoldsUpOneQuestionOnly() {
-    cluster.network.set(a, b, Weather.HANG);
-    cluster.network.set(a, c, Weather.HANG);
+    cluster.network.setFrom(Weather.HANG, a);
 
-    assertThatThrownBy(() -> find(a, "never")).isInstanceOf(UndecidedException.class);
+    assertUndecided(a, "never");
     assertThat(a.graph.absent().waiting()).isZero();
   }
 
   @Test
   void aRestartedMemberFindsWhatTheOthersHoldAndCatchesUpByComparing() {
-    b.put(APP, "k", "v");
+    b.put("k", "v");
     cluster.settle();
     restart(a);
 
@@ -137,7 +132,7 @@ class AbsentReadsTest {
     Replica restarting = others.get(0);
     Replica third = others.get(1);
     List<String> keys = IntStream.range(0, 20).mapToObj(i -> "key-" + i).toList();
-    keys.forEach(key -> away.put(APP, key, "v"));
+    keys.forEach(key -> away.put(key, "v"));
     cluster.settle();
     away.up = false;
     restart(restarting);
@@ -145,7 +140,7 @@ class AbsentReadsTest {
 
     for (Replica open : others) {
       keys.forEach(key -> assertThat(held(open, key)).as(key).isPresent());
-      assertThatThrownBy(() -> find(open, "never")).isInstanceOf(UndecidedException.class);
+      assertUndecided(open, "never");
     }
     assertThat(restarting.catchUp.status().waitingFor()).containsExactly(away.wallet);
     assertCaughtUp(third);
@@ -163,11 +158,11 @@ class AbsentReadsTest {
 
   @Test
   void twoThatRestartAtOnceCatchUpTogether() {
-    b.put(APP, "k", "v");
+    b.put("k", "v");
     cluster.settle();
     restart(a);
     restart(c);
-    assertThatThrownBy(() -> find(a, "never")).isInstanceOf(UndecidedException.class);
+    assertUndecided(a, "never");
     assertThat(find(a, "k")).isPresent();
 
     cluster.pass(TICK.multipliedBy(4));
@@ -181,7 +176,7 @@ class AbsentReadsTest {
     c.up = false;
     restart(a);
     cluster.pass(TICK.multipliedBy(3));
-    assertThatThrownBy(() -> find(a, "never")).isInstanceOf(UndecidedException.class);
+    assertUndecided(a, "never");
 
     a.catchUp.lost(List.of(c.wallet));
     assertCaughtUp(a);
@@ -190,7 +185,7 @@ class AbsentReadsTest {
 
   @Test
   void aSoleMemberAnswersAlone() {
-    TestCluster sole = new TestCluster(1, Replica.SETTINGS, Runnable::run);
+    TestCluster sole = TestCluster.immediate(1);
     sole.pass(TICK);
 
     assertThat(find(sole.get(0), "never")).isEmpty();
@@ -201,14 +196,12 @@ class AbsentReadsTest {
     a.restart();
     cluster.peersOf(a);
 
-    assertThatThrownBy(() -> find(a, "never"))
-        .isInstanceOf(UndecidedException.class)
-        .hasMessageContaining("the members are not known yet");
+    assertUndecided(a, "never").hasMessageContaining("the members are not known yet");
   }
 
   @Test
   void aMemberThatCanNotBeAskedIsLeftOut() {
-    TestCluster mixed = new TestCluster(3, Replica.SETTINGS, Runnable::run);
+    TestCluster mixed = TestCluster.immediate(3);
     mixed.get(2).ofThisKind = false;
     mixed.pass(TICK.multipliedBy(4));
 
@@ -216,7 +209,7 @@ class AbsentReadsTest {
         .containsExactly(mixed.get(2).wallet);
     assertThat(find(mixed.get(0), "never")).isEmpty();
     mixed.get(1).up = false;
-    assertThatThrownBy(() -> find(mixed.get(0), "never")).isInstanceOf(UndecidedException.class);
+    assertUndecided(mixed.get(0), "never");
   }
 
   private void restart(Replica replica) {
@@ -226,6 +219,10 @@ class AbsentReadsTest {
 
   private Optional<DataRecord> find(Replica at, String key) {
     return at.graph.absent().find(Replica.SECRET, APP, key);
+  }
+
+  private AbstractThrowableAssert<?, ?> assertUndecided(Replica at, String key) {
+    return assertThatThrownBy(() -> find(at, key)).isInstanceOf(UndecidedException.class);
   }
 
   /** As a read does it. */
@@ -249,17 +246,15 @@ class AbsentReadsTest {
   /** Both others hold it, as after a write that was answered. */
   private DataRecord writtenWhileAIsCutOff(String value) {
     weatherOfA(Weather.DROP);
-    DataRecord written = b.put(APP, "k", value);
+    DataRecord written = b.put("k", value);
     cluster.pass(Replica.INTERVAL);
-    assertThat(c.get(APP, "k")).isEqualTo(value);
+    assertThat(c.get("k")).isEqualTo(value);
     weatherOfA(Weather.FINE);
     return written;
   }
 
   private void weatherOfA(Weather weather) {
-    for (Replica other : List.of(b, c)) {
-      cluster.network.set(a, other, weather);
-      cluster.network.set(other, a, weather);
-    }
+    cluster.network.setTo(weather, a);
+    cluster.network.setFrom(weather, a);
   }
 }

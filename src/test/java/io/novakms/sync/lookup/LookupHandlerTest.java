@@ -1,11 +1,12 @@
 package io.novakms.sync.lookup;
 
+import static io.novakms.sync.Replica.APP;
+import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.RecordKey;
-import io.novakms.model.AppId;
 import io.novakms.store.BatchLimit;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncRequest;
@@ -17,15 +18,13 @@ import org.junit.jupiter.api.Test;
 
 /** What a node answers to a question of another member. */
 class LookupHandlerTest {
-  private static final AppId APP = AppId.of(7);
-
-  private final TestCluster cluster = new TestCluster(2, Replica.SETTINGS, Runnable::run);
+  private final TestCluster cluster = TestCluster.immediate(2);
   private final Replica asked = cluster.get(0);
   private final Replica asking = cluster.get(1);
 
   @BeforeEach
   void threeKeysAreHeld() {
-    Stream.of("a", "b", "c").forEach(key -> asked.put(APP, key, "value"));
+    Stream.of("a", "b", "c").forEach(key -> asked.put(key, "value"));
   }
 
   @Test
@@ -66,16 +65,11 @@ class LookupHandlerTest {
   private JsonNode answer(BatchLimit limit, String... keys) {
     LookupRequest request =
         new LookupRequest(
-            asking.catchUp.state(Replica.SECRET.hash()),
+            asking.catchUp.state(SECRET.hash()),
             Stream.of(keys).map(key -> new RecordKey(APP, key)).toList());
-    return new LookupHandler(asked.store, asked.catchUp, limit)
-        .answer(
-            new SyncRequest(
-                Replica.SECRET,
-                asking.wallet,
-                null,
-                request.toJson(),
-                Optional.empty(),
-                bytes -> {}));
+    SyncRequest sent =
+        new SyncRequest(
+            SECRET, asking.wallet, null, request.toJson(), Optional.empty(), bytes -> {});
+    return new LookupHandler(asked.store, asked.catchUp, limit).answer(sent);
   }
 }

@@ -1,10 +1,10 @@
 package io.novakms.sync.lookup;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.secret.TestSecrets;
@@ -23,10 +23,9 @@ import org.junit.jupiter.api.Test;
 
 /** What a read does while it waits for other members: each wait is a step that the test takes. */
 class LookupWaitTest {
-  private static final AppId APP = AppId.of(7);
   private static final Duration TIMEOUT = Duration.ofMillis(100);
 
-  private final TestCluster cluster = new TestCluster(3, Replica.SETTINGS, Runnable::run);
+  private final TestCluster cluster = TestCluster.immediate(3);
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
   private final Replica c = cluster.get(2);
@@ -103,7 +102,7 @@ class LookupWaitTest {
 
   @Test
   void furtherQuestionsAreRefusedWhereManyWaitAndNoneIsDecidedForHalfOfTheTime() {
-    hang();
+    cluster.network.setFrom(FakeNetwork.Weather.HANG, a);
     List<String> refused = new ArrayList<>();
     wait =
         () -> {
@@ -126,7 +125,7 @@ class LookupWaitTest {
 
   @Test
   void howeverManyMayWaitForHalfOfTheTime() {
-    hang();
+    cluster.network.setFrom(FakeNetwork.Weather.HANG, a);
     wait =
         () -> {
           if (reads.waiting() == 1) {
@@ -142,7 +141,7 @@ class LookupWaitTest {
 
   @Test
   void aThreadThatIsInterruptedStaysSo() {
-    hang();
+    cluster.network.setFrom(FakeNetwork.Weather.HANG, a);
     wait =
         () -> {
           throw new InterruptedException();
@@ -161,23 +160,18 @@ class LookupWaitTest {
         .isNotInstanceOf(UndecidedException.class);
   }
 
-  private void hang() {
-    cluster.network.set(a, b, FakeNetwork.Weather.HANG);
-    cluster.network.set(a, c, FakeNetwork.Weather.HANG);
-  }
-
   private String assertUndecided(String key) {
-    List<String> why = new ArrayList<>();
-    assertThatExceptionOfType(UndecidedException.class)
-        .isThrownBy(() -> reads.find(Replica.SECRET, APP, key))
-        .satisfies(e -> assertThat(e.retryAfter()).isEqualTo(Duration.ofSeconds(1)))
-        .satisfies(e -> why.add(e.getMessage()));
-    return why.get(0);
+    UndecidedException why =
+        assertThatExceptionOfType(UndecidedException.class)
+            .isThrownBy(() -> reads.find(Replica.SECRET, APP, key))
+            .actual();
+    assertThat(why.retryAfter()).isEqualTo(Duration.ofSeconds(1));
+    return why.getMessage();
   }
 
   private List<List<String>> keysAskedOf(Replica member) {
-    return cluster.network.sent.stream()
-        .filter(sent -> sent.to().equals(member.wallet) && sent.type().equals("lookup"))
+    return cluster.network.sentTo(member).stream()
+        .filter(sent -> sent.type().equals("lookup"))
         .map(sent -> sent.body().findValuesAsText("key"))
         .toList();
   }

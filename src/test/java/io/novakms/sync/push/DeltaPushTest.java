@@ -1,18 +1,16 @@
 package io.novakms.sync.push;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
 import static io.novakms.sync.Replica.REQUEST_TIME;
 import static io.novakms.sync.Replica.SECRET;
+import static io.novakms.sync.TestCluster.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.config.KmsConfig;
 import io.novakms.message.StoredRecord;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.WriteConcern;
-import io.novakms.store.BatchLimit;
-import io.novakms.store.ChangeFeed;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
@@ -22,16 +20,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** When one node pushes what to whom. */
 class DeltaPushTest {
-  private static final AppId APP = AppId.of(7);
-  private static final Duration TICK = Duration.ofSeconds(5);
+  /** By when a probe has seen a change. */
+  private static final Duration SOON = Replica.PROBE_LIFE.plus(TICK).plus(TICK);
 
   private final TestCluster cluster = new TestCluster(3).withoutRepair();
   private final FakeNetwork network = cluster.network;
@@ -42,23 +40,23 @@ class DeltaPushTest {
   @Test
   void changesAreSentOncePerInterval() {
     warmUp();
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     tick(INTERVAL.minusSeconds(1));
     assertThat(network.sent).isEmpty();
 
     tick(Duration.ofSeconds(1));
 
     assertThat(network.sent).hasSize(2);
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
     tick(Duration.ofSeconds(1));
-    a.put(APP, "k", "2");
+    a.put("k", "2");
     tick(INTERVAL.minusSeconds(2));
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
   }
 
   @Test
   void firstRoundComesAtOnceAndWaitsForTheFirstProbeOnly() {
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     tick(Duration.ZERO);
     assertThat(network.sent).isEmpty();
 
@@ -70,7 +68,7 @@ class DeltaPushTest {
 
   @Test
   void peerThatCantBeProbedIsPushedToAllTheSame() {
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     network.set(a, b, Weather.HANG);
     tick(Duration.ZERO);
     tick(REQUEST_TIME);
@@ -83,12 +81,12 @@ class DeltaPushTest {
     warmUp();
     b.ofThisKind = false;
     tick(INTERVAL);
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     tick(INTERVAL);
 
     FakeNetwork.Sent toLegacy =
-        network.sent.stream()
-            .filter(sent -> sent.to().equals(b.wallet) && !sent.type().equals("snapshot_request"))
+        network.sentTo(b).stream()
+            .filter(sent -> !sent.type().equals("snapshot_request"))
             .findFirst()
             .orElseThrow();
     assertThat(toLegacy.body().properties())
@@ -101,19 +99,21 @@ class DeltaPushTest {
   }
 
   @ParameterizedTest
-  @EnumSource(
-      value = Weather.class,
-      names = {"DROP", "LOSE_ANSWER", "CORRUPT", "CLOSED", "FORBID"})
-  void positionMovesOnAcknowledgementOnly(Weather weather) {
+  @CsvSource({
+    "DROP, unreachable", "LOSE_ANSWER, timed_out", "CORRUPT, garbled",
+    "CLOSED, not_serving", "FORBID, refused", "TEE_DOWN, not_sent"
+  })
+  void failureIsNamedInTheStatusAndMovesNoPosition(Weather weather, String failure) {
     warmUp();
     long before = a.progress(b).position();
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     network.set(a, b, weather);
 
     tick(INTERVAL);
 
     assertThat(a.progress(b).position()).isEqualTo(before);
     assertThat(a.progress(b).lag()).isEqualTo(1);
+    assertThat(a.progress(b).failure()).contains(failure);
     assertThat(a.progress(b).lastFailure()).contains(cluster.time.instant());
     assertThat(a.progress(c).lag()).isZero();
     assertThat(a.progress(c).lastSuccess()).contains(cluster.time.instant());
@@ -121,30 +121,8 @@ class DeltaPushTest {
   }
 
   @Test
-  void failureIsNamedInTheStatus() {
-    assertThat(failureUnder(Weather.DROP)).isEqualTo("unreachable");
-    assertThat(failureUnder(Weather.LOSE_ANSWER)).isEqualTo("timed_out");
-    assertThat(failureUnder(Weather.CORRUPT)).isEqualTo("garbled");
-    assertThat(failureUnder(Weather.CLOSED)).isEqualTo("not_serving");
-    assertThat(failureUnder(Weather.FORBID)).isEqualTo("refused");
-    assertThat(failureUnder(Weather.TEE_DOWN)).isEqualTo("not_sent");
-  }
-
-  private String failureUnder(Weather weather) {
-    cluster.network.allFine();
-    cluster.settle();
-    a.put(APP, "k", weather.name());
-    network.set(a, b, weather);
-    cluster.pass(INTERVAL);
-    return a.progress(b).failure().orElseThrow();
-  }
-
-  @Test
   void failingPeerIsTriedEverMoreSeldomUntilItIsBack() {
-    warmUp();
-    network.set(a, b, Weather.FORBID);
-    a.put(APP, "k", "1");
-    tick(INTERVAL);
+    pushUnder(Weather.FORBID);
     network.sent.clear();
 
     cluster.pass(Duration.ofHours(1));
@@ -168,10 +146,7 @@ class DeltaPushTest {
       value = Weather.class,
       names = {"CLOSED", "TEE_DOWN"})
   void whatIsNoFaultOfThePeerIsTriedAtAnUnchangingPace(Weather weather) {
-    warmUp();
-    network.set(a, b, weather);
-    a.put(APP, "k", "1");
-    tick(INTERVAL);
+    pushUnder(weather);
     network.sent.clear();
 
     cluster.pass(Duration.ofMinutes(10));
@@ -184,16 +159,12 @@ class DeltaPushTest {
     cluster.members.remove(c);
     warmUp();
     network.set(a, b, Weather.FORBID);
-    a.put(APP, "k", "1");
-    Duration soon = Replica.PROBE_LIFE.plus(TICK).plus(TICK);
-    do {
-      cluster.pass(TICK);
-    } while (backOffLeft(b).compareTo(soon.multipliedBy(2)) < 0);
+    writeUntilTheBackOffIsLong();
     network.allFine();
     b.restart();
-    cluster.pass(soon);
+    cluster.pass(SOON);
 
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
   }
 
   @Test
@@ -201,23 +172,23 @@ class DeltaPushTest {
     cluster.members.remove(c);
     warmUp();
     b.up = false;
-    a.put(APP, "k", "1");
-    Duration soon = Replica.PROBE_LIFE.plus(TICK).plus(TICK);
+    writeUntilTheBackOffIsLong();
+    b.up = true;
+    cluster.pass(SOON);
+
+    assertThat(b.get("k")).isEqualTo("1");
+  }
+
+  private void writeUntilTheBackOffIsLong() {
+    a.put("k", "1");
     do {
       cluster.pass(TICK);
-    } while (backOffLeft(b).compareTo(soon.multipliedBy(2)) < 0);
-    b.up = true;
-    cluster.pass(soon);
-
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    } while (backOffLeft(b).compareTo(SOON.multipliedBy(2)) < 0);
   }
 
   @Test
   void tickNeverWaitsAndAHangingCallIsGivenUp() {
-    warmUp();
-    network.set(a, b, Weather.HANG);
-    a.put(APP, "k", "1");
-    tick(INTERVAL);
+    pushUnder(Weather.HANG);
     assertThat(a.progress(b).underWay()).isTrue();
     assertThat(a.progress(c).lag()).isZero();
 
@@ -232,14 +203,14 @@ class DeltaPushTest {
     warmUp();
     long before = a.progress(b).position();
     network.set(a, b, Weather.DELAY);
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     tick(INTERVAL);
     tick(REQUEST_TIME.multipliedBy(2));
     assertThat(a.progress(b).underWay()).isFalse();
 
     cluster.deliver();
 
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
     assertThat(a.progress(b).position()).isEqualTo(before);
   }
 
@@ -248,7 +219,7 @@ class DeltaPushTest {
     warmUp();
     network.set(a, b, Weather.HANG);
     for (int i = 0; i < 20; i++) {
-      a.put(APP, "k" + i, "1");
+      a.put("k" + i, "1");
       tick(Duration.ofSeconds(1));
     }
 
@@ -261,35 +232,27 @@ class DeltaPushTest {
     TestCluster large = new TestCluster(2 * DeltaPush.PARALLEL + 9).withoutRepair();
     Replica sender = large.get(0);
     large.tick(sender);
-    sender.put(APP, "k", "1");
+    sender.put("k", "1");
     IntStream.rangeClosed(1, DeltaPush.PARALLEL + 4)
         .forEach(i -> large.network.set(sender, large.get(i), Weather.HANG));
-    large.time.advance(INTERVAL);
-    large.tick(sender);
+    large.tickAfter(INTERVAL, sender);
     assertThat(large.network.sent).hasSize(DeltaPush.PARALLEL);
 
-    large.time.advance(REQUEST_TIME.multipliedBy(2));
-    large.tick(sender);
+    large.tickAfter(REQUEST_TIME.multipliedBy(2), sender);
 
-    assertThat(large.replicas.stream().filter(r -> r != sender && r.get(APP, "k") != null).count())
+    assertThat(large.replicas.stream().filter(r -> r != sender && r.get("k") != null).count())
         .isEqualTo(DeltaPush.PARALLEL + 4);
   }
 
   @Test
   void longPushGivesOthersTheirTurnOnceItsTimeIsOver() {
     TestCluster slow =
-        new TestCluster(DeltaPush.PARALLEL + 2, new KmsConfig.Sync(INTERVAL, 1, 1 << 20, false))
-            .withoutRepair();
+        new TestCluster(DeltaPush.PARALLEL + 2, Replica.settings(1, 1 << 20)).withoutRepair();
     Replica sender = slow.get(0);
     Replica last = slow.get(DeltaPush.PARALLEL + 1);
     slow.tick(sender);
-    for (int i = 0; i < 10; i++) {
-      sender.put(APP, "k" + i, "1");
-    }
-    slow.replicas.forEach(to -> slow.network.set(sender, to, Weather.DELAY));
-    slow.network.set(sender, last, Weather.FINE);
-    slow.time.advance(INTERVAL);
-    slow.tick(sender);
+    sender.fill(10);
+    roundWhileOnlyTheLastPeerIsFine(slow, Weather.DELAY);
     slow.time.advance(REQUEST_TIME.minusMillis(1));
     slow.deliver();
     assertThat(slow.network.sent).hasSize(2 * DeltaPush.PARALLEL);
@@ -311,19 +274,13 @@ class DeltaPushTest {
     Replica sender = large.get(0);
     Replica healthy = large.get(DeltaPush.PARALLEL + 1);
     large.tick(sender);
-    sender.put(APP, "k", "1");
-    large.replicas.forEach(to -> large.network.set(sender, to, Weather.DROP));
-    large.network.set(sender, healthy, Weather.FINE);
-    large.time.advance(INTERVAL);
-    large.tick(sender);
-    sender.put(APP, "k", "2");
-    large.replicas.forEach(to -> large.network.set(sender, to, Weather.HANG));
-    large.network.set(sender, healthy, Weather.FINE);
-    large.time.advance(INTERVAL);
+    sender.put("k", "1");
+    roundWhileOnlyTheLastPeerIsFine(large, Weather.DROP);
+    sender.put("k", "2");
 
-    large.tick(sender);
+    roundWhileOnlyTheLastPeerIsFine(large, Weather.HANG);
 
-    assertThat(healthy.get(APP, "k")).isEqualTo("2");
+    assertThat(healthy.get("k")).isEqualTo("2");
   }
 
   @Test
@@ -332,30 +289,32 @@ class DeltaPushTest {
     Replica sender = large.get(0);
     Replica last = large.get(DeltaPush.PARALLEL + 1);
     large.tick(sender);
-    sender.put(APP, "k", "1");
-    large.replicas.forEach(to -> large.network.set(sender, to, Weather.HANG));
-    large.network.set(sender, last, Weather.FINE);
-    large.time.advance(INTERVAL);
-    large.tick(sender);
+    sender.put("k", "1");
+    roundWhileOnlyTheLastPeerIsFine(large, Weather.HANG);
     large.members.remove(last);
 
-    large.time.advance(REQUEST_TIME.multipliedBy(2));
-    large.tick(sender);
+    large.tickAfter(REQUEST_TIME.multipliedBy(2), sender);
 
-    assertThat(large.network.sent).extracting(FakeNetwork.Sent::to).doesNotContain(last.wallet);
+    assertThat(large.network.sentTo(last)).isEmpty();
+  }
+
+  private static void roundWhileOnlyTheLastPeerIsFine(TestCluster large, Weather ofOthers) {
+    Replica sender = large.get(0);
+    large.network.setFrom(ofOthers, sender);
+    large.network.set(sender, large.get(large.replicas.size() - 1), Weather.FINE);
+    large.tickAfter(INTERVAL, sender);
   }
 
   @Test
   void peerHasCaughtUpWhereTheLastChangeIsForgotten() {
     warmUp();
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     a.put(APP, "short", "2", Duration.ofSeconds(1));
     tick(INTERVAL);
     cluster.time.advance(Duration.ofDays(2));
     a.store.collect();
     b.restart();
-    BatchLimit all = new BatchLimit(100, Long.MAX_VALUE, record -> 0);
-    assertThat(a.store.feed().after(ChangeFeed.START, all).changes()).hasSize(1);
+    assertThat(Replica.changes(a.store)).hasSize(1);
 
     tick(Duration.ofSeconds(1));
     tick(Duration.ofSeconds(1));
@@ -398,15 +357,12 @@ class DeltaPushTest {
   void peerThatTakesNothingAtAllIsLeftAloneAfterAFewAttempts() {
     warmUp();
     network.set(a, b, Weather.BAD_REQUEST);
-    for (int i = 0; i < 100; i++) {
-      a.put(APP, "k" + i, "1");
-    }
+    a.fill(100);
 
     tick(INTERVAL);
 
-    long attempts = network.sent.stream().filter(sent -> sent.to().equals(b.wallet)).count();
     int halvings = 7;
-    assertThat(attempts).isBetween(8L, 8L + halvings);
+    assertThat(network.sentTo(b)).hasSizeBetween(8, 8 + halvings);
     assertThat(a.progress(b).failure()).contains("not_taken");
     assertThat(a.progress(b).backOffUntil()).isPresent();
     assertThat(a.progress(b).lag()).isGreaterThan(90);
@@ -416,11 +372,11 @@ class DeltaPushTest {
   void peerThatTellsNoEpochGetsEverythingAgainAfterAnOutageThatNoProbeSaw() {
     cluster.members.remove(c);
     b.ofThisKind = false;
-    a.put(APP, "old", "1");
+    a.put("old", "1");
     cluster.settle(a, b);
     tick(Replica.PROBE_LIFE);
     cluster.network.set(a, b, Weather.DROP);
-    a.put(APP, "new", "2");
+    a.put("new", "2");
     a.push.flush(WriteConcern.LOCAL, Duration.ZERO);
     cluster.tasks.runAll();
     b.restart();
@@ -434,10 +390,7 @@ class DeltaPushTest {
 
   @Test
   void stateOfAPeerThatLeftIsDropped() {
-    warmUp();
-    network.set(a, b, Weather.HANG);
-    a.put(APP, "k", "1");
-    tick(INTERVAL);
+    pushUnder(Weather.HANG);
     cluster.members.remove(b);
 
     tick(TICK);
@@ -449,19 +402,19 @@ class DeltaPushTest {
   @Test
   void flushPushesWhatIsPendingWithoutARound() {
     warmUp();
-    a.put(APP, "k", "1");
+    a.put("k", "1");
 
     assertThat(flush()).isTrue();
 
-    assertThat(b.get(APP, "k")).isEqualTo("1");
-    assertThat(c.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
+    assertThat(c.get("k")).isEqualTo("1");
   }
 
   @Test
   void flushTriesPeersThatAreBackingOffAndTellsThatOneStillFails() {
     warmUp();
     network.set(a, b, Weather.FORBID);
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     cluster.pass(Duration.ofMinutes(10));
     network.sent.clear();
 
@@ -470,14 +423,14 @@ class DeltaPushTest {
     network.allFine();
 
     assertThat(flush()).isTrue();
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
   }
 
   @Test
   void flushDoesNotWaitLongerThanItMay() {
     warmUp();
     network.set(a, b, Weather.HANG);
-    a.put(APP, "k", "1");
+    a.put("k", "1");
 
     CompletableFuture<Boolean> flush =
         CompletableFuture.supplyAsync(
@@ -496,13 +449,10 @@ class DeltaPushTest {
 
   @Test
   void stoppedPushStartsNothingAndGivesUpWhatIsUnderWay() {
-    warmUp();
-    network.set(a, b, Weather.HANG);
-    a.put(APP, "k", "1");
-    tick(INTERVAL);
+    pushUnder(Weather.HANG);
     a.push.stop();
     network.sent.clear();
-    a.put(APP, "k", "2");
+    a.put("k", "2");
 
     cluster.time.advance(INTERVAL);
     a.push.push(SECRET, cluster.peersOf(a));
@@ -518,8 +468,8 @@ class DeltaPushTest {
     warmUp();
     assertThat(a.push.lacking()).isEmpty();
     network.set(a, b, Weather.FORBID);
-    a.put(APP, "k", "1");
-    a.put(APP, "l", "2");
+    a.put("k", "1");
+    a.put("l", "2");
     tick(INTERVAL);
 
     assertThat(a.push.lacking()).extracting(PeerProgress::peer).containsExactly(b.wallet);
@@ -530,10 +480,7 @@ class DeltaPushTest {
 
   @Test
   void summaryCountsPeers() {
-    warmUp();
-    network.set(a, b, Weather.FORBID);
-    a.put(APP, "k", "1");
-    tick(INTERVAL);
+    pushUnder(Weather.FORBID);
     cluster.time.advance(Duration.ofMillis(1));
 
     assertThat(a.push.push(SECRET, cluster.peersOf(a)))
@@ -542,35 +489,17 @@ class DeltaPushTest {
 
   @Test
   void serverWithoutThreadsIsAFailureLikeAnyOther() {
-    TestCluster poor = new TestCluster(1).withoutRepair();
-    boolean[] refuses = {false};
-    Replica sender =
-        new Replica(
-            Members.wallet(2),
-            new Replica.Setup(
-                poor.network,
-                task -> {
-                  if (refuses[0]) {
-                    throw new RejectedExecutionException();
-                  }
-                  poor.tasks.execute(task);
-                },
-                poor.time,
-                Replica.SETTINGS,
-                Replica.LIMITS));
-    poor.tick(sender);
-    sender.put(APP, "k", "1");
-    poor.time.advance(INTERVAL);
-    refuses[0] = true;
-    poor.tick(sender);
-    refuses[0] = false;
+    tick(Duration.ZERO);
+    a.put("k", "1");
+    cluster.tasks.refuses = true;
+    tick(INTERVAL);
+    cluster.tasks.refuses = false;
 
     for (int i = 0; i < 12; i++) {
-      poor.time.advance(TICK);
-      poor.tick(sender);
+      tick(TICK);
     }
 
-    assertThat(poor.get(0).get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
   }
 
   /** Lets every replica know every other, and a round of nothing pass. */
@@ -580,9 +509,16 @@ class DeltaPushTest {
     network.sent.clear();
   }
 
+  /** A round pushes one write, and meets {@code weather} on its way to b. */
+  private void pushUnder(Weather weather) {
+    warmUp();
+    network.set(a, b, weather);
+    a.put("k", "1");
+    tick(INTERVAL);
+  }
+
   private void tick(Duration after) {
-    cluster.time.advance(after);
-    cluster.tick(a);
+    cluster.tickAfter(after, a);
   }
 
   @Test
@@ -590,11 +526,11 @@ class DeltaPushTest {
     warmUp();
     cluster.members.remove(b);
     cluster.unknown.add(b.wallet);
-    a.put(APP, "k", "1");
+    a.put("k", "1");
 
     tick(INTERVAL);
 
-    assertThat(b.get(APP, "k")).isEqualTo("1");
+    assertThat(b.get("k")).isEqualTo("1");
     assertThat(flush()).isTrue();
   }
 
@@ -602,7 +538,7 @@ class DeltaPushTest {
   void memberOfWhichNothingIsKnownLacksEverything() {
     warmUp();
     cluster.unknown.add(Members.wallet(9));
-    a.put(APP, "k", "1");
+    a.put("k", "1");
     tick(INTERVAL);
 
     assertThat(flush()).isFalse();

@@ -1,8 +1,8 @@
 package io.novakms.sync.push;
 
+import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -14,8 +14,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose record in the registry has a typing mistake: they vote all the same. */
 class MistypedMemberTest {
-  private static final AppId APP = AppId.of(7);
-
   /** Of a URL that can't be meant in one way only. */
   private static final String UNUSABLE = "https://node.example https://other.example";
 
@@ -23,10 +21,7 @@ class MistypedMemberTest {
   @NullAndEmptySource
   @ValueSource(strings = {UNUSABLE, "htps://node.example", "https://node.example?x=1"})
   void writeIsNotAnsweredWhileTheOtherOfTwoMembersCannotBeReached(String url) {
-    TestCluster cluster = new TestCluster(2);
-    cluster.register(cluster.get(1), url);
-    cluster.tickAll();
-    cluster.tickAll();
+    TestCluster cluster = lastOneAt(url, 2).acquainted();
 
     PendingWrite write = write(cluster.get(0), "k", "v");
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
@@ -37,8 +32,7 @@ class MistypedMemberTest {
 
   @Test
   void writeIsAnsweredOnceTheRecordIsCorrected() {
-    TestCluster cluster = new TestCluster(2);
-    cluster.register(cluster.get(1), UNUSABLE);
+    TestCluster cluster = lastOneAt(UNUSABLE, 2);
     cluster.tickAll();
     PendingWrite write = write(cluster.get(0), "k", "v");
     cluster.pass(Duration.ofSeconds(10));
@@ -51,42 +45,42 @@ class MistypedMemberTest {
 
   @Test
   void ofThreeMembersTheOthersAreAMajority() {
-    TestCluster cluster = new TestCluster(3);
+    TestCluster cluster = lastOneAt(UNUSABLE, 3).acquainted();
     Replica mistyped = cluster.get(2);
-    cluster.register(mistyped, UNUSABLE);
-    cluster.tickAll();
-    cluster.tickAll();
 
     PendingWrite write = write(cluster.get(0), "k", "v");
     cluster.tasks.runAll();
 
     assertThat(write.result()).isCompletedWithValue(2);
-    assertThat(mistyped.get(APP, "k")).isNull();
+    assertThat(mistyped.get("k")).isNull();
   }
 
   @Test
   void memberThatNoOtherReachesAsksForWhatItLacksAndIsHeard() {
-    TestCluster cluster = new TestCluster(3);
+    TestCluster cluster = lastOneAt(UNUSABLE, 3).acquainted();
     Replica mistyped = cluster.get(2);
-    cluster.register(mistyped, UNUSABLE);
-    cluster.tickAll();
-    cluster.tickAll();
     write(cluster.get(0), "k", "old");
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
-    assertThat(mistyped.get(APP, "k")).isEqualTo("old");
+    assertThat(mistyped.get("k")).isEqualTo("old");
 
     write(cluster.get(0), "k", "new");
     PendingWrite own = write(mistyped, "own", "v");
     cluster.pass(Replica.INTERVAL.multipliedBy(2));
 
-    assertThat(mistyped.get(APP, "k")).isEqualTo("new");
+    assertThat(mistyped.get("k")).isEqualTo("new");
     assertThat(own.result()).isDone();
-    assertThat(cluster.get(0).get(APP, "own")).isEqualTo("v");
+    assertThat(cluster.get(0).get("own")).isEqualTo("v");
+  }
+
+  private static TestCluster lastOneAt(String url, int size) {
+    TestCluster cluster = new TestCluster(size);
+    cluster.register(cluster.get(size - 1), url);
+    return cluster;
   }
 
   private static PendingWrite write(Replica replica, String key, String value) {
     PendingWrite write = replica.push.expect(APP, key, WriteConcern.MAJORITY, false);
-    replica.push.stored(write, replica.put(APP, key, value));
+    replica.push.stored(write, replica.put(key, value));
     return write;
   }
 }

@@ -1,12 +1,12 @@
 package io.novakms.sync.push;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.REQUEST_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.DeltaResponse;
 import io.novakms.message.UncountedWrites;
-import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.Probe;
@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
 
 /** What one peer is sent next. */
 class PeerReplicatorTest {
-  private static final AppId APP = AppId.of(7);
   private static final Wallet THEIRS = Members.wallet(2);
   private static final Peer PEER = Members.peer(THEIRS, Members.KEY, "https://p.example");
 

@@ -1,14 +1,15 @@
 package io.novakms.sync.push;
 
+import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
 import io.novakms.quorum.Majority;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
+import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -23,28 +24,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a write is held by enough members, of whole replicas over a network that fails. */
 class PendingWritesTest {
-  private static final AppId APP = AppId.of(7);
-
-  private final TestCluster cluster = new TestCluster(3);
+  private final TestCluster cluster = new TestCluster(3).acquainted();
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
   private final Replica c = cluster.get(2);
 
-  PendingWritesTest() {
-    cluster.tickAll();
-    cluster.tickAll();
-  }
-
   @Test
   void majorityHoldsAWriteOnceAnotherMemberAcknowledgedIt() {
-    cluster.network.setTo(c, Weather.HANG);
+    cluster.network.setTo(Weather.HANG, c);
 
     PendingWrite write = write("k", WriteConcern.MAJORITY);
     assertThat(write.result()).isNotDone();
     cluster.tasks.runAll();
 
     assertThat(write.result()).isCompletedWithValue(2);
-    assertThat(b.get(APP, "k")).isEqualTo("v");
+    assertThat(b.get("k")).isEqualTo("v");
   }
 
   @ParameterizedTest
@@ -52,11 +46,9 @@ class PendingWritesTest {
       value = Weather.class,
       names = {"DROP", "HANG", "LOSE_ANSWER", "CORRUPT", "CLOSED", "FORBID", "BAD_REQUEST"})
   void memberThatDoesNotAcknowledgeDoesNotHoldIt(Weather weather) {
-    cluster.network.setTo(b, weather);
-    cluster.network.setTo(c, weather);
+    cluster.network.setTo(weather, b, c);
 
-    PendingWrite write = write("k", WriteConcern.ONE);
-    cluster.tasks.runAll();
+    PendingWrite write = push("k", WriteConcern.ONE);
 
     assertThat(write.result()).isNotDone();
     assertThat(a.push.holders(write)).startsWith("1 of the 2");
@@ -64,9 +56,8 @@ class PendingWritesTest {
 
   @Test
   void allIsMetOnlyByAll() {
-    cluster.network.setTo(c, Weather.DELAY);
-    PendingWrite write = write("k", WriteConcern.ALL);
-    cluster.tasks.runAll();
+    cluster.network.setTo(Weather.DELAY, c);
+    PendingWrite write = push("k", WriteConcern.ALL);
     assertThat(write.result()).isNotDone();
 
     cluster.deliver();
@@ -79,16 +70,14 @@ class PendingWritesTest {
     cluster.unknown.add(Members.wallet(8));
     cluster.tickAll();
     PendingWrite majority = write("k", WriteConcern.MAJORITY);
-    PendingWrite all = write("j", WriteConcern.ALL);
-    cluster.tasks.runAll();
+    PendingWrite all = push("j", WriteConcern.ALL);
     assertThat(majority.result()).isCompletedWithValue(3);
     assertThat(all.result()).isNotDone();
 
     cluster.unknown.add(Members.wallet(9));
     cluster.unknown.add(Members.wallet(10));
     cluster.tickAll();
-    PendingWrite late = write("i", WriteConcern.MAJORITY);
-    cluster.tasks.runAll();
+    PendingWrite late = push("i", WriteConcern.MAJORITY);
 
     assertThat(late.result()).isNotDone();
     assertThat(a.push.holders(late)).startsWith("3 of the 4");
@@ -98,10 +87,9 @@ class PendingWritesTest {
   void acknowledgementOfAMemberOfAnotherKindCounts() {
     b.ofThisKind = false;
     cluster.pass(Replica.INTERVAL);
-    cluster.network.setTo(c, Weather.DROP);
+    cluster.network.setTo(Weather.DROP, c);
 
-    PendingWrite write = write("k", WriteConcern.MAJORITY);
-    cluster.tasks.runAll();
+    PendingWrite write = push("k", WriteConcern.MAJORITY);
 
     assertThat(write.result()).isCompletedWithValue(2);
   }
@@ -113,12 +101,11 @@ class PendingWritesTest {
     mixed.get(3).ofThisKind = false;
     mixed.get(4).ofThisKind = false;
     mixed.pass(Replica.INTERVAL);
-    mixed.network.setTo(mixed.get(1), Weather.DROP);
-    mixed.network.setTo(mixed.get(2), Weather.DROP);
+    mixed.network.setTo(Weather.DROP, mixed.get(1), mixed.get(2));
     PendingWrite write = write(mixed.get(0), "k", WriteConcern.MAJORITY);
     mixed.tasks.runAll();
-    assertThat(mixed.get(3).get(APP, "k")).isEqualTo("v");
-    assertThat(mixed.get(4).get(APP, "k")).isEqualTo("v");
+    assertThat(mixed.get(3).get("k")).isEqualTo("v");
+    assertThat(mixed.get(4).get("k")).isEqualTo("v");
     assertThat(write.result()).isNotDone();
     assertThat(mixed.get(0).push.holders(write)).startsWith("1 of the 2");
 
@@ -133,22 +120,20 @@ class PendingWritesTest {
     VectorClock last = VectorClock.of(Map.of(a.wallet, Long.MAX_VALUE));
     a.store.merge(APP, DataRecord.tombstone("k", last, a.clock.millis()), b.wallet);
 
-    PendingWrite write = write("k", WriteConcern.ALL);
-    cluster.tasks.runAll();
+    PendingWrite write = push("k", WriteConcern.ALL);
 
-    assertThat(c.get(APP, "k")).isEqualTo("v");
+    assertThat(c.get("k")).isEqualTo("v");
     assertThat(write.result()).isCompletedWithValue(3);
   }
 
   @Test
   void recordThatAPeerRejectsIsNotHeldByIt() {
-    cluster.network.setTo(c, Weather.DROP);
+    cluster.network.setTo(Weather.DROP, c);
     b.clock.offset(Duration.ofHours(-1));
 
-    PendingWrite write = write("k", WriteConcern.MAJORITY);
-    cluster.tasks.runAll();
+    PendingWrite write = push("k", WriteConcern.MAJORITY);
 
-    assertThat(b.get(APP, "k")).isNull();
+    assertThat(b.get("k")).isNull();
     assertThat(write.result()).isNotDone();
   }
 
@@ -176,15 +161,13 @@ class PendingWritesTest {
 
   @Test
   void acknowledgementOfALostMemoryDoesNotCount() {
-    cluster.network.setTo(c, Weather.DROP);
-    PendingWrite write = write("k", WriteConcern.ALL);
-    cluster.tasks.runAll();
+    cluster.network.setTo(Weather.DROP, c);
+    PendingWrite write = push("k", WriteConcern.ALL);
     assertThat(a.push.holders(write)).startsWith("2 of the 3");
 
     b.restart();
-    cluster.network.setTo(b, Weather.DELAY);
-    cluster.time.advance(Replica.PROBE_LIFE);
-    cluster.tick(a);
+    cluster.network.setTo(Weather.DELAY, b);
+    cluster.tickAfter(Replica.PROBE_LIFE, a);
     cluster.tick(a);
     assertThat(a.push.holders(write)).startsWith("1 of the 3");
     cluster.deliver();
@@ -194,32 +177,28 @@ class PendingWritesTest {
 
   @Test
   void acknowledgementInAnIncarnationThatIsOverDoesNotCount() {
-    cluster.network.setTo(c, Weather.DROP);
-    PendingWrite write = write("k", WriteConcern.ALL);
-    cluster.tasks.runAll();
+    cluster.network.setTo(Weather.DROP, c);
+    PendingWrite write = push("k", WriteConcern.ALL);
     assertThat(a.push.holders(write)).startsWith("2 of the 3");
 
     c.catchUp.learn(new IncarnationView(b.wallet, b.catchUp.incarnation() + 1, Incarnations.NONE));
-    cluster.network.setTo(c, Weather.FINE);
+    cluster.network.setTo(Weather.FINE, c);
     cluster.time.advance(Backoff.HURRIED);
-    write("other", WriteConcern.LOCAL);
-    cluster.tasks.runAll();
+    push("other", WriteConcern.LOCAL);
 
-    assertThat(c.get(APP, "k")).isEqualTo("v");
+    assertThat(c.get("k")).isEqualTo("v");
     assertThat(write.result()).isNotDone();
     assertThat(a.push.holders(write)).startsWith("2 of the 3");
   }
 
   @Test
   void newerRecordOfTheSameKeyStandsForTheOneThatItReplaced() {
-    cluster.network.setTo(b, Weather.DELAY);
-    cluster.network.setTo(c, Weather.DROP);
-    write("before", WriteConcern.LOCAL);
-    cluster.tasks.runAll();
+    cluster.network.setTo(Weather.DELAY, b);
+    cluster.network.setTo(Weather.DROP, c);
+    push("before", WriteConcern.LOCAL);
     PendingWrite first = write("k", WriteConcern.MAJORITY);
-    PendingWrite second = write("k", WriteConcern.MAJORITY);
-    cluster.tasks.runAll();
-    cluster.network.setTo(b, Weather.FINE);
+    PendingWrite second = push("k", WriteConcern.MAJORITY);
+    cluster.network.setTo(Weather.FINE, b);
 
     cluster.deliver();
 
@@ -248,11 +227,10 @@ class PendingWritesTest {
 
   @Test
   void writesDuringAPushGoWithTheNextOne() {
-    cluster.network.setTo(c, Weather.DROP);
-    cluster.network.setTo(b, Weather.DELAY);
-    write("first", WriteConcern.LOCAL);
-    cluster.tasks.runAll();
-    cluster.network.setTo(b, Weather.FINE);
+    cluster.network.setTo(Weather.DROP, c);
+    cluster.network.setTo(Weather.DELAY, b);
+    push("first", WriteConcern.LOCAL);
+    cluster.network.setTo(Weather.FINE, b);
     cluster.network.sent.clear();
     PendingWrite last = null;
     for (int i = 0; i < 20; i++) {
@@ -264,9 +242,7 @@ class PendingWritesTest {
     cluster.deliver();
 
     assertThat(last.result()).isCompletedWithValue(2);
-    assertThat(cluster.network.sent.stream().filter(sent -> sent.to().equals(b.wallet)))
-        .singleElement()
-        .satisfies(sent -> assertThat(sent.records()).isEqualTo(20));
+    assertThat(cluster.network.sentTo(b)).extracting(Sent::records).containsExactly(20);
   }
 
   /** As in a cluster whose nodes start one after the other. */
@@ -298,9 +274,7 @@ class PendingWritesTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 10, 50})
   void writeCostsOneMessageToEachOtherMember(int size) {
-    TestCluster many = new TestCluster(size);
-    many.tickAll();
-    many.tickAll();
+    TestCluster many = new TestCluster(size).acquainted();
     many.network.sent.clear();
 
     PendingWrite write = write(many.get(0), "k", WriteConcern.ALL);
@@ -312,13 +286,19 @@ class PendingWritesTest {
 
   @Test
   void writeThatTooFewHoldEndsWhereTheNodeStops() {
-    cluster.network.setTo(b, Weather.HANG);
-    cluster.network.setTo(c, Weather.HANG);
+    cluster.network.setTo(Weather.HANG, b, c);
     PendingWrite write = write("k", WriteConcern.MAJORITY);
 
     a.push.stop();
 
     assertThat(write.result()).isCompletedWithValue(PendingWrite.ENDED);
+  }
+
+  /** Writes at a, and lets everything happen that follows at this moment. */
+  private PendingWrite push(String key, WriteConcern concern) {
+    PendingWrite write = write(key, concern);
+    cluster.tasks.runAll();
+    return write;
   }
 
   private PendingWrite write(String key, WriteConcern concern) {
@@ -327,7 +307,7 @@ class PendingWritesTest {
 
   private static PendingWrite write(Replica replica, String key, WriteConcern concern) {
     PendingWrite write = replica.push.expect(APP, key, concern, false);
-    replica.push.stored(write, replica.put(APP, key, "v"));
+    replica.push.stored(write, replica.put(key, "v"));
     return write;
   }
 }

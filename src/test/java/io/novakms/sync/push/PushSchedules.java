@@ -1,10 +1,10 @@
 package io.novakms.sync.push;
 
 import static io.novakms.schedules.Together.require;
+import static io.novakms.sync.Replica.APP;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.DurableLog;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.model.WriteConcern;
@@ -23,8 +23,6 @@ import java.util.concurrent.ExecutionException;
 
 /** Writes that wait for members, the answers of these, a tick and the end of the node. */
 public final class PushSchedules implements Schedules {
-  private static final AppId APP = AppId.of(7);
-
   @Override
   public Map<String, Scene> scenes() {
     return Map.of(
@@ -35,7 +33,7 @@ public final class PushSchedules implements Schedules {
   private void writes() throws Exception {
     Fixture f = new Fixture();
     Together.run(() -> f.write("k"), () -> f.write("k"), f::push);
-    String held = f.cluster.get(1).get(APP, "k");
+    String held = f.cluster.get(1).get("k");
     require("1".equals(held), "the other member holds " + held);
     require(f.writes.waiting() == 0, "a write is counted as waiting");
   }
@@ -83,7 +81,7 @@ public final class PushSchedules implements Schedules {
   /** Two members, of which the first writes, and knows the other. */
   private static final class Fixture {
     final Threads threads = new Threads();
-    final TestCluster cluster = new TestCluster(2, Replica.SETTINGS, Runnable::run);
+    final TestCluster cluster = TestCluster.immediate(2);
     final Replica self = cluster.get(0);
     final DeltaPush push =
         new DeltaPush(
@@ -115,7 +113,7 @@ public final class PushSchedules implements Schedules {
     void write(String key) {
       int replicas =
           writes
-              .write(APP, key, WriteConcern.MAJORITY, () -> Optional.of(self.put(APP, key, "1")))
+              .write(APP, key, WriteConcern.MAJORITY, () -> Optional.of(self.put(key, "1")))
               .orElseThrow()
               .replicas();
       require(replicas == 2, replicas + " members hold it");

@@ -1,15 +1,17 @@
 package io.novakms.sync.push;
 
+import static io.novakms.sync.Replica.APP;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.DurableLog;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.WriteConcern;
+import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
@@ -26,15 +28,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** How writes wait, and how they end. */
 class ReplicatedWritesTest {
-  private static final AppId APP = AppId.of(7);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final TestCluster cluster = new TestCluster(2);
+  private final TestCluster cluster = new TestCluster(2).acquainted();
   private final Replica a = cluster.get(0);
   private final AtomicInteger replicated = new AtomicInteger();
   private final AtomicInteger notReplicated = new AtomicInteger();
@@ -58,11 +60,6 @@ class ReplicatedWritesTest {
           new ExecutorScheduler(threads),
           cluster.time);
 
-  ReplicatedWritesTest() {
-    cluster.tickAll();
-    cluster.tickAll();
-  }
-
   @AfterEach
   void stop() {
     threads.shutdownNow();
@@ -75,10 +72,8 @@ class ReplicatedWritesTest {
     cluster.pass(Replica.PROBE_LIFE.multipliedBy(2));
 
     writes.requireTakers("k", WriteConcern.MAJORITY, 522_000);
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(() -> writes.requireTakers("k", WriteConcern.MAJORITY, 530_000))
-        .matches(refusal -> refusal.kind() == Kind.TOO_LARGE)
-        .withMessageContaining("may have 523");
+    assertRefusedAs(Kind.TOO_LARGE, () -> writes.requireTakers("k", WriteConcern.MAJORITY, 530_000))
+        .hasMessageContaining("may have 523");
 
     // Of three members the other two are enough.
     cluster.add(Replica.SETTINGS);
@@ -89,7 +84,7 @@ class ReplicatedWritesTest {
   @Test
   void writeReturnsOnceAnotherMemberAcknowledgedIt() throws Exception {
     Future<Integer> write = threads.submit(() -> write("k"));
-    await().atMost(TIMEOUT).until(() -> a.get(APP, "k") != null && writes.waiting() == 1);
+    await().atMost(TIMEOUT).until(() -> a.get("k") != null && writes.waiting() == 1);
     assertThat(write).isNotDone();
 
     assertThat(cluster.finish(write)).isEqualTo(2);
@@ -106,7 +101,7 @@ class ReplicatedWritesTest {
         .satisfies(e -> assertThat(e.code()).isEqualTo(ReplicatedWrites.NOT_REPLICATED));
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(a.get(APP, "k")).isNotNull();
+    assertThat(a.get("k")).isNotNull();
   }
 
   @Test
@@ -117,24 +112,19 @@ class ReplicatedWritesTest {
 
   @Test
   void refusalOfTheStoreIsPassedOn() {
-    assertThatExceptionOfType(KmsException.class)
-        .isThrownBy(
-            () ->
-                writes.write(
-                    APP,
-                    "k",
-                    WriteConcern.ALL,
-                    () -> {
-                      throw new KmsException(Kind.STORAGE_FULL, "full");
-                    }))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(Kind.STORAGE_FULL));
+    Supplier<Optional<DataRecord>> full =
+        () -> {
+          throw new KmsException(Kind.STORAGE_FULL, "full");
+        };
+
+    assertRefusedAs(Kind.STORAGE_FULL, () -> writes.write(APP, "k", WriteConcern.ALL, full));
     assertThat(writes.waiting()).isZero();
     assertThat(notReplicated).hasValue(0);
   }
 
   @Test
   void manyThatWaitWhileNoneIsAnsweredTakeNoFurtherThread() throws Exception {
-    cluster.network.setTo(cluster.get(1), Weather.HANG);
+    cluster.network.setTo(Weather.HANG, cluster.get(1));
     List<Future<Integer>> stalled = new ArrayList<>();
     for (int i = 0; i < WaitingRequests.MOST_STALLED; i++) {
       String key = "key-" + i;
@@ -146,7 +136,7 @@ class ReplicatedWritesTest {
     assertThatExceptionOfType(KmsException.class)
         .isThrownBy(() -> write("one too many"))
         .satisfies(e -> assertThat(e.code()).isEqualTo("not_replicated"));
-    assertThat(a.get(APP, "one too many")).isNull();
+    assertThat(a.get("one too many")).isNull();
 
     await()
         .atMost(TIMEOUT)
@@ -167,10 +157,10 @@ class ReplicatedWritesTest {
   @Test
   void deletionThatWasNotReplicatedCanBeRepeatedUntilAMajorityHoldsIt() throws Exception {
     RecordsUnderSecret stored = a.store.under(a.secret.hash());
-    a.put(APP, "k", "v");
-    cluster.network.setTo(cluster.get(1), Weather.HANG);
+    a.put("k", "v");
+    cluster.network.setTo(Weather.HANG, cluster.get(1));
     Future<?> first = threads.submit(() -> delete(stored));
-    await().atMost(TIMEOUT).until(() -> writes.waiting() == 1 && a.get(APP, "k") == null);
+    await().atMost(TIMEOUT).until(() -> writes.waiting() == 1 && a.get("k") == null);
     a.push.endWrites();
     assertThatExceptionOfType(ExecutionException.class)
         .isThrownBy(() -> first.get(60, TimeUnit.SECONDS))
@@ -182,8 +172,7 @@ class ReplicatedWritesTest {
         .atMost(TIMEOUT)
         .until(
             () -> {
-              cluster.time.advance(Duration.ofSeconds(1));
-              cluster.tick(a);
+              cluster.tickAfter(Duration.ofSeconds(1), a);
               return repeated.isDone();
             });
 
@@ -198,7 +187,7 @@ class ReplicatedWritesTest {
     Future<Integer> write = threads.submit(() -> write("k"));
 
     assertThat(cluster.finish(write)).isEqualTo(2);
-    assertThat(cluster.get(1).get(APP, "k")).isEqualTo("v");
+    assertThat(cluster.get(1).get("k")).isEqualTo("v");
     assertThat(cluster.get(1).contents()).hasSize(1);
   }
 
@@ -214,7 +203,7 @@ class ReplicatedWritesTest {
 
   private int write(String key) {
     return writes
-        .write(APP, key, WriteConcern.LOCAL, () -> Optional.of(a.put(APP, key, "v")))
+        .write(APP, key, WriteConcern.LOCAL, () -> Optional.of(a.put(key, "v")))
         .orElseThrow()
         .replicas();
   }

@@ -13,114 +13,114 @@ import org.junit.jupiter.api.Test;
 
 /** What is taken for a restart of a peer. */
 class RestartDetectorTest {
-  private final RestartDetector incarnation = new RestartDetector();
+  private final RestartDetector detector = new RestartDetector();
   private int probes;
   private Instant now = Instant.ofEpochSecond(1_000_000);
 
   @Test
   void firstEpochIsNewsAsNothingIsKnownOfWhatWasBefore() {
-    assertThat(incarnation.hasNoEpoch()).isTrue();
-    assertThat(incarnation.probed(tells("1"))).isTrue();
-    assertThat(incarnation.hasNoEpoch()).isFalse();
+    assertThat(detector.hasNoEpoch()).isTrue();
+    assertThat(detector.probed(tells("1"))).isTrue();
+    assertThat(detector.hasNoEpoch()).isFalse();
   }
 
   @Test
   void sameEpochIsNoRestartWhateverHappensInBetween() {
-    incarnation.probed(tells("1"));
+    detector.probed(tells("1"));
 
-    assertThat(incarnation.probed(tells("1"))).isFalse();
-    assertThat(incarnation.probed(unreachable())).isFalse();
-    incarnation.lost();
-    assertThat(incarnation.probed(tells("1"))).isFalse();
-    assertThat(incarnation.answered(Optional.of("1"))).isFalse();
-    assertThat(incarnation.answered(Optional.empty())).isFalse();
+    assertThat(detector.probed(tells("1"))).isFalse();
+    assertThat(detector.probed(unreachable())).isFalse();
+    detector.lost();
+    assertThat(detector.probed(tells("1"))).isFalse();
+    assertThat(detector.answered(Optional.of("1"))).isFalse();
+    assertThat(detector.answered(Optional.empty())).isFalse();
   }
 
   @Test
   void otherEpochIsARestartWhateverTellsIt() {
-    incarnation.probed(tells("1"));
+    detector.probed(tells("1"));
 
-    assertThat(incarnation.answered(Optional.of("2"))).isTrue();
-    assertThat(incarnation.probed(tells("3"))).isTrue();
-    assertThat(incarnation.answered(Optional.of("3"))).isFalse();
+    assertThat(detector.answered(Optional.of("2"))).isTrue();
+    assertThat(detector.probed(tells("3"))).isTrue();
+    assertThat(detector.answered(Optional.of("3"))).isFalse();
   }
 
   @Test
   void probeOlderThanAnAnswerTellsNothing() {
     Probe old = tells("1");
-    incarnation.probed(old);
-    incarnation.answered(Optional.of("2"));
+    detector.probed(old);
+    detector.answered(Optional.of("2"));
 
-    assertThat(incarnation.probed(old)).isFalse();
-    assertThat(incarnation.answered(Optional.of("2"))).isFalse();
+    assertThat(detector.probed(old)).isFalse();
+    assertThat(detector.answered(Optional.of("2"))).isFalse();
   }
 
   @Test
   void peerThatNoLongerTellsItsEpochIsAnotherProgram() {
-    incarnation.probed(tells("1"));
+    detector.probed(tells("1"));
 
-    assertThat(incarnation.probed(silent(true, true))).isTrue();
-    assertThat(incarnation.hasNoEpoch()).isTrue();
+    assertThat(detector.probed(silent(true, true))).isTrue();
+    assertThat(detector.hasNoEpoch()).isTrue();
   }
 
   @Test
   void silentPeerThatStaysInSightIsTheSame() {
-    assertThat(incarnation.probed(silent(true, true))).isFalse();
-    assertThat(incarnation.probed(silent(true, true))).isFalse();
-    assertThat(incarnation.answered(Optional.empty())).isFalse();
+    assertThat(detector.probed(silent(true, true))).isFalse();
+    assertThat(detector.probed(silent(true, true))).isFalse();
+    assertThat(detector.answered(Optional.empty())).isFalse();
   }
 
   @Test
   void silentPeerThatWasUnreachableMayHaveRestarted() {
-    assertThat(incarnation.probed(unreachable())).isFalse();
-    assertThat(incarnation.probed(unreachable())).isFalse();
+    assertThat(detector.probed(unreachable())).isFalse();
+    assertThat(detector.probed(unreachable())).isFalse();
 
-    assertThat(incarnation.probed(silent(true, true))).isTrue();
-    assertThat(incarnation.probed(silent(true, true))).isFalse();
+    assertThat(detector.probed(silent(true, true))).isTrue();
+    assertThat(detector.probed(silent(true, true))).isFalse();
   }
 
   @Test
   void silentPeerThatWasClosedOrWithoutASecretMayHaveRestarted() {
-    incarnation.probed(silent(false, true));
-    assertThat(incarnation.probed(silent(true, true))).isTrue();
-    incarnation.probed(silent(true, false));
-    assertThat(incarnation.probed(silent(true, true))).isTrue();
+    detector.probed(silent(false, true));
+    assertThat(detector.probed(silent(true, true))).isTrue();
+    detector.probed(silent(true, false));
+    assertThat(detector.probed(silent(true, true))).isTrue();
   }
 
   @Test
   void answerOfASilentPeerThatWasLostMayComeFromANewIncarnation() {
-    incarnation.lost();
+    detector.lost();
 
-    assertThat(incarnation.answered(Optional.empty())).isTrue();
-    assertThat(incarnation.answered(Optional.empty())).isFalse();
+    assertThat(detector.answered(Optional.empty())).isTrue();
+    assertThat(detector.answered(Optional.empty())).isFalse();
   }
 
   @Test
   void silentPeerThatHoldsFewerKeysThanBeforeMayHaveRestarted() {
-    assertThat(incarnation.probed(holds(20))).isFalse();
-    assertThat(incarnation.probed(holds(21))).isFalse();
+    assertThat(detector.probed(holds(20))).isFalse();
+    assertThat(detector.probed(holds(21))).isFalse();
 
-    assertThat(incarnation.probed(holds(20))).isTrue();
-    assertThat(incarnation.probed(holds(20))).isFalse();
+    assertThat(detector.probed(holds(20))).isTrue();
+    assertThat(detector.probed(holds(20))).isFalse();
   }
 
   @Test
   void fewDeletionsFromManyKeysAreNoRestart() {
-    incarnation.probed(holds(10_000));
+    detector.probed(holds(10_000));
 
-    assertThat(incarnation.probed(holds(9_000))).isFalse();
-    assertThat(incarnation.probed(holds(4_000))).isTrue();
+    assertThat(detector.probed(holds(9_000))).isFalse();
+    assertThat(detector.probed(holds(4_000))).isTrue();
   }
 
   @Test
   void lossOfKeysCountsOnceAMinuteAndIsNotForgotten() {
-    incarnation.probed(holds(20));
-    assertThat(incarnation.probed(holds(10))).isTrue();
-    assertThat(incarnation.probed(holds(5))).isFalse();
+    detector.probed(holds(20));
+    assertThat(detector.probed(holds(10))).isTrue();
+    assertThat(detector.probed(holds(5))).isFalse();
 
     now = now.plusSeconds(61);
-    assertThat(incarnation.probed(holds(6))).isTrue();
-    assertThat(incarnation.probed(holds(7))).isFalse();
+    assertThat(detector.probed(holds(6))).isTrue();
+    assertThat(detector.probed(holds(7))).isFalse();
   }
 
   private Probe holds(long keys) {

@@ -1,10 +1,9 @@
 package io.novakms.sync.repair;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.INTERVAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.config.KmsConfig;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.store.DataRecord;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Replicas that compare what they hold: what it costs, and what it repairs. */
 class RepairTest {
-  private static final AppId APP = AppId.of(7);
+  private static final Wallet HIDDEN = Members.wallet(77);
 
   private final TestCluster cluster = new TestCluster(2);
   private final Replica a = cluster.get(0);
@@ -41,7 +40,7 @@ class RepairTest {
 
   @Test
   void equalStoresCostOneSmallRequestInAnInterval() {
-    a.fill(APP, 2000);
+    a.fill(2000);
     cluster.settle();
     cluster.network.sent.clear();
 
@@ -67,15 +66,15 @@ class RepairTest {
             a.graph.gate()::openings);
 
     repair.run(Replica.SECRET, cluster.peersOf(a));
-    assertThat(a.get(APP, "only b")).isNull();
+    assertThat(a.get("only b")).isNull();
 
     repair.run(Replica.SECRET, cluster.peersOf(a));
-    assertThat(a.get(APP, "only b")).isEqualTo("hidden");
+    assertThat(a.get("only b")).isEqualTo("hidden");
   }
 
   @Test
   void recordsThatNoPushWouldBringAreFoundAndExchanged() {
-    a.fill(APP, 500);
+    a.fill(500);
     cluster.settle();
     hide(a, "only a", 1, 1);
     hide(b, "only b", 1, 1);
@@ -95,17 +94,17 @@ class RepairTest {
 
   @Test
   void deletionsAreRepairedLikeValues() {
-    a.put(APP, "k", "v");
+    a.put("k", "v");
     cluster.settle();
     DataRecord stored = a.contents().get("7/k");
     b.store.merge(
         APP,
-        DataRecord.tombstone("k", stored.version().raised(hidden(), 9), stored.updatedAtMs() + 1),
+        DataRecord.tombstone("k", stored.version().raised(HIDDEN, 9), stored.updatedAtMs() + 1),
         a.wallet);
 
     cluster.pass(INTERVAL.multipliedBy(2));
 
-    assertThat(a.get(APP, "k")).isNull();
+    assertThat(a.get("k")).isNull();
     assertThat(b.contents()).isEqualTo(a.contents());
   }
 
@@ -113,7 +112,7 @@ class RepairTest {
   void deletionThatIsNotOnAPeersDiskIsRemembered() {
     TestCluster three = new TestCluster(3);
     Replica writer = three.get(0);
-    writer.put(APP, "k", "v");
+    writer.put("k", "v");
     three.settle();
     // It stores what it gets, and a restart would forget it.
     three.get(2).disk = RepairTest::failedDisk;
@@ -121,7 +120,7 @@ class RepairTest {
 
     three.pass(Replica.LIMITS.tombstoneRetention().plus(INTERVAL), INTERVAL.dividedBy(2));
 
-    assertThat(three.get(2).get(APP, "k")).isNull();
+    assertThat(three.get(2).get("k")).isNull();
     assertThat(three.get(1).contents()).containsKey("7/k");
   }
 
@@ -137,13 +136,13 @@ class RepairTest {
     cluster.network.sent.clear();
 
     cluster.pass(Duration.ofMinutes(4));
-    assertThat(b.get(APP, "other")).isEqualTo("hidden");
-    assertThat(b.get(APP, "early")).isNull();
+    assertThat(b.get("other")).isEqualTo("hidden");
+    assertThat(b.get("early")).isNull();
     assertThat(b.graph.replication().refused.lacking()).isEqualTo(1);
     assertThat(timesSent("early")).isEqualTo(1);
 
     cluster.pass(Duration.ofMinutes(1).plus(INTERVAL.multipliedBy(2)));
-    assertThat(b.get(APP, "early")).isEqualTo("hidden");
+    assertThat(b.get("early")).isEqualTo("hidden");
     assertThat(timesSent("early")).isEqualTo(2);
     assertThat(b.contents()).isEqualTo(a.contents());
   }
@@ -170,7 +169,7 @@ class RepairTest {
     cluster.tasks.runAll();
 
     assertThat(cluster.time.millis()).isGreaterThanOrEqualTo(acceptedMs);
-    assertThat(a.get(APP, "early")).isNull();
+    assertThat(a.get("early")).isNull();
     assertThat(a.catchUp.status().isCaughtUp()).isFalse();
   }
 
@@ -178,14 +177,14 @@ class RepairTest {
   void recordThatIsTooLargeForOneNodeIsOfferedMoreAndMoreRarely() {
     TestCluster mixed = new TestCluster(1);
     Replica large = mixed.get(0);
-    Replica small = mixed.add(new KmsConfig.Sync(INTERVAL, 500, 1 << 20, false), 1 << 16);
+    Replica small = mixed.add(Replica.settings(500, 1 << 20), 1 << 16);
     mixed.settle(large, small);
     hide(large, "too large", 1, 1, "x".repeat(100_000));
     mixed.network.sent.clear();
 
     mixed.pass(Duration.ofHours(8));
 
-    assertThat(small.get(APP, "too large")).isNull();
+    assertThat(small.get("too large")).isNull();
     assertThat(
             mixed.network.sent.stream().filter(sent -> sent.body().toString().length() > 100_000))
         .hasSizeBetween(8, 20);
@@ -205,26 +204,23 @@ class RepairTest {
     cluster.network.allFine();
     cluster.pass(INTERVAL.multipliedBy(2));
 
-    assertThat(b.get(APP, "k")).isEqualTo("hidden");
+    assertThat(b.get("k")).isEqualTo("hidden");
   }
 
   @Test
   void peersThatDifferOrDoNotAnswerAreCounted() {
     cluster.settle();
     hide(b, "k", 1, 1);
-    a.reopen();
-    cluster.tick(a);
+    compareNow();
     assertThat(a.repair.differingPeers()).isOne();
     assertThat(a.repair.failingPeers()).isZero();
 
     cluster.network.set(a, b, Weather.DROP);
-    a.reopen();
-    cluster.tick(a);
+    compareNow();
     assertThat(a.repair.failingPeers()).isOne();
 
     cluster.network.allFine();
-    a.reopen();
-    cluster.tick(a);
+    compareNow();
     assertThat(a.repair.differingPeers()).isZero();
     assertThat(a.repair.failingPeers()).isZero();
   }
@@ -233,11 +229,9 @@ class RepairTest {
   void comparisonThatHangsIsGivenUpAfterTwiceTheTimeOfARequest() {
     CompletableFuture<?> hanging = hangingComparison();
 
-    cluster.time.advance(Replica.REQUEST_TIME.multipliedBy(2).minusNanos(1));
-    cluster.tick(a);
+    cluster.tickAfter(Replica.REQUEST_TIME.multipliedBy(2).minusNanos(1), a);
     assertThat(hanging).isNotDone();
-    cluster.time.advance(Duration.ofNanos(1));
-    cluster.tick(a);
+    cluster.tickAfter(Duration.ofNanos(1), a);
 
     assertThat(hanging).isCancelled();
     assertThat(a.repair.failingPeers()).isOne();
@@ -291,7 +285,7 @@ class RepairTest {
   @Test
   void manyDifferencesAreExchangedInMessagesWithinTheLimits() {
     int most = 20;
-    TestCluster two = new TestCluster(2, new KmsConfig.Sync(INTERVAL, most, 1 << 16, false));
+    TestCluster two = new TestCluster(2, Replica.settings(most, 1 << 16));
     two.settle();
     two.pass(INTERVAL);
     for (int i = 0; i < 400; i++) {
@@ -308,13 +302,17 @@ class RepairTest {
         .allMatch(bucket -> two.get(0).graph.replication().refused.waiting(bucket).isEmpty());
   }
 
+  private void compareNow() {
+    a.reopen();
+    cluster.tick(a);
+  }
+
   /** A comparison of a with b that is not answered. */
   private CompletableFuture<?> hangingComparison() {
     cluster.settle();
     cluster.pass(INTERVAL);
     cluster.network.set(a, b, Weather.HANG);
-    a.reopen();
-    cluster.tick(a);
+    compareNow();
     assertThat(cluster.network.hanging).hasSize(1);
     return cluster.network.hanging.get(0);
   }
@@ -337,8 +335,7 @@ class RepairTest {
 
     cluster.pass(INTERVAL.multipliedBy(3));
 
-    assertThat(cluster.network.sent)
-        .noneMatch(sent -> sent.to().equals(b.wallet) && sent.type().equals("repair"));
+    assertThat(cluster.network.sentTo(b)).noneMatch(sent -> sent.type().equals("repair"));
   }
 
   @Test
@@ -347,12 +344,12 @@ class RepairTest {
     five.settle();
     five.pass(INTERVAL);
     five.network.sent.clear();
-    five.get(0).put(APP, "k", "v");
+    five.get(0).put("k", "v");
 
     five.settle();
 
     assertThat(five.network.sent).filteredOn(sent -> sent.type().equals("delta")).hasSize(4);
-    assertThat(five.replicas).allMatch(replica -> "v".equals(replica.get(APP, "k")));
+    assertThat(five.replicas).allMatch(replica -> "v".equals(replica.get("k")));
   }
 
   @Test
@@ -361,20 +358,20 @@ class RepairTest {
     Replica writer = three.get(0);
     three.settle();
     three.network.set(writer, three.get(2), Weather.DROP);
-    writer.put(APP, "k", "v");
+    writer.put("k", "v");
     three.pass(INTERVAL);
     writer.up = false;
 
     three.pass(INTERVAL.multipliedBy(2));
 
-    assertThat(three.get(2).get(APP, "k")).isEqualTo("v");
+    assertThat(three.get(2).get("k")).isEqualTo("v");
   }
 
   /** Whatever two stores hold, they are equal after two intervals, and hold the newest of each. */
   @Property(tries = 30)
   void storesBecomeEqualWhateverTheyHold(@ForAll long seed) {
     Random random = new Random(seed);
-    TestCluster two = new TestCluster(2, new KmsConfig.Sync(INTERVAL, 20, 1 << 16, false));
+    TestCluster two = new TestCluster(2, Replica.settings(20, 1 << 16));
     two.settle();
     two.pass(INTERVAL);
     for (int i = 0; i < 300; i++) {
@@ -411,16 +408,12 @@ class RepairTest {
     byte[] sealed =
         Replica.VALUES.seal(
             Replica.SECRET.keys().dataKey(APP), value.getBytes(StandardCharsets.UTF_8));
-    VectorClock version = VectorClock.of(Map.of(hidden(), (long) counter));
+    VectorClock version = VectorClock.of(Map.of(HIDDEN, (long) counter));
     Wallet other = Members.wallet(replica.wallet.equals(Members.wallet(1)) ? 2 : 1);
     replica.store.merge(APP, new DataRecord(key, sealed, version, atMs, 0), other);
   }
 
   private static void failedDisk() {
     throw new KmsException(KmsException.Kind.UNAVAILABLE, "the disk failed");
-  }
-
-  private static Wallet hidden() {
-    return Members.wallet(77);
   }
 }

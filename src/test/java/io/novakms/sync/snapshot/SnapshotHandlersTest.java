@@ -1,5 +1,6 @@
 package io.novakms.sync.snapshot;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
@@ -19,9 +19,13 @@ import io.novakms.sync.SyncExtensions;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,18 +33,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Snapshots, whole and in pages. */
 class SnapshotHandlersTest {
-  private static final AppId APP = AppId.of(7);
   private static final long MAX_PAYLOAD = 65_536;
+  private static final JsonNode START = JsonNodeFactory.instance.nullNode();
 
-  private final TestCluster cluster =
-      new TestCluster(1, new KmsConfig.Sync(Replica.INTERVAL, 10, MAX_PAYLOAD, false));
+  private final TestCluster cluster = new TestCluster(1, Replica.settings(10, MAX_PAYLOAD));
   private final Replica replica = cluster.get(0);
 
   @Test
   void wholeSnapshotHasEveryRecordOfEveryApp() {
-    replica.put(APP, "a", "1");
+    replica.put("a", "1");
     replica.put(AppId.of(8), "a", "2");
-    replica.put(APP, "gone", "3");
+    replica.put("gone", "3");
     replica.store.delete(APP, "gone");
 
     ObjectNode answer = ask("{'type': 'snapshot_request'}");
@@ -53,7 +56,7 @@ class SnapshotHandlersTest {
   @Test
   void wholeSnapshotHasNothingThatHasExpired() {
     replica.put(APP, "a", "1", Duration.ofSeconds(1));
-    replica.put(APP, "b", "2");
+    replica.put("b", "2");
     cluster.time.advance(Duration.ofSeconds(2));
 
     assertThat(keys(ask("{'type': 'snapshot_request'}"))).containsExactly("7/b");
@@ -71,16 +74,10 @@ class SnapshotHandlersTest {
 
   @Test
   void wholeSnapshotOfALargeStoreHasEveryRecord() {
-    TestCluster roomy = new TestCluster(1);
-    roomy.get(0).fill(APP, 2500);
+    Replica roomy = new TestCluster(1).get(0);
+    roomy.fill(2500);
 
-    assertThat(
-            keys(
-                roomy
-                    .get(0)
-                    .answer(
-                        Members.wallet(9), json("{'type': 'snapshot_request'}"), SECRET.syncMac())))
-        .hasSize(2500);
+    assertThat(keys(ask(roomy, json("{'type': 'snapshot_request'}")))).hasSize(2500);
   }
 
   @Test
@@ -98,7 +95,7 @@ class SnapshotHandlersTest {
       while (records < 10_000) {
         last = ask("{'type': 'snapshot_request'}");
         assertThat(keys(last)).hasSize(records);
-        replica.put(APP, "key-" + records, "x".repeat(500));
+        replica.put("key-" + records, "x".repeat(500));
         records++;
       }
     } catch (KmsException e) {
@@ -112,7 +109,7 @@ class SnapshotHandlersTest {
 
   @Test
   void wholeSnapshotTakesRoomForAllThatIsSent() {
-    replica.fill(APP, 20);
+    replica.fill(20);
     AtomicLong taken = new AtomicLong();
     replica.responseMemory = taken::addAndGet;
 
@@ -124,7 +121,7 @@ class SnapshotHandlersTest {
 
   @Test
   void wholeSnapshotThatFindsNoRoomIsRefused() {
-    replica.fill(APP, 20);
+    replica.fill(20);
     replica.responseMemory =
         bytes -> {
           throw new KmsException(Kind.UNAVAILABLE, "no room");
@@ -136,70 +133,56 @@ class SnapshotHandlersTest {
 
   @Test
   void pagesTogetherHaveEveryRecordOnceWhereNothingChanges() {
-    replica.fill(APP, 95);
-    Set<String> seen = new HashSet<>();
-    JsonNode cursor = JsonNodeFactory.instance.nullNode();
-    int pages = 0;
-    do {
-      ObjectNode page = page(cursor, 10);
-      assertThat(keys(page)).hasSizeLessThanOrEqualTo(10).noneMatch(seen::contains);
-      seen.addAll(keys(page));
-      cursor = page.path("next_cursor");
-      pages++;
-    } while (!cursor.isNull());
+    replica.fill(95);
 
-    assertThat(seen).hasSize(95);
-    assertThat(pages).isEqualTo(10);
+    List<ObjectNode> pages = pages(number -> {});
+
+    assertThat(pages).hasSize(10).allMatch(page -> keys(page).size() <= 10);
+    assertThat(pages).flatMap(page -> keys(page)).hasSize(95).doesNotHaveDuplicates();
   }
 
   @Test
   void pagesMissNothingWhileRecordsChange() {
-    replica.fill(APP, 100);
-    Set<String> seen = new HashSet<>();
-    JsonNode cursor = JsonNodeFactory.instance.nullNode();
-    int pages = 0;
-    do {
-      ObjectNode page = page(cursor, 10);
-      seen.addAll(keys(page));
-      cursor = page.path("next_cursor");
-      if (pages++ < 5) {
-        replica.put(APP, "key-" + (99 - pages), "changed before it was read");
-        replica.put(APP, "key-" + pages, "changed after it was read");
-        replica.put(APP, "new-" + pages, "x");
-      }
-    } while (!cursor.isNull());
+    replica.fill(100);
 
-    assertThat(seen).containsAll(replica.contents().keySet());
+    List<ObjectNode> pages =
+        pages(
+            number -> {
+              if (number <= 5) {
+                replica.put("key-" + (99 - number), "changed before it was read");
+                replica.put("key-" + number, "changed after it was read");
+                replica.put("new-" + number, "x");
+              }
+            });
+
+    assertThat(pages).flatMap(page -> keys(page)).containsAll(replica.contents().keySet());
   }
 
   @Test
   void pagesStayBelowTheLimitOfAPayload() {
     for (int i = 0; i < 100; i++) {
-      replica.put(APP, "key-" + i, "x".repeat(100 * i));
+      replica.put("key-" + i, "x".repeat(100 * i));
     }
-    JsonNode cursor = JsonNodeFactory.instance.nullNode();
-    do {
-      ObjectNode page = page(cursor, 10);
-      assertThat(FakeNetwork.envelopeBytes(page.toString())).isLessThanOrEqualTo(MAX_PAYLOAD);
-      cursor = page.path("next_cursor");
-    } while (!cursor.isNull());
+
+    assertThat(pages(number -> {}))
+        .allMatch(page -> FakeNetwork.envelopeBytes(page.toString()) <= MAX_PAYLOAD);
   }
 
   @Test
   void pageIsNoLargerThanThisNodesBatches() {
-    replica.fill(APP, 30);
+    replica.fill(30);
 
-    assertThat(keys(page(JsonNodeFactory.instance.nullNode(), 1000))).hasSize(10);
+    assertThat(keys(page(START, 1000))).hasSize(10);
     assertThat(keys(ask("{'type': 'snapshot_page'}"))).hasSize(10);
-    assertThat(keys(page(JsonNodeFactory.instance.nullNode(), 3))).hasSize(3);
+    assertThat(keys(page(START, 3))).hasSize(3);
   }
 
   @Test
   void cursorOfAnEarlierIncarnationStandsForTheStart() {
-    replica.fill(APP, 30);
-    ObjectNode first = page(JsonNodeFactory.instance.nullNode(), 10);
+    replica.fill(30);
+    ObjectNode first = page(START, 10);
     replica.restart();
-    replica.fill(APP, 15);
+    replica.fill(15);
 
     ObjectNode next = page(first.path("next_cursor"), 10);
 
@@ -232,7 +215,7 @@ class SnapshotHandlersTest {
 
   @Test
   void positionThatWasNeverGivenIsABadRequest() {
-    replica.fill(APP, 30);
+    replica.fill(30);
     String epoch = replica.store.feed().epoch().toString();
 
     assertBadRequest(json("{'cursor': '" + epoch + ":31'}"));
@@ -256,29 +239,41 @@ class SnapshotHandlersTest {
   private void assertBadRequest(ObjectNode fields) {
     ObjectNode body = json("{'type': 'snapshot_page'}");
     body.setAll(fields);
-    assertRefusedAs(
-        Kind.BAD_REQUEST, () -> replica.answer(Members.wallet(9), body, SECRET.syncMac()));
+    assertRefusedAs(Kind.BAD_REQUEST, () -> ask(replica, body));
+  }
+
+  /** All pages of ten records; {@code afterEach} gets the number of each, from 1 on. */
+  private List<ObjectNode> pages(IntConsumer afterEach) {
+    List<ObjectNode> pages = new ArrayList<>();
+    JsonNode cursor = START;
+    do {
+      ObjectNode page = page(cursor, 10);
+      pages.add(page);
+      afterEach.accept(pages.size());
+      cursor = page.path("next_cursor");
+    } while (!cursor.isNull());
+    return pages;
   }
 
   private ObjectNode page(JsonNode cursor, int limit) {
     ObjectNode body = json("{'type': 'snapshot_page', 'limit': " + limit + "}");
     body.set("cursor", cursor);
-    return replica.answer(Members.wallet(9), body, SECRET.syncMac());
+    return ask(replica, body);
   }
 
   private ObjectNode ask(String body) {
-    return replica.answer(Members.wallet(9), json(body), SECRET.syncMac());
+    return ask(replica, json(body));
+  }
+
+  private static ObjectNode ask(Replica giver, ObjectNode body) {
+    return giver.answer(Members.wallet(9), body, SECRET.syncMac());
   }
 
   private static Set<String> keys(ObjectNode answer) {
     Set<String> keys = new HashSet<>();
-    answer
-        .path("data")
-        .properties()
-        .forEach(
-            app ->
-                app.getValue()
-                    .forEach(r -> keys.add(app.getKey() + "/" + r.path("key").textValue())));
+    for (Map.Entry<String, JsonNode> app : answer.path("data").properties()) {
+      app.getValue().forEach(r -> keys.add(app.getKey() + "/" + r.path("key").textValue()));
+    }
     return keys;
   }
 

@@ -1,18 +1,17 @@
 package io.novakms.sync.snapshot;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.config.KmsConfig;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.peer.Peer;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -21,36 +20,33 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What comes of a snapshot that an operator asks for. */
 class SnapshotOnDemandTest {
-  private static final AppId APP = AppId.of(7);
   private static final Duration TIME = Duration.ofSeconds(30);
-  private static final KmsConfig.Sync SMALL_PAGES =
-      new KmsConfig.Sync(Replica.INTERVAL, 10, 1 << 20, false);
 
-  private final TestCluster cluster = new TestCluster(2, SMALL_PAGES);
+  private final TestCluster cluster = new TestCluster(2, Replica.settings(10, 1 << 20));
   private final Replica a = cluster.get(0);
   private final Replica b = cluster.get(1);
   private final SnapshotOnDemand snapshots = a.graph.replication().snapshots;
 
   @Test
   void everythingThatThePeerHasIsMerged() throws Exception {
-    b.fill(APP, 95);
+    b.fill(95);
     cluster.time.advance(Duration.ofSeconds(1));
-    a.put(APP, "key-3", "written here, later");
-    a.put(APP, "own", "1");
+    a.put("key-3", "written here, later");
+    a.put("own", "1");
 
     PullReport report = pull();
 
     assertThat(report.complete()).isTrue();
     assertThat(report.records()).isEqualTo(95);
     assertThat(report.merged()).isEqualTo(94);
-    assertThat(a.get(APP, "key-3")).isEqualTo("written here, later");
+    assertThat(a.get("key-3")).isEqualTo("written here, later");
     assertThat(a.contents()).hasSize(96);
-    assertThat(a.get(APP, "own")).isEqualTo("1");
+    assertThat(a.get("own")).isEqualTo("1");
   }
 
   @Test
   void secondPullChangesNothing() throws Exception {
-    b.fill(APP, 25);
+    b.fill(25);
     pull();
 
     PullReport again = pull();
@@ -61,7 +57,7 @@ class SnapshotOnDemandTest {
   @Test
   void peerThatGivesNoPagesIsAskedForAllAtOnce() throws Exception {
     b.ofThisKind = false;
-    b.fill(APP, 25);
+    b.fill(25);
 
     assertThat(pull().records()).isEqualTo(25);
     assertThat(cluster.network.sent).hasSize(1);
@@ -72,7 +68,7 @@ class SnapshotOnDemandTest {
       value = Weather.class,
       names = {"DROP", "LOSE_ANSWER", "CORRUPT", "CLOSED", "FORBID", "BAD_REQUEST"})
   void peerThatDoesNotGiveItIsToldOf(Weather weather) throws Exception {
-    b.fill(APP, 5);
+    b.fill(5);
     cluster.network.set(a, b, weather);
 
     PullReport report = pull();
@@ -84,7 +80,7 @@ class SnapshotOnDemandTest {
 
   @Test
   void recordsAreCheckedAsAlways() throws Exception {
-    b.fill(APP, 3);
+    b.fill(3);
     b.store.put(APP, "foreign", new byte[60], 0);
 
     PullReport report = pull();
@@ -96,15 +92,9 @@ class SnapshotOnDemandTest {
   @Test
   void onlyOnePullRunsAtATimeAndNoneLongerThanItMay() throws Exception {
     cluster.network.set(a, b, Weather.HANG);
-    CompletableFuture<PullReport> first =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return snapshots.pull(SECRET, peer(), Duration.ofMillis(500));
-              } catch (InterruptedException e) {
-                throw new IllegalStateException(e);
-              }
-            });
+    FutureTask<PullReport> first =
+        new FutureTask<>(() -> snapshots.pull(SECRET, peer(), Duration.ofMillis(500)));
+    new Thread(first).start();
     Awaitility.await()
         .pollInterval(Duration.ofMillis(5))
         .untilAsserted(

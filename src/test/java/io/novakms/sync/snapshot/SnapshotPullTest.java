@@ -1,19 +1,16 @@
 package io.novakms.sync.snapshot;
 
+import static io.novakms.sync.Replica.APP;
 import static io.novakms.sync.Replica.SECRET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
-import io.novakms.model.AppId;
 import io.novakms.model.NotReady;
 import io.novakms.model.Ticker;
-import io.novakms.model.Wallet;
-import io.novakms.peer.Peer;
+import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerFaults;
-import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.SecretStatus;
 import io.novakms.secret.SecretStatus.Origin;
@@ -36,6 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,9 +42,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** How a node gets the data that it lacks when it starts. */
 class SnapshotPullTest {
-  private static final AppId APP = AppId.of(7);
-  private static final KmsConfig.Sync SMALL_PAGES =
-      new KmsConfig.Sync(Replica.INTERVAL, 10, 1 << 20, false);
+  private static final KmsConfig.Sync SMALL_PAGES = Replica.settings(10, 1 << 20);
+  private static final Duration LONG = Duration.ofSeconds(10);
   private static final SecretStatus SYNCED =
       new SecretStatus(Origin.SYNCED, Optional.of(Members.wallet(9)), Optional.empty());
 
@@ -54,12 +52,14 @@ class SnapshotPullTest {
   private final Replica joining = cluster.get(0);
   private final Replica b = cluster.get(1);
   private final Replica c = cluster.get(2);
+  private final PeerTransport truth = network.from(joining.wallet);
+  private int calls;
 
   SnapshotPullTest() {
     joining.restartWithoutSnapshot(Origin.SYNCED);
     joining.serving = false;
-    b.fill(APP, 95);
-    c.fill(APP, 95);
+    b.fill(95);
+    c.fill(95);
   }
 
   @Test
@@ -106,11 +106,11 @@ class SnapshotPullTest {
       joining.restartWithoutSnapshot(Origin.SYNCED);
       network.allFine();
       network.set(joining, failing, weather);
-      other.put(APP, "only here", "x");
+      other.put("only here", "x");
 
       assertThat(missing()).isEmpty();
 
-      assertThat(joining.get(APP, "only here")).isEqualTo("x");
+      assertThat(joining.get("only here")).isEqualTo("x");
     }
   }
 
@@ -138,8 +138,7 @@ class SnapshotPullTest {
 
   @Test
   void lastMemberOpensWithoutASnapshot() {
-    cluster.members.remove(b);
-    cluster.members.remove(c);
+    cluster.members.removeAll(List.of(b, c));
 
     assertThat(missing()).isEmpty();
     cluster.members.add(b);
@@ -198,9 +197,8 @@ class SnapshotPullTest {
 
   @Test
   void formerSecretUnderWhichDataWasMissingNeedsASnapshot() {
-    network.set(joining, b, Weather.CLOSED);
-    network.set(joining, c, Weather.CLOSED);
-    joining.put(APP, "some", "x");
+    network.setFrom(Weather.CLOSED, joining);
+    joining.put("some", "x");
     assertThat(missing()).isPresent();
     joining.pull.prepare(TestSecrets.verified(2));
     assertThat(joining.contents()).isEmpty();
@@ -230,8 +228,7 @@ class SnapshotPullTest {
 
   @Test
   void interruptedPullSaysSoAndLeavesTheThreadInterrupted() {
-    network.set(joining, b, Weather.HANG);
-    network.set(joining, c, Weather.HANG);
+    network.setFrom(Weather.HANG, joining);
     Thread.currentThread().interrupt();
 
     assertThat(missing()).isPresent();
@@ -243,11 +240,9 @@ class SnapshotPullTest {
   void operatorsWordOpensAfterOneAttempt() {
     Replica free = cluster.add(new KmsConfig.Sync(Replica.INTERVAL, 10, 1 << 20, true));
     free.restartWithoutSnapshot(Origin.SYNCED);
-    network.set(free, b, Weather.CLOSED);
-    network.set(free, c, Weather.CLOSED);
-    network.set(free, joining, Weather.CLOSED);
+    network.setFrom(Weather.CLOSED, free);
 
-    assertThat(missing(free)).isEmpty();
+    assertThat(cluster.missing(free)).isEmpty();
     assertThat(network.sent).hasSize(3);
   }
 
@@ -297,7 +292,7 @@ class SnapshotPullTest {
           replica.restartWithoutSnapshot(Origin.SEEDED);
         });
     for (Replica replica : cluster.replicas) {
-      assertThat(missing(replica)).isEmpty();
+      assertThat(cluster.missing(replica)).isEmpty();
     }
   }
 
@@ -325,7 +320,7 @@ class SnapshotPullTest {
     assertThat(missing()).isPresent();
 
     c.verified = true;
-    c.fill(APP, 95);
+    c.fill(95);
     assertThat(missing()).isEmpty();
     assertThat(joining.contents()).hasSize(95);
   }
@@ -353,13 +348,13 @@ class SnapshotPullTest {
   void badRecordsOfASnapshotAreLeftOut() {
     c.up = false;
     b.clock.offset(Duration.ofMinutes(5));
-    b.put(APP, "of the future", "x");
+    b.put("of the future", "x");
     b.store.put(APP, "not encrypted", new byte[40], 0);
 
     assertThat(missing()).isEmpty();
 
     assertThat(joining.contents()).hasSize(95);
-    assertThat(joining.get(APP, "of the future")).isNull();
+    assertThat(joining.get("of the future")).isNull();
   }
 
   @Test
@@ -373,18 +368,17 @@ class SnapshotPullTest {
 
   @Test
   void writesDuringThePullAreInTheSnapshotOrComeAsADelta() {
-    int[] calls = {0};
     SnapshotPull pull =
         pull(
-            (peer, body) -> {
-              Replica giver = peer.equals(b.wallet) ? b : c;
-              int n = calls[0]++;
-              giver.put(APP, "key-" + (94 - n), "changed before it was read");
-              giver.put(APP, "key-" + n, "changed after it was read");
-              giver.put(APP, "new-" + n, "new");
-              return network.from(joining.wallet)::sync;
+            (to, request, mac, time) -> {
+              Replica giver = to.wallet().equals(b.wallet) ? b : c;
+              int n = calls++;
+              giver.put("key-" + (94 - n), "changed before it was read");
+              giver.put("key-" + n, "changed after it was read");
+              giver.put("new-" + n, "new");
+              return truth.sync(to, request, mac, time);
             },
-            Duration.ofSeconds(10));
+            LONG);
 
     assertThat(missing(pull)).isEmpty();
 
@@ -394,27 +388,17 @@ class SnapshotPullTest {
 
   @Test
   void pullThatItsTimeEndsGoesOnWithTheSamePeerWhereItWas() {
-    Duration attempt = Duration.ofMillis(100);
-    int[] calls = {0};
     SnapshotPull pull =
         pull(
-            (peer, body) -> {
+            (to, request, mac, time) -> {
               cluster.time.advance(Duration.ofMillis(30));
               // Of this one there is not enough time left to tell whether the peer is at fault.
-              return calls[0]++ == 3
-                  ? (to, request, mac, time) -> new CompletableFuture<>()
-                  : network.from(joining.wallet)::sync;
+              return calls++ == 3 ? new CompletableFuture<>() : truth.sync(to, request, mac, time);
             },
-            attempt,
+            Duration.ofMillis(100),
             cluster.time);
-    Optional<String> missing = Optional.of("");
-    int ticks = 0;
-    for (; ticks < 10 && missing.isPresent(); ticks++) {
-      missing = missing(pull);
-    }
 
-    assertThat(missing).isEmpty();
-    assertThat(ticks).isEqualTo(3);
+    assertThat(ticksToOpen(() -> missing(pull), 10)).isEqualTo(3);
     assertThat(joining.contents()).hasSize(95);
     assertThat(network.sent).hasSize(10);
     assertThat(network.sent).extracting(Sent::to).containsOnly(network.sent.get(0).to());
@@ -425,23 +409,15 @@ class SnapshotPullTest {
     Replica first = inOrder().get(0);
     Replica second = inOrder().get(1);
     network.set(joining, first, Weather.CLOSED);
-    int[] calls = {0};
-    SnapshotPull pull =
-        pull(
-            (peer, body) ->
-                calls[0]++ == 4
-                    ? (to, request, mac, time) ->
-                        CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE))
-                    : network.from(joining.wallet)::sync,
-            Duration.ofSeconds(10));
+    SnapshotPull pull = failingPull(body -> calls++ == 4, PeerFaults.of(Fault.UNREACHABLE));
     assertThat(missing(pull)).isPresent();
     assertThat(joining.contents()).hasSize(30);
     network.allFine();
 
     assertThat(missing(pull)).isEmpty();
 
-    assertThat(network.sent.stream().filter(sent -> sent.to().equals(first.wallet))).hasSize(1);
-    assertThat(network.sent.stream().filter(sent -> sent.to().equals(second.wallet))).hasSize(10);
+    assertThat(network.sentTo(first)).hasSize(1);
+    assertThat(network.sentTo(second)).hasSize(10);
   }
 
   @Test
@@ -449,13 +425,7 @@ class SnapshotPullTest {
     cluster.members.remove(c);
     boolean[] forgetful = {true};
     SnapshotPull pull =
-        pull(
-            (peer, body) ->
-                forgetful[0] && !body.path("cursor").isNull()
-                    ? (to, request, mac, time) ->
-                        CompletableFuture.failedFuture(PeerFaults.refused(400))
-                    : network.from(joining.wallet)::sync,
-            Duration.ofSeconds(10));
+        failingPull(body -> forgetful[0] && !body.path("cursor").isNull(), PeerFaults.refused(400));
     assertThat(missing(pull)).isPresent();
     assertThat(missing(pull)).isPresent();
     assertThat(network.sent).hasSize(2).allMatch(sent -> sent.body().path("cursor").isNull());
@@ -468,22 +438,9 @@ class SnapshotPullTest {
   @Test
   void peerThatFailsInTheMiddleIsGoneOnWithAfterTheOthersHadTheirTurn() {
     cluster.members.remove(c);
-    int[] calls = {0};
-    SnapshotPull pull =
-        pull(
-            (peer, body) ->
-                calls[0]++ % 3 == 2
-                    ? (to, request, mac, time) ->
-                        CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE))
-                    : network.from(joining.wallet)::sync,
-            Duration.ofSeconds(10));
-    Optional<String> missing = Optional.of("");
-    int ticks = 0;
-    for (; ticks < 20 && missing.isPresent(); ticks++) {
-      missing = missing(pull);
-    }
+    SnapshotPull pull = failingPull(body -> calls++ % 3 == 2, PeerFaults.of(Fault.UNREACHABLE));
 
-    assertThat(ticks).isEqualTo(5);
+    assertThat(ticksToOpen(() -> missing(pull), 20)).isEqualTo(5);
     assertThat(joining.contents()).hasSize(95);
     assertThat(network.sent).hasSize(10);
   }
@@ -493,13 +450,13 @@ class SnapshotPullTest {
     TestCluster large = new TestCluster(8, SMALL_PAGES);
     Replica one = large.get(0);
     one.restartWithoutSnapshot(Origin.SYNCED);
-    large.get(7).put(APP, "k", "v");
+    large.get(7).put("k", "v");
     for (int i = 1; i < 7; i++) {
       large.network.set(one, large.get(i), Weather.HANG);
     }
 
-    assertThat(one.pull.missing(SECRET, large.peersOf(one)).map(NotReady::detail)).isEmpty();
-    assertThat(one.get(APP, "k")).isEqualTo("v");
+    assertThat(large.missing(one)).isEmpty();
+    assertThat(one.get("k")).isEqualTo("v");
   }
 
   @Test
@@ -509,7 +466,7 @@ class SnapshotPullTest {
     List<Replica> order = new ArrayList<>(large.replicas.subList(1, 24));
     Collections.rotate(order, one.wallet.hashCode() % order.size());
     Replica last = order.remove(order.size() - 1);
-    last.put(APP, "k", "v");
+    last.put("k", "v");
     order.forEach(silent -> large.network.set(one, silent, Weather.HANG));
     SnapshotPull pull =
         new SnapshotPull(
@@ -524,22 +481,17 @@ class SnapshotPullTest {
             one.graph.replication().intake,
             () -> SYNCED,
             Duration.ofMillis(100));
-    Optional<String> missing = Optional.of("");
-    for (int tick = 0; tick < 10 && missing.isPresent(); tick++) {
-      missing = pull.missing(SECRET, large.peersOf(one)).map(NotReady::detail);
-    }
 
-    assertThat(missing).isEmpty();
-    assertThat(one.get(APP, "k")).isEqualTo("v");
+    ticksToOpen(() -> pull.missing(SECRET, large.peersOf(one)), 10);
+
+    assertThat(one.get("k")).isEqualTo("v");
   }
 
   @Test
   void nodeWithASecretOfItsOwnDoesNotWaitForPeersThatSayNothing() {
     joining.restartWithoutSnapshot(Origin.SEEDED);
-    network.set(joining, b, Weather.HANG);
-    network.set(joining, c, Weather.HANG);
-    SnapshotPull pull =
-        pull((peer, body) -> network.from(joining.wallet)::sync, Duration.ofMillis(100));
+    network.setFrom(Weather.HANG, joining);
+    SnapshotPull pull = pull(truth::sync, Duration.ofMillis(100));
 
     assertThat(missing(pull)).isEmpty();
   }
@@ -548,7 +500,7 @@ class SnapshotPullTest {
   void pagesThatLeadNowhereAreGivenUp() {
     for (UnaryOperator<ObjectNode> lie : lies()) {
       joining.restartWithoutSnapshot(Origin.SYNCED);
-      SnapshotPull pull = pull(lie);
+      SnapshotPull pull = lyingPull(lie);
 
       network.sent.clear();
 
@@ -564,31 +516,34 @@ class SnapshotPullTest {
     AtomicInteger cursors = new AtomicInteger();
     SnapshotPull pull =
         pull(
-            (peer, body) ->
-                (to, request, mac, time) -> {
-                  cluster.time.advance(Duration.ofMillis(30));
-                  boolean lies = to.wallet().equals(liar.wallet);
-                  ObjectNode asked = lies ? request.deepCopy().putNull("cursor") : request;
-                  return network
-                      .from(joining.wallet)
-                      .sync(to, asked, mac, time)
-                      .thenApply(
-                          answer ->
-                              lies
-                                  ? ((ObjectNode) answer)
-                                      .put("next_cursor", "page " + cursors.incrementAndGet())
-                                  : answer);
-                },
+            (to, request, mac, time) -> {
+              cluster.time.advance(Duration.ofMillis(30));
+              if (!to.wallet().equals(liar.wallet)) {
+                return truth.sync(to, request, mac, time);
+              }
+              return truth
+                  .sync(to, request.deepCopy().putNull("cursor"), mac, time)
+                  .thenApply(
+                      page ->
+                          ((ObjectNode) page)
+                              .put("next_cursor", "page " + cursors.incrementAndGet()));
+            },
             Duration.ofMillis(200),
             cluster.time);
-    Optional<String> missing = Optional.of("");
-    for (int tick = 0; tick < 100 && missing.isPresent(); tick++) {
-      missing = missing(pull);
-    }
 
-    assertThat(missing).isEmpty();
+    ticksToOpen(() -> missing(pull), 100);
+
     assertThat(cursors).hasPositiveValue();
     assertThat(joining.contents()).hasSize(95);
+  }
+
+  /** After how many ticks nothing is {@code missing}; fails where {@code most} are not enough. */
+  private static int ticksToOpen(Supplier<Optional<?>> missing, int most) {
+    int ticks = 1;
+    while (missing.get().isPresent()) {
+      assertThat(++ticks).as("ticks").isLessThanOrEqualTo(most);
+    }
+    return ticks;
   }
 
   /** The other two, as the joining node asks them. */
@@ -604,22 +559,13 @@ class SnapshotPullTest {
         answer -> answer.put("next_cursor", "always the same"),
         answer -> answer.put("next_cursor", 7),
         answer -> answer.put("next_cursor", "a" + cursors.incrementAndGet() + "b".repeat(1024)),
-        answer -> {
-          answer.remove("next_cursor");
-          return answer;
-        },
+        answer -> answer.without("next_cursor"),
         answer -> {
           answer.putObject("data");
           return answer.put("next_cursor", "never the same " + cursors.incrementAndGet());
         },
-        answer -> {
-          answer.put("data", 7);
-          return answer;
-        },
-        answer -> {
-          answer.remove("status");
-          return answer;
-        },
+        answer -> answer.put("data", 7),
+        answer -> answer.without("status"),
         answer -> {
           answer.path("data").path("7").forEach(r -> ((ObjectNode) r).put("value", "00"));
           return answer;
@@ -627,31 +573,32 @@ class SnapshotPullTest {
   }
 
   /** A pull from a peer that never refuses a cursor, and gives another answer than the true one. */
-  private SnapshotPull pull(UnaryOperator<ObjectNode> lie) {
+  private SnapshotPull lyingPull(UnaryOperator<ObjectNode> lie) {
     return pull(
-        (peer, body) ->
-            (to, request, mac, time) ->
-                network
-                    .from(joining.wallet)
-                    .sync(to, request.putNull("cursor"), mac, time)
-                    .thenApply(answer -> (JsonNode) lie.apply((ObjectNode) answer)),
-        Duration.ofSeconds(10));
+        (to, request, mac, time) ->
+            truth
+                .sync(to, request.putNull("cursor"), mac, time)
+                .thenApply(answer -> lie.apply((ObjectNode) answer)),
+        LONG);
   }
 
-  private interface Route {
-    ScriptedPeers.Answers of(Wallet peer, ObjectNode body);
+  /** A pull of which each request that {@code fails} picks ends with {@code fault}. */
+  private SnapshotPull failingPull(Predicate<ObjectNode> fails, PeerException fault) {
+    return pull(
+        (to, request, mac, time) ->
+            fails.test(request)
+                ? CompletableFuture.failedFuture(fault)
+                : truth.sync(to, request, mac, time),
+        LONG);
   }
 
   /** A pull in real time, as nothing else can end a wait for an answer. */
-  private SnapshotPull pull(Route route, Duration attempt) {
-    return pull(route, attempt, System::nanoTime);
+  private SnapshotPull pull(ScriptedPeers.Answers answers, Duration attempt) {
+    return pull(answers, attempt, System::nanoTime);
   }
 
-  private SnapshotPull pull(Route route, Duration attempt, Ticker ticker) {
-    PeerTransport transport =
-        new ScriptedPeers(
-            this::status,
-            (peer, body, mac, time) -> route.of(peer.wallet(), body).answer(peer, body, mac, time));
+  private SnapshotPull pull(ScriptedPeers.Answers answers, Duration attempt, Ticker ticker) {
+    PeerTransport transport = new ScriptedPeers(truth::status, answers);
     SyncContext context =
         new SyncContext(
             () -> joining.wallet,
@@ -665,16 +612,8 @@ class SnapshotPullTest {
         context, joining.graph.replication().intake, joining.graph.secret()::status, attempt);
   }
 
-  private CompletableFuture<PeerStatus> status(Peer peer) {
-    return network.status(joining.wallet, peer);
-  }
-
   private Optional<String> missing() {
-    return missing(joining);
-  }
-
-  private Optional<String> missing(Replica replica) {
-    return replica.pull.missing(SECRET, cluster.peersOf(replica)).map(NotReady::detail);
+    return cluster.missing(joining).map(NotReady::detail);
   }
 
   private Optional<String> missing(SnapshotPull pull) {
