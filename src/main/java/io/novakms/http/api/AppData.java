@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.KmsConfig;
-import io.novakms.crypto.DataKey;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
@@ -23,6 +22,7 @@ import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import io.novakms.sync.repair.Repair;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,6 +40,10 @@ public class AppData {
   private final Repair repair;
   private final ConditionalData conditional;
   private final int maxValueBytes;
+
+  record DataListResponse(BigInteger appId, List<String> keys, int count, boolean complete) {}
+
+  record DataDeleteResponse(BigInteger appId, String key, boolean deleted, int replicas) {}
 
   /**
    * The values in {@code store}, within the limits that are set; {@code writes} waits until other
@@ -71,7 +75,7 @@ public class AppData {
     boolean isComplete = repair.isComplete();
     List<String> keys = stored(request).keys(app(request));
     request.reserveTexts(keys.stream().mapToLong(String::length).sum());
-    return Json.tree(DataListResponse.of(app(request), keys, isComplete));
+    return Json.tree(new DataListResponse(app(request).value(), keys, keys.size(), isComplete));
   }
 
   /**
@@ -111,7 +115,7 @@ public class AppData {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
     DataWriteRequest write = DataWriteRequest.of(fields, maxValueBytes);
-    byte[] sealed = values.seal(dataKey(request), write.value());
+    byte[] sealed = values.seal(request.secret().keys().dataKey(app(request)), write.value());
     writes.requireTakers(write.key(), write.writeConcern(), sealed.length);
     boolean isPlain = !write.conditions().areThere() && !conditional.isWrittenOnce(write.key());
     return Json.tree(
@@ -187,10 +191,6 @@ public class AppData {
 
   private static AppId app(AuthenticatedRequest<AppCaller> request) {
     return request.caller().appId();
-  }
-
-  private static DataKey dataKey(AuthenticatedRequest<AppCaller> request) {
-    return request.secret().keys().dataKey(app(request));
   }
 
   private static KmsException noValue() {

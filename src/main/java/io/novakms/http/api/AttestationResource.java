@@ -29,10 +29,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 public class AttestationResource {
   private static final String CBOR = "application/cbor";
   private static final int MOST_AT_ONCE = 2;
+  private static final int LEAST_NONCE_BYTES = 16;
+  private static final int MOST_NONCE_BYTES = 64;
+  private static final int MOST_BYTES = 1024;
   private static final BodyLimit LIMIT =
-      new BodyLimit(
-          AttestationRequest.MOST_BYTES,
-          AttestationRequest.MOST_BYTES + " bytes, which no nonce needs");
+      new BodyLimit(MOST_BYTES, MOST_BYTES + " bytes, which no nonce needs");
 
   private final RequestGuard guard;
   private final AtomicInteger underWay = new AtomicInteger();
@@ -53,7 +54,7 @@ public class AttestationResource {
   public Response prove(@Context HttpServletRequest sent) {
     InboundRequest request = new InboundRequest(sent);
     request.requireJsonType();
-    byte[] nonce = AttestationRequest.of(new Fields(request.json(LIMIT))).nonce();
+    byte[] nonce = nonce(new Fields(request.json(LIMIT)));
     try {
       if (underWay.incrementAndGet() > MOST_AT_ONCE) {
         throw new RateLimitedException(
@@ -63,6 +64,16 @@ public class AttestationResource {
     } finally {
       underWay.decrementAndGet();
     }
+  }
+
+  private static byte[] nonce(Fields fields) {
+    byte[] nonce = fields.bytes("nonce", MOST_BYTES, "what a body holds");
+    if (nonce.length < LEAST_NONCE_BYTES || nonce.length > MOST_NONCE_BYTES) {
+      String range = LEAST_NONCE_BYTES + " to " + MOST_NONCE_BYTES + " bytes";
+      throw new KmsException(
+          Kind.BAD_REQUEST, "'nonce' has to be " + range + ", not " + nonce.length);
+    }
+    return nonce;
   }
 
   private byte[] document(byte[] nonce) {

@@ -44,7 +44,7 @@ public class CustodyResource {
   private final Envelopes envelopes;
   private final RateLimits limits;
   private final AuditLog log;
-  private final CustodyFileReader files;
+  private final CustodyFileReader files = new CustodyFileReader(CryptoProviders.available());
 
   /** For the container's proxy, which calls no method of it. */
   public CustodyResource() {
@@ -58,7 +58,6 @@ public class CustodyResource {
     this.envelopes = envelopes;
     this.limits = limits;
     this.log = log;
-    this.files = new CustodyFileReader(CryptoProviders.available());
   }
 
   /** The custody file of the master secret, which only custodians together can use. */
@@ -77,7 +76,7 @@ public class CustodyResource {
   @Path("shares")
   public Response give(@Context HttpServletRequest request) {
     InboundRequest incoming = new InboundRequest(request);
-    RequestAudit audit = RequestAudit.begin(log, Actor.Kind.CUSTODIAN, incoming, ACTION);
+    RequestAudit audit = new RequestAudit(log, Actor.Kind.CUSTODIAN, incoming, ACTION);
     return audit.of(() -> take(incoming, audit));
   }
 
@@ -93,14 +92,14 @@ public class CustodyResource {
     audit.isCustodian(name);
     ShareOffer offer = ShareOffer.parse(opened.body(), files);
     ShareVerdict verdict = custody.give(giver, offer);
-    follow(audit, offer, verdict);
+    audit(audit, offer, verdict);
     return Response.ok(
             envelopes.seal(giver, verdict.toJson(), opened.field()),
             MediaType.APPLICATION_JSON_TYPE)
         .build();
   }
 
-  private static void follow(RequestAudit audit, ShareOffer offer, ShareVerdict verdict) {
+  private static void audit(RequestAudit audit, ShareOffer offer, ShareVerdict verdict) {
     if (verdict.result() != Result.COUNTED) {
       audit.action("custody." + offer.purpose().word());
     }

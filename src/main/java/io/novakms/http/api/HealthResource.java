@@ -24,6 +24,9 @@ public class HealthResource {
   private final Gate gate;
   private final NodeObserver node;
 
+  /** The answer of an open gate; a closed one is an error. */
+  public record HealthResponse(String status) {}
+
   /** For the container's proxy, which calls no method of it. */
   public HealthResource() {
     this(null, null);
@@ -36,10 +39,7 @@ public class HealthResource {
     this.node = node;
   }
 
-  /**
-   * Whether this node serves. On a server that puts MicroProfile Health on the same port, as Payara
-   * does, the server answers instead, with the same status.
-   */
+  /** Whether this node serves. */
   @GET
   public HealthResponse health() {
     gate.serving();
@@ -48,6 +48,6 @@ public class HealthResource {
           Kind.UNAVAILABLE,
           "this node answers reads, and takes no writes, which other members do: see its journal");
     }
-    return HealthResponse.UP;
+    return new HealthResponse("UP");
   }
 }

@@ -25,11 +25,13 @@ import java.util.regex.Pattern;
 @Produces(MediaType.APPLICATION_JSON)
 @PubliclyLimited
 public class IdentityResource {
-  private static final String NONCE = "([0-9a-f]{2}){16,64}";
-  private static final Pattern NONCES = Pattern.compile(NONCE);
+  private static final Pattern NONCES = Pattern.compile("([0-9a-f]{2}){16,64}+");
 
   private final RequestGuard guard;
   private final NodeObserver observer;
+
+  /** Who this node is, proven by its wallet. */
+  public record IdentityResponse(String teeWallet, String teePubkey, String signature) {}
 
   /** For the container's proxy, which calls no method of it. */
   public IdentityResource() {

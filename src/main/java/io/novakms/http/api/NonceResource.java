@@ -21,6 +21,9 @@ public class NonceResource {
   private final NonceStore nonces;
   private final RateLimits limits;
 
+  /** The answer. */
+  public record NonceResponse(String nonce) {}
+
   /** For the container's proxy, which calls no method of it. */
   public NonceResource() {
     this(null, null);

@@ -24,7 +24,7 @@ import jakarta.ws.rs.core.Response;
 @ApplicationScoped
 @Path("/prometheus")
 public class PrometheusResource {
-  private static final MediaType OPEN_METRICS = new MediaType("application", "openmetrics-text");
+  private static final String OPEN_METRICS = "openmetrics-text";
 
   private final NodeMetrics metrics;
   private final ScrapeAccess access;
@@ -58,14 +58,13 @@ public class PrometheusResource {
 
   /** What the client likes best of what there is. */
   private static ScrapeFormat format(HttpHeaders headers) {
-    return headers.getAcceptableMediaTypes().stream()
-        .filter(
-            type ->
-                OPEN_METRICS.getSubtype().equals(type.getSubtype())
-                    || type.isCompatible(MediaType.TEXT_PLAIN_TYPE))
-        .findFirst()
-        .filter(type -> OPEN_METRICS.getSubtype().equals(type.getSubtype()))
-        .map(type -> ScrapeFormat.OPEN_METRICS)
-        .orElse(ScrapeFormat.TEXT);
+    for (MediaType type : headers.getAcceptableMediaTypes()) {
+      if (OPEN_METRICS.equals(type.getSubtype())) {
+        return ScrapeFormat.OPEN_METRICS;
+      } else if (type.isCompatible(MediaType.TEXT_PLAIN_TYPE)) {
+        break;
+      }
+    }
+    return ScrapeFormat.TEXT;
   }
 }

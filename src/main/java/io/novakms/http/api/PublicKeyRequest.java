@@ -8,18 +8,15 @@ import io.novakms.model.KmsException.Kind;
 /** A signing key of an app: the body of {@code POST /kms/public-key} (protocol, section 6). */
 record PublicKeyRequest(String key, SigningAlgorithm algorithm) {
   /**
-   * Reads the body of a request.
+   * Reads the body of a request; the algorithm is secp256k1 where it names none.
    *
    * @throws KmsException BAD_REQUEST where the key is missing or can't be one, or there is no such
    *     algorithm
    */
   static PublicKeyRequest of(Fields fields) {
-    return new PublicKeyRequest(fields.key("key"), algorithm(fields));
-  }
-
-  /** The field {@code algorithm}, or secp256k1 where it is not there. */
-  static SigningAlgorithm algorithm(Fields fields) {
+    String key = fields.key("key");
     return SigningAlgorithm.of(fields.text("algorithm", SigningAlgorithm.SECP256K1.word()))
+        .map(algorithm -> new PublicKeyRequest(key, algorithm))
         .orElseThrow(
             () ->
                 new KmsException(

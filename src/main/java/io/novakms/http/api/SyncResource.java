@@ -33,17 +33,10 @@ import java.util.Set;
 @Produces(MediaType.APPLICATION_JSON)
 public class SyncResource {
   private static final String SIGNATURE = "x-sync-signature";
-  private static final Set<String> TYPES =
-      Set.of(
-          DeltaRequest.TYPE,
-          SnapshotRequest.TYPE,
-          SnapshotPageRequest.TYPE,
-          RepairRequest.TYPE,
-          LookupRequest.TYPE,
-          ClaimRequest.CLAIM,
-          ClaimRequest.ACCEPT,
-          ClaimPageRequest.TYPE,
-          MasterSecretRequest.TYPE);
+
+  /** What takes the secret or whole copies from this node: always an event. */
+  private static final Set<String> ALWAYS_AUDITED =
+      Set.of(SnapshotRequest.TYPE, SnapshotPageRequest.TYPE, MasterSecretRequest.TYPE);
 
   /** What an app does where it is audited already: no events here, unless they fail. */
   private static final Set<String> FOLLOWING_APPS =
@@ -80,12 +73,11 @@ public class SyncResource {
   }
 
   private JsonNode answer(AuthenticatedRequest<Peer> request) {
-    Peer peer = request.caller();
-    follow(request.audit(), request.body().path("type").asText());
+    audit(request.audit(), request.body().path("type").asText());
     return service.answer(
         new SyncRequest(
             request.secret(),
-            peer.wallet(),
+            request.caller().wallet(),
             request.header(CallerKind.PEER.signatureHeader()).orElseThrow(),
             request.envelope(),
             request.body(),
@@ -94,11 +86,11 @@ public class SyncResource {
   }
 
   /** Changes and reads are audited where an app made them; here, which peer asks for what. */
-  private static void follow(RequestAudit audit, String type) {
+  private static void audit(RequestAudit audit, String type) {
     if (FOLLOWING_APPS.contains(type)) {
       audit.onlyFailures();
     }
-    if (TYPES.contains(type)) {
+    if (FOLLOWING_APPS.contains(type) || ALWAYS_AUDITED.contains(type)) {
       audit.action("sync." + type);
     }
   }

@@ -13,6 +13,7 @@ import io.novakms.tee.Envelopes;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
@@ -76,16 +77,16 @@ public class Bindings {
    *
    * @param field the name of the ciphertext
    */
-  Response refusal(Binding binding, TeePublicKey key, String field, Response refusal) {
+  ResponseBuilder refusal(Binding binding, TeePublicKey key, String field, Response refusal) {
     ObjectNode error = (ObjectNode) Json.tree(refusal.getEntity());
     ObjectNode twin = error.deepCopy();
     twin.set(Binding.FIELD, binding.ofAnswer(refusal.getStatus(), clock.millis()));
     try {
       error.set("sealed", envelopes.seal(key, twin, field));
-      return Response.fromResponse(refusal).entity(error).build();
+      return Response.fromResponse(refusal).entity(error);
     } catch (KmsException e) {
       LOG.log(Level.DEBUG, "a refusal is not sealed: the TEE does not answer", e);
-      return refusal;
+      return Response.fromResponse(refusal);
     }
   }
 }

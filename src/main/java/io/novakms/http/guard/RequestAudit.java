@@ -33,13 +33,6 @@ public final class RequestAudit {
   private boolean written = true;
   private boolean handled;
 
-  private RequestAudit(AuditLog log, String requestId, String action, Actor actor) {
-    this.log = log;
-    this.requestId = requestId;
-    this.action = action;
-    this.actor = actor;
-  }
-
   /**
    * An audit of a request of which nothing is proven.
    *
@@ -48,11 +41,12 @@ public final class RequestAudit {
    * @param request as it was received
    * @param action the event's name
    */
-  public static RequestAudit begin(
-      AuditLog log, Actor.Kind kind, InboundRequest request, String action) {
+  public RequestAudit(AuditLog log, Actor.Kind kind, InboundRequest request, String action) {
     String address = log.isOn() ? request.client().address().getHostAddress() : "";
-    return new RequestAudit(
-        log, RequestId.of(request.servletRequest()), action, Actor.unproven(kind, address));
+    this.log = log;
+    this.requestId = RequestId.of(request.servletRequest());
+    this.action = action;
+    this.actor = Actor.unproven(kind, address);
   }
 
   /** The caller has proven {@code wallet}. */

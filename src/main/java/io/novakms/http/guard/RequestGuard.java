@@ -134,7 +134,7 @@ public class RequestGuard {
       boolean hasBody,
       Handler<C> handler) {
     InboundRequest request = new InboundRequest(received);
-    RequestAudit audit = RequestAudit.begin(log, Actor.Kind.of(policy.kind()), request, action);
+    RequestAudit audit = new RequestAudit(log, Actor.Kind.of(policy.kind()), request, action);
     return audit.of(() -> answer(policy, request, audit, hasBody, handler));
   }
 
@@ -198,10 +198,10 @@ public class RequestGuard {
       } catch (KmsException e) {
         count(policy.kind(), step, e);
         audit.refused(e);
-        answer = refusal(binding, key, field, Errors.answer(e));
+        answer = bindings.refusal(binding, key, field, Errors.answer(e));
       } catch (RuntimeException e) {
         audit.failed();
-        answer = refusal(binding, key, field, Errors.fault(e));
+        answer = bindings.refusal(binding, key, field, Errors.fault(e));
       }
 
       step = GuardStep.ANSWER;
@@ -213,11 +213,6 @@ public class RequestGuard {
       count(policy.kind(), step, e);
       throw e;
     }
-  }
-
-  private ResponseBuilder refusal(
-      Binding binding, TeePublicKey key, String field, Response refused) {
-    return Response.fromResponse(bindings.refusal(binding, key, field, refused));
   }
 
   private void count(CallerKind kind, GuardStep step, KmsException error) {

@@ -11,25 +11,10 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.lang.System.Logger.Level;
-import java.util.Map;
 
 /** Turns what went wrong into an answer in the protocol's shape (section 6). */
 public final class Errors {
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
-
-  private static final Map<Kind, Integer> STATUS =
-      Map.ofEntries(
-          Map.entry(Kind.BAD_REQUEST, 400),
-          Map.entry(Kind.UNAUTHORIZED, 403),
-          Map.entry(Kind.FORBIDDEN, 403),
-          Map.entry(Kind.NOT_FOUND, 404),
-          Map.entry(Kind.METHOD_NOT_ALLOWED, 405),
-          Map.entry(Kind.CONFLICT, 409),
-          Map.entry(Kind.TOO_LARGE, 413),
-          Map.entry(Kind.RATE_LIMITED, 429),
-          Map.entry(Kind.UNAVAILABLE, 503),
-          Map.entry(Kind.STORAGE_FULL, 507), // RFC 4918, section 11.5.
-          Map.entry(Kind.INTERNAL, 500));
 
   /** The one text that a caller gets to read about a fault of this node. */
   private static final ErrorBody FAULT =
@@ -40,14 +25,25 @@ public final class Errors {
 
   /** The status of an error of {@code kind}. */
   public static int status(Kind kind) {
-    return STATUS.get(kind);
+    return switch (kind) {
+      case BAD_REQUEST -> 400;
+      case UNAUTHORIZED, FORBIDDEN -> 403;
+      case NOT_FOUND -> 404;
+      case METHOD_NOT_ALLOWED -> 405;
+      case CONFLICT -> 409;
+      case TOO_LARGE -> 413;
+      case RATE_LIMITED -> 429;
+      case UNAVAILABLE -> 503;
+      case STORAGE_FULL -> 507; // RFC 4918, section 11.5.
+      case INTERNAL -> 500;
+    };
   }
 
   /** The answer to {@code error}. A fault of this node is told to the log only. */
   public static Response answer(KmsException error) {
     boolean fault = error.kind() == Kind.INTERNAL;
     LOG.log(fault ? Level.ERROR : Level.DEBUG, () -> "answered with " + error.code(), error);
-    ResponseBuilder answer = answer(STATUS.get(error.kind()), fault ? FAULT : body(error));
+    ResponseBuilder answer = answer(status(error.kind()), fault ? FAULT : body(error));
     if (error instanceof RateLimitedException limited) {
       answer.header(HttpHeaders.RETRY_AFTER, limited.retryAfter().toSeconds());
     }
@@ -63,7 +59,7 @@ public final class Errors {
   /** The answer to an unexpected failure: no detail, but in the log, under the request's id. */
   public static Response fault(Throwable fault) {
     LOG.log(Level.ERROR, "a request failed", fault);
-    return answer(STATUS.get(Kind.INTERNAL), FAULT).build();
+    return answer(status(Kind.INTERNAL), FAULT).build();
   }
 
   private static ErrorBody body(KmsException error) {

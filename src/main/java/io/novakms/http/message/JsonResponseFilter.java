@@ -4,7 +4,6 @@ import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerResponseContext;
 import jakarta.ws.rs.container.ContainerResponseFilter;
 import jakarta.ws.rs.core.MediaType;
-import jakarta.ws.rs.core.StreamingOutput;
 import jakarta.ws.rs.ext.Provider;
 
 /**
@@ -16,8 +15,7 @@ public class JsonResponseFilter implements ContainerResponseFilter {
   @Override
   public void filter(ContainerRequestContext request, ContainerResponseContext response) {
     Object answer = response.getEntity();
-    boolean written = answer instanceof byte[] || answer instanceof StreamingOutput;
-    if (answer != null && !written && isJson(response.getMediaType())) {
+    if (answer != null && !(answer instanceof byte[]) && isJson(response.getMediaType())) {
       response.setEntity(Json.bytes(answer));
     }
   }

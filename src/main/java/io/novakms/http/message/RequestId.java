@@ -8,7 +8,6 @@ import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -41,20 +40,14 @@ public final class RequestId {
    * that {@linkplain LogContext#isName is one}, it is that.
    */
   public static String of(HttpServletRequest request, ClientAddressResolver clients) {
-    if (request.getAttribute(ATTRIBUTE) == null) {
-      inbound(request, clients).ifPresent(id -> request.setAttribute(ATTRIBUTE, id));
+    if (request.getAttribute(ATTRIBUTE) == null
+        && request.getHeader(HEADER) != null
+        && clients.isTrusted(request.getRemoteAddr())) {
+      List<String> ids = Collections.list(request.getHeaders(HEADER));
+      if (ids.size() == 1 && LogContext.isName(ids.get(0))) {
+        request.setAttribute(ATTRIBUTE, ids.get(0));
+      }
     }
     return of(request);
-  }
-
-  private static Optional<String> inbound(
-      HttpServletRequest request, ClientAddressResolver clients) {
-    if (request.getHeader(HEADER) == null || !clients.isTrusted(request.getRemoteAddr())) {
-      return Optional.empty();
-    }
-    List<String> ids = Collections.list(request.getHeaders(HEADER));
-    return ids.size() == 1 && LogContext.isName(ids.get(0))
-        ? Optional.of(ids.get(0))
-        : Optional.empty();
   }
 }
