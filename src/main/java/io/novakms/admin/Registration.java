@@ -28,21 +28,16 @@ final class Registration implements AutoCloseable {
 
   /** Registers {@code node} with {@code server}. */
   static Registration of(MBeanServer server, OpenBean<?> node) {
-    Registration registration = new Registration(server, node);
     try {
-      registration.register();
+      if (server.isRegistered(NAME)) {
+        LOG.log(Level.WARNING, "{0} was there already, and is replaced", NAME);
+        server.unregisterMBean(NAME);
+      }
+      server.registerMBean(node, NAME);
     } catch (JMException | RuntimeException e) {
       LOG.log(Level.WARNING, NAME + " is not to be had: this node can't be steered by JMX", e);
     }
-    return registration;
-  }
-
-  private void register() throws JMException {
-    if (server.isRegistered(NAME)) {
-      LOG.log(Level.WARNING, "{0} was there already, and is replaced", NAME);
-      server.unregisterMBean(NAME);
-    }
-    server.registerMBean(node, NAME);
+    return new Registration(server, node);
   }
 
   /** Takes it away, unless another has replaced it. */

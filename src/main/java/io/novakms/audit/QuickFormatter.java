@@ -32,13 +32,10 @@ public final class QuickFormatter extends Formatter {
    */
   public static Runnable install(Handler handler) {
     Formatter usual = handler.getFormatter();
-    if (!(usual instanceof SimpleFormatter)) {
-      return () -> {};
-    }
     QuickFormatter quick = new QuickFormatter(usual);
     LogRecord sample = new LogRecord(Level.INFO, "{}");
     sample.setLoggerName(AuditLog.LOGGER);
-    if (!quick.format(sample).equals(usual.format(sample))) {
+    if (!(usual instanceof SimpleFormatter) || !quick.format(sample).equals(usual.format(sample))) {
       return () -> {};
     }
     handler.setFormatter(quick);

@@ -6,8 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * How often each of some things happened, which are known from the start, so that it can't grow.
@@ -16,18 +14,11 @@ import java.util.stream.Collectors;
  * @param <K> what is counted
  */
 public final class Counts<K> {
-  private final Map<K, LongAdder> adders;
+  private final Map<K, LongAdder> adders = new LinkedHashMap<>();
 
   /** Counts of {@code keys}, all zero. */
   public Counts(Collection<K> keys) {
-    this.adders =
-        keys.stream()
-            .collect(
-                Collectors.toMap(
-                    Function.identity(),
-                    key -> new LongAdder(),
-                    (one, other) -> one,
-                    LinkedHashMap::new));
+    keys.forEach(key -> adders.put(key, new LongAdder()));
   }
 
   /**

@@ -53,13 +53,9 @@ public final class RepeatedLines {
       return Map.of();
     }
     begun = ticker.nanos();
-    Map<String, Long> leftOut = new HashMap<>();
-    lines.forEach(
-        (kind, many) -> {
-          if (many > IN_FULL) {
-            leftOut.put(kind, many - IN_FULL);
-          }
-        });
+    Map<String, Long> leftOut = new HashMap<>(lines);
+    leftOut.values().removeIf(many -> many <= IN_FULL);
+    leftOut.replaceAll((kind, many) -> many - IN_FULL);
     lines.clear();
     return leftOut;
   }

@@ -1,42 +1,37 @@
 package io.novakms.metrics;
 
-import java.util.concurrent.atomic.LongAdder;
+import io.novakms.diagnostics.Counts;
+import java.util.List;
+import java.util.function.Function;
 
 /** Counts requests that ended without their answer, by what the client or this node lacked. */
 public final class ExchangeMeters {
-  private final LongAdder lateBodies = new LongAdder();
-  private final LongAdder lateAnswers = new LongAdder();
-  private final LongAdder withoutRoom = new LongAdder();
-  private final LongAdder overShare = new LongAdder();
+  private final Counts<String> causes = new Counts<>(List.of("body", "answer", "memory", "share"));
 
   ExchangeMeters(Meters meters) {
-    String name = "exchanges.failed";
     String help =
         "Requests whose body did not arrive in its time, whose answer was not taken in its time, or"
             + " for which there was no memory";
-    meters.counter(name, help, lateBodies::sum, "cause", "body");
-    meters.counter(name, help, lateAnswers::sum, "cause", "answer");
-    meters.counter(name, help, withoutRoom::sum, "cause", "memory");
-    meters.counter(name, help, overShare::sum, "cause", "share");
+    meters.counters("exchanges.failed", help, "cause", causes, Function.identity());
   }
 
   /** A body did not arrive in its time. */
   public void bodyWasLate() {
-    lateBodies.increment();
+    causes.add("body");
   }
 
   /** An answer was not taken in its time. */
   public void answerWasLate() {
-    lateAnswers.increment();
+    causes.add("answer");
   }
 
   /** There was no memory for a request or its answer. */
   public void noRoom() {
-    withoutRoom.increment();
+    causes.add("memory");
   }
 
   /** A client had its share of memory or of requests under way already. */
   public void overShare() {
-    overShare.increment();
+    causes.add("share");
   }
 }

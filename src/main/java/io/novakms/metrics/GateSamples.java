@@ -11,8 +11,6 @@ import java.util.stream.Stream;
 
 /** The gate: open, or closed for which reason, and how much of its lease is left. */
 final class GateSamples {
-  private static final double MILLIS = 1_000;
-
   /** Every state of the gate: open, which has no reason, and closed for each reason. */
   private static final List<Optional<Reason>> STATES =
       Stream.concat(
@@ -45,11 +43,11 @@ final class GateSamples {
         .gauge(
             "gate_since_timestamp_seconds",
             "Since when the gate is open, or closed for the reason it is, in Unix seconds",
-            now.since().toEpochMilli() / MILLIS)
+            Meters.seconds(now.since()))
         .gauge(
             "gate_lease_left_seconds",
             "When an open gate closes by itself unless a tick renews it; 0 where it is closed",
-            now.leaseLeft().toMillis() / MILLIS)
+            now.leaseLeft().toMillis() / 1000.0)
         .gauge(
             "gate_lease_seconds",
             "How long a tick that verified everything keeps the gate open: KMS_GATE_LEASE_SECONDS",

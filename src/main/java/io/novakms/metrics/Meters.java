@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  */
 final class Meters {
   private static final String PREFIX = "nova.kms.";
-  private static final double MILLIS = 1_000;
 
   /** One list, so that histograms can be compared. */
   private static final Duration[] BOUNDS =
@@ -103,9 +102,14 @@ final class Meters {
     return timers;
   }
 
+  /** Unix seconds. */
+  static double seconds(Instant at) {
+    return at.toEpochMilli() / 1000.0;
+  }
+
   /** Unix seconds; not a number where there is no time. */
   static double seconds(Optional<Instant> at) {
-    return at.map(time -> time.toEpochMilli() / MILLIS).orElse(Double.NaN);
+    return at.map(Meters::seconds).orElse(Double.NaN);
   }
 
   /** The word for a constant of an enum. */

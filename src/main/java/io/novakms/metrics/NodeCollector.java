@@ -10,17 +10,7 @@ import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 
 /** The state of the node at each scrape, all of it from one {@link NodeSnapshot}. */
-final class NodeCollector implements MultiCollector {
-  private final NodeObserver observer;
-  private final Gate gate;
-  private final KmsConfig config;
-
-  NodeCollector(NodeObserver observer, Gate gate, KmsConfig config) {
-    this.observer = observer;
-    this.gate = gate;
-    this.config = config;
-  }
-
+record NodeCollector(NodeObserver observer, Gate gate, KmsConfig config) implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     NodeSnapshot now = observer.snapshot();

@@ -13,8 +13,6 @@ import java.util.Optional;
  * member that left end with its membership, and no caller can add any.
  */
 final class PeerSamples {
-  private static final double MILLIS = 1_000;
-
   private PeerSamples() {}
 
   static void add(ClusterSnapshot now, Samples samples) {
@@ -51,7 +49,7 @@ final class PeerSamples {
             "When a peer last acknowledged a push, in Unix seconds; 0 where it never did",
             pushes,
             PeerSamples::labels,
-            push -> push.lastSuccess().map(at -> at.toEpochMilli() / MILLIS).orElse(0.0))
+            push -> push.lastSuccess().map(Meters::seconds).orElse(0.0))
         .counters(
             "peer_records_sent",
             "Records that a peer acknowledged, each time counted",

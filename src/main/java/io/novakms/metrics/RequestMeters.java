@@ -26,10 +26,9 @@ public final class RequestMeters {
       Set.of("GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS");
   private static final String APP_ROUTES = "/kms/";
   private static final int FIRST_OF_SERVER = 500;
-  private static final String OTHER_STATUS = "other";
 
-  /** With which this node refuses what is right; any other is counted as {@link #OTHER_STATUS}. */
-  private static final List<String> FAILURES = List.of("500", "503", "507", OTHER_STATUS);
+  /** With which this node refuses what is right; any other is counted as {@link #OTHER}. */
+  private static final List<String> FAILURES = List.of("500", "503", "507", OTHER);
 
   private record Kind(String method, String route, int status) {}
 
@@ -69,7 +68,7 @@ public final class RequestMeters {
         .record(ticker.nanos() - start, TimeUnit.NANOSECONDS);
     if (status >= FIRST_OF_SERVER && route.startsWith(APP_ROUTES)) {
       String word = Integer.toString(status);
-      failures.add(FAILURES.contains(word) ? word : OTHER_STATUS);
+      failures.add(FAILURES.contains(word) ? word : OTHER);
     }
   }
 

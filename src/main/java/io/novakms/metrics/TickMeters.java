@@ -14,8 +14,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Times ticks and their steps, and counts those that came to no end. */
 final class TickMeters implements TickListener {
-  private static final double MILLIS = 1_000;
-
   private final Map<Outcome, Timer> ticks;
   private final Map<Step, Map<Outcome, Timer>> steps = new EnumMap<>(Step.class);
   private final LongAdder broken = new LongAdder();
@@ -41,7 +39,7 @@ final class TickMeters implements TickListener {
     meters.gauge(
         "tick.last.timestamp.seconds",
         "When the last tick ended, in Unix seconds; 0 before the first",
-        () -> lastEnd.toEpochMilli() / MILLIS);
+        () -> Meters.seconds(lastEnd));
   }
 
   @Override
