@@ -11,6 +11,7 @@ import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import javax.management.openmbean.SimpleType;
 import javax.management.remote.JMXConnectorServer;
 import javax.management.remote.JMXConnectorServerFactory;
 import javax.management.remote.JMXServiceURL;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,8 @@ class FormerNodeControlTest {
   @TempDir static Path directory;
 
   private static ControlTool tool;
+
+  @AutoClose("stop")
   private static JMXConnectorServer connector;
 
   @BeforeAll
@@ -79,11 +82,6 @@ class FormerNodeControlTest {
         JMXConnectorServerFactory.newJMXConnectorServer(
             new JMXServiceURL("service:jmx:rmi://"), null, server);
     connector.start();
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    connector.stop();
   }
 
   @Test
@@ -117,11 +115,9 @@ class FormerNodeControlTest {
   }
 
   private static Run run(String... command) {
-    String[] arguments = new String[2 + command.length];
-    arguments[0] = "--url";
-    arguments[1] = connector.getAddress().toString();
-    System.arraycopy(command, 0, arguments, 2, command.length);
-    return tool.run(Map.of(), arguments);
+    List<String> line = new ArrayList<>(List.of("--url", connector.getAddress().toString()));
+    line.addAll(List.of(command));
+    return tool.run(Map.of(), line.toArray(String[]::new));
   }
 
   /** What JMX shows of a node of commit f8079c2, as far as the tool reads it. */

@@ -1,7 +1,7 @@
 package io.novakms.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.novakms.auth.CallerKind;
 import io.novakms.diagnostics.BuildVersion;
@@ -17,6 +17,7 @@ import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
 import javax.management.RuntimeMBeanException;
 import javax.management.openmbean.CompositeData;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,17 +51,12 @@ class NodeBeanTest {
   private final TestNode node = new TestNode(TestSettings.with(Map.of()), time, time, this::run);
   private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
   private final MBeanServer server = MBeanServerFactory.newMBeanServer();
-  private final AuditLines audit = new AuditLines();
+  @AutoClose private final AuditLines audit = new AuditLines();
   private final Registration registration = AdminNode.register(server, node);
 
   NodeBeanTest() {
     node.members(peer.member());
     node.heart.open();
-  }
-
-  @AfterEach
-  void close() {
-    audit.close();
   }
 
   @Test
@@ -117,25 +113,22 @@ class NodeBeanTest {
   void storeAndLimitsAreShown() throws JMException {
     node.store.put(AppId.of(5), "key", new byte[30], 0);
 
-    assertThat(((CompositeData) get("Store")).get("keys")).isEqualTo(1L);
-    assertThat(((CompositeData) get("Store")).get("bytes")).isEqualTo(333L);
-    assertThat(((CompositeData) get("Journal")).get("state")).isEqualTo("off");
-    assertThat(((CompositeData) get("Journal")).get("bytes")).isNull();
-    assertThat(((CompositeData) get("Limits")).get("leaseSeconds")).isEqualTo(45L);
-    assertThat(((CompositeData) get("Limits")).get("appStorageBytes")).isEqualTo(10485760L);
-    assertThat(((CompositeData) get("Limits")).get("storeBytes"))
-        .isEqualTo(node.config.store().maxStoreBytes());
-    assertThat(((CompositeData) get("Store")).get("setAsideBytes")).isEqualTo(0L);
+    assertThat(get("Store", "keys")).isEqualTo(1L);
+    assertThat(get("Store", "bytes")).isEqualTo(333L);
+    assertThat(get("Journal", "state")).isEqualTo("off");
+    assertThat(get("Journal", "bytes")).isNull();
+    assertThat(get("Limits", "leaseSeconds")).isEqualTo(45L);
+    assertThat(get("Limits", "appStorageBytes")).isEqualTo(10485760L);
+    assertThat(get("Limits", "storeBytes")).isEqualTo(node.config.store().maxStoreBytes());
+    assertThat(get("Store", "setAsideBytes")).isEqualTo(0L);
   }
 
   @Test
   void replicationIsShown() throws JMException {
-    CompositeData replication = (CompositeData) get("Replication");
-
-    assertThat(replication.get("waitingWrites")).isEqualTo(0);
-    assertThat(replication.get("notReplicatedWrites")).isEqualTo(0L);
-    assertThat(replication.get("undecidedReads")).isEqualTo(0L);
-    assertThat(replication.get("repairedRecords")).isEqualTo(0L);
+    assertThat(get("Replication", "waitingWrites")).isEqualTo(0);
+    assertThat(get("Replication", "notReplicatedWrites")).isEqualTo(0L);
+    assertThat(get("Replication", "undecidedReads")).isEqualTo(0L);
+    assertThat(get("Replication", "repairedRecords")).isEqualTo(0L);
   }
 
   @Test
@@ -154,33 +147,25 @@ class NodeBeanTest {
     assertThat(get("Serving")).isEqualTo(true);
     assertThat(((CompositeData) invoke("pushNow")).get("peers")).isEqualTo(1);
 
-    assertThat(audit.events())
-        .extracting(e -> e.path("event").textValue() + " " + e.path("outcome").textValue())
+    assertThat(events("outcome"))
         .containsExactly("admin.tick ok", "admin.drain ok", "admin.resume ok", "admin.push ok");
     assertThat(audit.events()).allMatch(e -> e.path("by").textValue().equals("operator"));
   }
 
   @Test
   void whatAnOperatorMustNotAskForIsRefusedInPlainWordsAndIsAnEvent() {
-    assertThatThrownBy(() -> invoke("drain", 301))
-        .isInstanceOf(RuntimeMBeanException.class)
-        .cause()
+    assertThat(refusal("drain", 301))
         .isExactlyInstanceOf(IllegalArgumentException.class)
-        .hasMessage("seconds is 0 to 300")
-        .hasNoCause();
+        .hasMessage("seconds is 0 to 300");
     assertThat(node.heart.gate().isDrained()).isFalse();
-    assertThatThrownBy(() -> invoke("pullSnapshot", "0x12"))
-        .cause()
+    assertThat(refusal("pullSnapshot", "0x12"))
         .isExactlyInstanceOf(IllegalArgumentException.class)
         .hasMessage("an address is 0x and 40 hex digits");
-    assertThatThrownBy(() -> invoke("pullSnapshot", node.tee.wallet().address()))
-        .cause()
+    assertThat(refusal("pullSnapshot", node.tee.wallet().address()))
         .isExactlyInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("no other member")
-        .hasNoCause();
+        .hasMessageContaining("no other member");
 
-    assertThat(audit.events())
-        .extracting(e -> e.path("event").textValue() + " " + e.path("outcome").textValue())
+    assertThat(events("outcome"))
         .containsExactly(
             "admin.drain refused", "admin.pull_snapshot refused", "admin.pull_snapshot refused");
     assertThat(audit.events().get(1).path("peer").textValue()).isEqualTo("0x12");
@@ -190,13 +175,10 @@ class NodeBeanTest {
   void backupWithoutADirectoryIsRefusedInPlainWordsAndIsAnEvent() {
     node.heart.open();
 
-    assertThatThrownBy(() -> invoke("backup"))
-        .cause()
+    assertThat(refusal("backup"))
         .isExactlyInstanceOf(IllegalStateException.class)
         .hasMessage("KMS_DATA_DIR is not set, so there is no place for backups");
-    assertThatThrownBy(() -> invoke("restore", "../../etc/passwd"))
-        .cause()
-        .hasMessageContaining("without a directory");
+    assertThat(refusal("restore", "../../etc/passwd")).hasMessageContaining("without a directory");
     assertThat(audit.last().path("event").textValue()).isEqualTo("admin.restore");
     assertThat(audit.last().path("outcome").textValue()).isEqualTo("refused");
   }
@@ -225,8 +207,7 @@ class NodeBeanTest {
       assertThat(merged.get("records")).isEqualTo(1L);
       assertThat(merged.get("changed")).isEqualTo(0L);
     }
-    assertThat(audit.events())
-        .extracting(e -> e.path("event").textValue() + " " + e.path("detail").textValue())
+    assertThat(events("detail"))
         .satisfiesExactly(
             backup -> assertThat(backup).matches("admin.backup backup-.+\\.backup: 1 records"),
             restore -> assertThat(restore).isEqualTo("admin.restore 1 records, 0 changed"));
@@ -252,14 +233,12 @@ class NodeBeanTest {
     node.catchUp.know(new Members(Set.of(peer.wallet()), Set.of()));
     assertThat(node.catchUp.status().waitingFor()).containsExactly(peer.wallet());
 
-    assertThatThrownBy(() -> invoke("declareLost", node.tee.wallet().address()))
-        .cause()
+    assertThat(refusal("declareLost", node.tee.wallet().address()))
         .hasMessageContaining("no other member");
     assertThat((String[]) invoke("declareLost", "awaited")).isEmpty();
 
     assertThat(node.catchUp.isLost(List.of(peer.wallet()))).isTrue();
-    assertThat(audit.events())
-        .extracting(e -> e.path("event").textValue() + " " + e.path("outcome").textValue())
+    assertThat(events("outcome"))
         .containsExactly("admin.declare_lost refused", "admin.declare_lost ok");
   }
 
@@ -269,8 +248,7 @@ class NodeBeanTest {
   void faultOfTheNodeIsNotTheOperatorsAndIsAnEventThatSaysNoMore(String text) {
     fault = new IllegalArgumentException(text);
 
-    assertThatThrownBy(() -> invoke("tickNow"))
-        .cause()
+    assertThat(refusal("tickNow"))
         .isExactlyInstanceOf(IllegalStateException.class)
         .hasMessage("a fault of this node; its log has more")
         .hasNoCause();
@@ -302,7 +280,12 @@ class NodeBeanTest {
     assertThat(info.getOperations())
         .allMatch(operation -> operation.getDescriptor().getFieldValue("openType") != null)
         .allMatch(operation -> operation.getImpact() == MBeanOperationInfo.ACTION);
-    assertThat(described(info))
+    List<MBeanFeatureInfo> features = new ArrayList<>(List.of(info.getAttributes()));
+    for (MBeanOperationInfo operation : info.getOperations()) {
+      features.add(operation);
+      features.addAll(List.of(operation.getSignature()));
+    }
+    assertThat(features)
         .allSatisfy(
             feature ->
                 assertThat(feature.getDescription()).hasSizeGreaterThan(feature.getName().length()))
@@ -350,18 +333,25 @@ class NodeBeanTest {
     task.run();
   }
 
-  private static List<MBeanFeatureInfo> described(MBeanInfo info) {
-    return Stream.of(
-            Stream.<MBeanFeatureInfo>of(info.getAttributes()),
-            Stream.<MBeanFeatureInfo>of(info.getOperations()),
-            Arrays.stream(info.getOperations())
-                .flatMap(operation -> Stream.<MBeanFeatureInfo>of(operation.getSignature())))
-        .flatMap(features -> features)
-        .toList();
-  }
-
   private Object get(String attribute) throws JMException {
     return server.getAttribute(Registration.NAME, attribute);
+  }
+
+  private Object get(String attribute, String field) throws JMException {
+    return ((CompositeData) get(attribute)).get(field);
+  }
+
+  /** The name of each audit event, and its {@code field}. */
+  private Stream<String> events(String field) {
+    return audit.events().stream()
+        .map(e -> e.path("event").textValue() + " " + e.path(field).textValue());
+  }
+
+  /** What an operation throws, which has no cause that a console could lack the class of. */
+  private Throwable refusal(String operation, Object... parameters) {
+    Throwable thrown = catchThrowable(() -> invoke(operation, parameters));
+    assertThat(thrown).isInstanceOf(RuntimeMBeanException.class).cause().hasNoCause();
+    return thrown.getCause();
   }
 
   private Object invoke(String operation, Object... parameters) throws JMException {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeControlTest {
   @TempDir static Path directory;
 
-  private static RemoteProcess node;
+  @AutoClose private static RemoteProcess node;
 
   private static ControlTool tool;
 
@@ -27,11 +27,6 @@ class NodeControlTest {
   static void start() throws Exception {
     tool = ControlTool.compile(directory, Optional.empty());
     node = new RemoteProcess(directory);
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    node.close();
   }
 
   @Test

@@ -12,7 +12,7 @@ import javax.management.MBeanServerConnection;
 import javax.management.openmbean.CompositeData;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,16 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RemoteJmxTest {
   @TempDir static Path directory;
 
-  private static RemoteProcess node;
+  @AutoClose private static RemoteProcess node;
 
   @BeforeAll
   static void start() throws Exception {
     node = new RemoteProcess(directory);
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    node.close();
   }
 
   @Test

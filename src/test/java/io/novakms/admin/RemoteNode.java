@@ -42,13 +42,10 @@ final class RemoteNode {
             Runnable::run);
     node.members();
     node.heart.open();
-    try (Registration registration =
-        AdminNode.register(ManagementFactory.getPlatformMBeanServer(), node)) {
-      System.err.println(registration == null ? "" : READY);
-      while (System.in.read() >= 0) {
-        // Until the test closes the other end.
-      }
-    }
+    AdminNode.register(ManagementFactory.getPlatformMBeanServer(), node);
+    System.err.println(READY);
+    // Until the test closes the other end.
+    System.in.readAllBytes();
     System.exit(0);
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.model.AppId;
@@ -10,11 +9,10 @@ import io.novakms.testing.AuditLines;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class AuditLogTest {
@@ -22,14 +20,9 @@ class AuditLogTest {
   private static final Actor APP =
       UNREGISTERED.proven(Members.wallet(9)).known(Optional.of(AppId.of(5)));
 
-  private final AuditLines written = new AuditLines();
+  @AutoClose private final AuditLines written = new AuditLines();
   private final ManualTime time = new ManualTime();
   private final AuditLog log = new AuditLog(true, time, time);
-
-  @AfterEach
-  void close() {
-    written.close();
-  }
 
   @Test
   void lineSaysWhoDidWhatToWhichKeyAndWhatCameOfIt() {
@@ -54,7 +47,8 @@ class AuditLogTest {
   void whatIsNotKnownIsLeftOut() {
     log.write(event("derive", UNREGISTERED));
 
-    assertThat(fields(written.last()))
+    assertThat(written.last().fieldNames())
+        .toIterable()
         .containsExactly("time", "seq", "event", "outcome", "by", "address");
   }
 
@@ -145,9 +139,5 @@ class AuditLogTest {
   private static AuditEvent about(Target target) {
     return new AuditEvent(
         "data.read", APP, Optional.of(target), Outcome.OK, Optional.empty(), Optional.empty());
-  }
-
-  private static Iterable<String> fields(ObjectNode line) {
-    return line.properties().stream().map(Map.Entry::getKey).toList();
   }
 }

@@ -14,7 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,12 +23,7 @@ class LogContextTest {
   private static final String NAME = "io.novakms.test.log-context";
   private static final System.Logger LOG = LogContext.logger(NAME);
 
-  private final LogLines log = new LogLines(NAME);
-
-  @AfterEach
-  void close() {
-    log.close();
-  }
+  @AutoClose private final LogLines log = new LogLines(NAME);
 
   @Test
   void linesOfARequestBeginWithItsId() {
@@ -69,19 +64,17 @@ class LogContextTest {
 
   @Test
   void aThreadIsBackWhereItWasAfterwardsEvenWhereTheTaskThrows() {
-    LogContext.tick(1)
-        .run(
-            () -> {
-              assertThatIllegalStateException()
-                  .isThrownBy(
-                      () ->
-                          request("inner")
-                              .run(
-                                  () -> {
-                                    throw new IllegalStateException();
-                                  }));
-              assertThat(current()).contains("tick 1");
-            });
+    Runnable failing =
+        () -> {
+          throw new IllegalStateException();
+        };
+    Runnable outer =
+        () -> {
+          assertThatIllegalStateException().isThrownBy(() -> request("inner").run(failing));
+          assertThat(current()).contains("tick 1");
+        };
+
+    LogContext.tick(1).run(outer);
 
     assertThat(LogContext.current()).isEmpty();
   }

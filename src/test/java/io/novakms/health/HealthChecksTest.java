@@ -3,6 +3,7 @@ package io.novakms.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.auth.CallerKind;
+import io.novakms.config.KmsConfig;
 import io.novakms.node.ScriptedHeart;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.ManualTime;
@@ -54,12 +55,8 @@ class HealthChecksTest {
 
   @Test
   void isNotReadyWhileItTakesNoWritesAndAnotherMemberDoes(@TempDir Path directory) {
-    TestNode node =
-        new TestNode(
-            TestSettings.with(Map.of("KMS_DATA_DIR", directory.toString())),
-            time,
-            time,
-            Runnable::run);
+    KmsConfig config = TestSettings.with(Map.of("KMS_DATA_DIR", directory.toString()));
+    TestNode node = new TestNode(config, time, time, Runnable::run);
     node.members(new TestCaller(CallerKind.PEER, node).member());
     node.heart.open();
     WritesCheck writes = new WritesCheck(node.observer);

@@ -2,12 +2,14 @@ package io.novakms.monitoring;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.novakms.testing.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Reads PromQL, by Prometheus' own grammar from npm. */
@@ -71,39 +73,20 @@ final class PromQl {
     ObjectMapper json = new ObjectMapper();
     try {
       Path input = Files.createTempFile("promql", ".json");
-      Path output = Files.createTempFile("promql", ".json");
       try {
         json.writeValue(input.toFile(), expressions.stream().map(Expression::text).toList());
-        run(input, output);
-        return json.readValue(output.toFile(), new TypeReference<List<Query>>() {});
+        String npm = System.getProperty("kms.npm", "target/npm");
+        List<String> line = List.of("node", "--no-warnings", READER.toString(), npm, "" + input);
+        String printed = new Program(line, Path.of(""), Map.of()).run(Duration.ofMinutes(1));
+        return json.readValue(printed, new TypeReference<List<Query>>() {});
       } finally {
         Files.delete(input);
-        Files.delete(output);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void run(Path input, Path output) throws IOException {
-    Process reader =
-        new ProcessBuilder(
-                "node",
-                READER.toString(),
-                System.getProperty("kms.npm", "target/npm"),
-                input.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      if (!reader.waitFor(1, TimeUnit.MINUTES) || reader.exitValue() != 0) {
-        throw new AssertionError("the reader of PromQL failed; what it said is above");
-      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted", e);
-    } finally {
-      reader.destroyForcibly();
     }
   }
 }

@@ -1,45 +1,68 @@
 package io.novakms.monitoring;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.monitoring.Promtool.Result;
-import java.io.IOException;
+import io.novakms.testing.Program;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Prometheus itself says of the files, where its tool is there. */
 class PromtoolTest {
-  private static Promtool promtool;
+  private static final String ADVICE =
+      "the alert rules were NOT tested: there is no promtool on the PATH; install it (Debian: in the"
+          + " package prometheus)";
 
+  private static Path promtool;
+
+  /** Without one the tests are skipped, loudly; with {@code -Dkms.promtool=required} they fail. */
   @BeforeAll
   static void find() {
-    promtool = Promtool.find();
+    Optional<Path> found =
+        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+            .map(directory -> Path.of(directory, "promtool"))
+            .filter(Files::isExecutable)
+            .findFirst();
+    if (found.isEmpty()) {
+      if ("required".equals(System.getProperty("kms.promtool"))) {
+        Assertions.fail(ADVICE);
+      }
+      System.err.println("\n*** " + ADVICE + " ***\n");
+      Assumptions.abort(ADVICE);
+    }
+    promtool = found.orElseThrow();
   }
 
   @Test
-  void rulesAreRight() {
+  void rulesAreRight() throws Exception {
     assertSucceeds("check", "rules", MonitoringFiles.ALERTS.toString());
   }
 
   @Test
-  void alertsFireWhenTheyShouldAndElseNot() {
+  void alertsFireWhenTheyShouldAndElseNot() throws Exception {
     assertSucceeds("test", "rules", MonitoringFiles.ALERT_TESTS.toString());
   }
 
   @Test
-  void scrapeConfigurationIsRight() {
+  void scrapeConfigurationIsRight() throws Exception {
     // The files that it names are the operator's.
     assertSucceeds("check", "config", "--syntax-only", MonitoringFiles.PROMETHEUS.toString());
   }
 
   @Test
-  void queriesOfTheDashboardAreRightForPrometheusToo(@TempDir Path directory) throws IOException {
+  void queriesOfTheDashboardAreRightForPrometheusToo(@TempDir Path directory) throws Exception {
     ObjectMapper json = new ObjectMapper();
     ObjectNode file = json.createObjectNode();
     ArrayNode rules =
@@ -55,8 +78,9 @@ class PromtoolTest {
     assertSucceeds("check", "rules", "--lint=none", written.toString());
   }
 
-  private static void assertSucceeds(String... arguments) {
-    Result result = promtool.run(arguments);
-    assertThat(result.succeeded()).as(result.reported()).isTrue();
+  private static void assertSucceeds(String... arguments) throws Exception {
+    List<String> line = new ArrayList<>(List.of(promtool.toString()));
+    line.addAll(List.of(arguments));
+    new Program(line, Path.of(""), Map.of()).run(Duration.ofMinutes(5));
   }
 }

@@ -50,22 +50,10 @@ class AwaitedBodiesTest {
 
   @Test
   void bodyThatDoesNotComeInItsTimeCostsTheConnectionAndHoldsNoThreadAndNoMemory() {
-    ServersRequest request =
-        new ServersRequest.OfPayara(BYTES) {
-          @Override
-          void ended() {
-            arrival.countDown();
-          }
-        };
-    Exchange exchange = exchange(request);
+    ServersRequest.OfPayara request = new ServersRequest.OfPayara(BYTES);
+    LateBody body = new LateBody(request.cut, request);
 
-    boolean inTime =
-        bodies.read(
-            exchange,
-            new LateBody(new CountDownLatch(1), request),
-            "a client",
-            false,
-            Duration.ofMillis(20));
+    boolean inTime = bodies.read(exchange(request), body, "a client", false, Duration.ofMillis(20));
 
     assertThat(inTime).isFalse();
     assertThat(request.connectionEnded).isTrue();
@@ -91,15 +79,8 @@ class AwaitedBodiesTest {
 
   @Test
   void slowestBodyAtASharedAddressMakesRoomForTheNext() {
-    CountDownLatch cut = new CountDownLatch(1);
-    ServersRequest slow =
-        new ServersRequest.OfPayara(BYTES) {
-          @Override
-          void ended() {
-            cut.countDown();
-          }
-        };
-    CompletableFuture<Boolean> slowest = startToRead(exchange(slow), "all", cut);
+    ServersRequest.OfPayara slow = new ServersRequest.OfPayara(BYTES);
+    CompletableFuture<Boolean> slowest = startToRead(exchange(slow), "all", slow.cut);
     for (int i = 1; i < OF_ONE_CLIENT; i++) {
       startToRead(exchange(new ServersRequest.OfPayara(BYTES)), "all");
     }
@@ -117,8 +98,7 @@ class AwaitedBodiesTest {
 
   private boolean read(Object client) {
     ServersRequest request = new ServersRequest.OfPayara(BYTES);
-    return bodies.read(
-        exchange(request), new LateBody(new CountDownLatch(1), request), client, false, LONG);
+    return bodies.read(exchange(request), new LateBody(arrival, request), client, false, LONG);
   }
 
   /** Returns once a thread waits for the body. */
@@ -129,13 +109,12 @@ class AwaitedBodiesTest {
   /** As above, for a body that comes with {@code end}. */
   private CompletableFuture<Boolean> startToRead(
       Exchange exchange, Object client, CountDownLatch end) {
-    CountDownLatch reads = new CountDownLatch(1);
+    LateBody body = new LateBody(end, null);
     CompletableFuture<Boolean> inTime =
         CompletableFuture.supplyAsync(
-            () -> bodies.read(exchange, new LateBody(reads, null, end), client, false, LONG),
-            threads);
+            () -> bodies.read(exchange, body, client, false, LONG), threads);
     waiting.add(inTime);
-    await(reads);
+    await(body.reads);
     return inTime;
   }
 
@@ -147,19 +126,14 @@ class AwaitedBodiesTest {
     }
   }
 
-  /** A body that comes with {@link #arrival}, unless its connection has ended by then. */
-  private final class LateBody extends SentBody {
-    private final CountDownLatch reads;
+  /** A body that comes with {@code end}, unless its connection has ended by then. */
+  private static final class LateBody extends SentBody {
+    private final CountDownLatch reads = new CountDownLatch(1);
     private final ServersRequest request;
     private final CountDownLatch end;
 
-    LateBody(CountDownLatch reads, ServersRequest request) {
-      this(reads, request, arrival);
-    }
-
-    LateBody(CountDownLatch reads, ServersRequest request, CountDownLatch end) {
+    LateBody(CountDownLatch end, ServersRequest request) {
       super(new byte[BYTES]);
-      this.reads = reads;
       this.request = request;
       this.end = end;
     }

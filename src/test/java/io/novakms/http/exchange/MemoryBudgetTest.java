@@ -1,6 +1,8 @@
 package io.novakms.http.exchange;
 
 import static io.novakms.http.exchange.MemoryBudget.ITSELF;
+import static io.novakms.model.KmsException.Kind.TOO_LARGE;
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,6 +32,10 @@ class MemoryBudgetTest {
   private static final AddressBlock EVERYBODY = AddressBlock.parse("127.0.0.1");
 
   private final MemoryBudget budget = new MemoryBudget(800 * KB);
+  private final MemoryBudget large = new MemoryBudget(1 << 30);
+
+  /** The numbers of the requests at the shared address that had to make room. */
+  private final List<Integer> ended = Collections.synchronizedList(new ArrayList<>());
 
   @Test
   void clientAddressHasItsShareWhateverItsApps() {
@@ -72,48 +78,31 @@ class MemoryBudgetTest {
   void memberHasItsShareInPlaceOfThatOfItsAddress() {
     Reservation first = holding(member(1, 1), 600);
 
-    assertTooLarge(() -> first.add(1));
+    assertRefusedAs(TOO_LARGE, () -> first.add(1));
     assertThatThrownBy(() -> member(1, 1)).isInstanceOf(BusyException.class);
     assertThatCode(() -> holding(member(2, 1), 160)).doesNotThrowAnyException();
   }
 
   @Test
   void requestThatNeverFitsIsTooLarge() {
-    assertTooLarge(() -> app(1, 1).add(300 * KB));
-    assertTooLarge(() -> member(1, 2).add(600 * KB));
+    assertRefusedAs(TOO_LARGE, () -> app(1, 1).add(300 * KB));
+    assertRefusedAs(TOO_LARGE, () -> member(1, 2).add(600 * KB));
   }
 
   @Test
   void requestsUnderWayAreLimitedForEachClientAppAndMember() {
-    MemoryBudget large = new MemoryBudget(1 << 30);
-
     assertLimit(128, any -> client(large, 1, false), RateLimitedException.class);
-    assertLimit(
-        32,
-        client -> {
-          Reservation request = client(large, client, false);
-          request.ofApp(AppId.of(1));
-          return request;
-        },
-        RateLimitedException.class);
-    assertLimit(
-        16,
-        any -> {
-          Reservation request = client(large, 1, true);
-          request.ofMember(Members.wallet(1));
-          return request;
-        },
-        BusyException.class);
+    assertLimit(32, client -> ofApp(client(large, client, false), 1), RateLimitedException.class);
+    assertLimit(16, any -> ofMember(client(large, 1, true), 1), BusyException.class);
   }
 
   @Test
   void slowestAtASharedAddressMakesRoomForTheNext() {
-    List<Integer> ended = new ArrayList<>();
-    Reservation first = holding(everybody(1, ended), 150);
-    holding(everybody(2, ended), 140);
+    Reservation first = holding(everybody(1), 150);
+    holding(everybody(2), 140);
     assertThat(ended).isEmpty();
 
-    Reservation third = everybody(3, ended);
+    Reservation third = everybody(3);
     assertThat(ended).containsExactly(1);
     assertThatThrownBy(() -> first.add(1)).isInstanceOf(BusyException.class);
     third.add(200 * KB);
@@ -125,38 +114,35 @@ class MemoryBudgetTest {
 
   @Test
   void requestThatIsHandledGivesWayToNone() {
-    List<Integer> ended = new ArrayList<>();
-    Reservation handled = holding(everybody(1, ended), 290);
+    Reservation handled = holding(everybody(1), 290);
     handled.stopWaitingForClient();
-    assertThatThrownBy(() -> everybody(2, ended)).isInstanceOf(RateLimitedException.class);
+    assertThatThrownBy(() -> everybody(2)).isInstanceOf(RateLimitedException.class);
     assertThat(ended).isEmpty();
 
     handled.handled(250 * KB);
-    everybody(2, ended);
+    everybody(2);
     assertThat(ended).containsExactly(1);
   }
 
   @Test
   void requestThatNeverFitsEndsNoOther() {
-    List<Integer> ended = new ArrayList<>();
-    everybody(1, ended);
-    Reservation large = everybody(2, ended);
+    everybody(1);
+    Reservation huge = everybody(2);
 
-    assertTooLarge(() -> large.add(300 * KB));
+    assertRefusedAs(TOO_LARGE, () -> huge.add(300 * KB));
     assertThat(ended).isEmpty();
   }
 
   @Test
   void appAtASharedAddressHasItsOwnShareOnlyOnceItIsKnown() {
-    List<Integer> ended = new ArrayList<>();
-    Reservation app = everybody(1, ended);
+    Reservation app = everybody(1);
     app.ofApp(AppId.of(1));
     app.add(200 * KB);
-    holding(everybody(2, ended), 300);
+    holding(everybody(2), 300);
 
     app.add(60 * KB);
     app.handled(200 * KB);
-    everybody(3, ended);
+    everybody(3);
     assertThat(ended).containsExactly(2);
     app.close();
     assertThat(budget.taken()).isEqualTo(ITSELF);
@@ -164,25 +150,22 @@ class MemoryBudgetTest {
 
   @Test
   void knownCallerAtASharedAddressGivesWayToNoStranger() {
-    List<Integer> ended = new ArrayList<>();
-    Reservation known = everybody(1, ended);
+    Reservation known = everybody(1);
     known.ofKnown(Members.wallet(1));
-    holding(everybody(2, ended), 290);
+    holding(everybody(2), 290);
 
     holding(known, 250);
-    everybody(3, ended);
+    everybody(3);
     assertThat(ended).containsExactly(2);
     known.ofApp(AppId.of(1));
-    Reservation next = everybody(4, ended);
+    Reservation next = everybody(4);
     next.ofKnown(Members.wallet(1));
     assertThatThrownBy(() -> next.add(50 * KB)).isInstanceOf(RateLimitedException.class);
   }
 
   @Test
   void requestsThatComeAtOnceToASharedAddressAllFindRoom() {
-    List<Integer> ended = Collections.synchronizedList(new ArrayList<>());
-
-    assertThatCode(() -> IntStream.range(0, 20_000).parallel().forEach(i -> everybody(i, ended)))
+    assertThatCode(() -> IntStream.range(0, 20_000).parallel().forEach(this::everybody))
         .doesNotThrowAnyException();
 
     assertThat(ended).isNotEmpty().doesNotHaveDuplicates();
@@ -190,7 +173,6 @@ class MemoryBudgetTest {
 
   @Test
   void numberOfRequestsAtASharedAddressIsNotLimited() {
-    MemoryBudget large = new MemoryBudget(1 << 30);
     for (int i = 0; i < 1000; i++) {
       large.begin(false).ofSharedAddress(EVERYBODY, () -> {});
     }
@@ -200,10 +182,8 @@ class MemoryBudgetTest {
 
   @Test
   void handledRequestKeepsItsAnswerAndMakesRoomForTheNextOfItsApp() {
-    MemoryBudget large = new MemoryBudget(1 << 30);
     for (int i = 0; i < 100; i++) {
-      Reservation request = client(large, 1, false);
-      request.ofApp(AppId.of(1));
+      Reservation request = ofApp(client(large, 1, false), 1);
       request.add(50 * KB);
       request.handled(KB);
     }
@@ -234,13 +214,13 @@ class MemoryBudgetTest {
 
   @Test
   void whatHasEndedGetsNoMore() {
-    Reservation ended = client(1, true);
-    ended.close();
+    Reservation closed = client(1, true);
+    closed.close();
 
-    assertThatThrownBy(() -> ended.add(1)).isInstanceOf(BusyException.class);
-    assertThatThrownBy(() -> ended.ofApp(AppId.of(1))).isInstanceOf(BusyException.class);
-    assertThatThrownBy(() -> ended.ofMember(Members.wallet(1))).isInstanceOf(BusyException.class);
-    ended.handled(1);
+    assertThatThrownBy(() -> closed.add(1)).isInstanceOf(BusyException.class);
+    assertThatThrownBy(() -> closed.ofApp(AppId.of(1))).isInstanceOf(BusyException.class);
+    assertThatThrownBy(() -> closed.ofMember(Members.wallet(1))).isInstanceOf(BusyException.class);
+    closed.handled(1);
     assertThat(budget.taken()).isZero();
     assertThat(budget.owners()).isZero();
   }
@@ -248,7 +228,7 @@ class MemoryBudgetTest {
   @Test
   void refusedReservationTakesNothing() {
     Reservation request = client(1, false);
-    assertTooLarge(() -> request.add(300 * KB));
+    assertRefusedAs(TOO_LARGE, () -> request.add(300 * KB));
 
     assertThat(budget.taken()).isEqualTo(ITSELF);
   }
@@ -318,13 +298,18 @@ class MemoryBudgetTest {
   }
 
   private Reservation app(int number, int client) {
-    Reservation request = client(client, false);
+    return ofApp(client(client, false), number);
+  }
+
+  private static Reservation ofApp(Reservation request, int number) {
     request.ofApp(AppId.of(number));
     return request;
   }
 
-  /** A request at a shared address, which is closed and noted in {@code ended} when it is ended. */
-  private Reservation everybody(int number, List<Integer> ended) {
+  /**
+   * A request at a shared address, which is closed and noted in {@link #ended} when it is ended.
+   */
+  private Reservation everybody(int number) {
     Reservation request = budget.begin(false);
     request.ofSharedAddress(
         EVERYBODY,
@@ -336,7 +321,10 @@ class MemoryBudgetTest {
   }
 
   private Reservation member(int number, int client) {
-    Reservation request = client(client, true);
+    return ofMember(client(client, true), number);
+  }
+
+  private static Reservation ofMember(Reservation request, int number) {
     request.ofMember(Members.wallet(number));
     return request;
   }
@@ -349,11 +337,5 @@ class MemoryBudgetTest {
     Reservation request = budget.begin(ofMembers);
     request.ofClient(AddressBlock.parse("192.0.2." + number + "/32"));
     return request;
-  }
-
-  private static void assertTooLarge(Runnable what) {
-    assertThatThrownBy(what::run)
-        .isInstanceOfSatisfying(
-            KmsException.class, e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.TOO_LARGE));
   }
 }

@@ -3,6 +3,7 @@ package io.novakms.http.exchange;
 import java.io.Closeable;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +32,9 @@ abstract class ServersRequest extends Request {
 
     /** Whether the request, which is asynchronous, has left its dispatch. */
     boolean hasReturned;
+
+    /** Opens when the connection has ended, for who reads from it. */
+    final CountDownLatch cut = new CountDownLatch(1);
 
     OfPayara(long length) {
       super(length);
@@ -77,16 +81,13 @@ abstract class ServersRequest extends Request {
 
       public void terminateSilently() {
         connectionEnded.set(true);
-        ended();
+        cut.countDown();
       }
 
       public void setMaxAsyncWriteQueueSize(int bytes) {
         mostQueued = bytes;
       }
     }
-
-    /** The connection has ended: who reads from it learns it. */
-    void ended() {}
   }
 
   /** As WildFly's, which leads to a connection of Undertow. */
