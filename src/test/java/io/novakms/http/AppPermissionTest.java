@@ -1,9 +1,9 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
-import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,8 +35,7 @@ class AppPermissionTest extends ServedApp {
 
   @Test
   void whoIsNotRegisteredIsForbidden() {
-    TestApp stranger = new TestApp(new TestCaller(CallerKind.APP, node), http);
-    Exchange refused = stranger.get(DATA);
+    Exchange refused = stranger().get(DATA);
 
     assertRefused(refused, 403, "forbidden");
     assertThat(refused.answer().headers())
@@ -46,7 +45,7 @@ class AppPermissionTest extends ServedApp {
   @Test
   void revocationIsEffectiveWithinOneTtl() {
     storeThere();
-    assertThat(app.get(DATA).answer().status()).isEqualTo(200);
+    assertOk(app.get(DATA));
     node.registry.remove(app.wallet());
     later(TTL);
 
@@ -59,7 +58,7 @@ class AppPermissionTest extends ServedApp {
 
   @Test
   void instanceThatWasGivenToAnotherAppLosesTheFirst() {
-    app.call("PUT", DATA, value("k", "of the first"));
+    write("k", "of the first");
     node.registry.put(app.wallet(), () -> app.caller().instanceOf(AppId.of(50)));
     later(TTL);
 
@@ -72,7 +71,7 @@ class AppPermissionTest extends ServedApp {
   @Test
   void newEnvelopeKeyCountsOnceThePermissionWasReadAnew() {
     TestCaller renewed = new TestCaller(CallerKind.APP, node);
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
     node.registry.put(
         app.wallet(), () -> new AppCaller(APP, BigInteger.ONE, renewed.publicKey(), app.wallet()));
     later(TTL);
@@ -81,21 +80,17 @@ class AppPermissionTest extends ServedApp {
 
     assertRefused(old, 403, "forbidden");
     // The answer is for the new key, so the old one does not open it.
-    assertThat(read.answer().status()).isEqualTo(200);
+    assertOk(read);
     assertThat(renewed.open(read.answer().body()).path("count").intValue()).isEqualTo(1);
   }
 
   @Test
   void permissionAtHandIsServedWhateverTheChainDoes() {
     app.get(DATA);
-    node.registry.put(
-        app.wallet(),
-        () -> {
-          throw new ChainException("the chain at 10.1.2.3 is away", null);
-        });
+    registryThrows(new ChainException("the chain at 10.1.2.3 is away", null));
     later(TTL.multipliedBy(3).dividedBy(4));
 
-    assertThat(app.get(DATA).answer().status()).isEqualTo(200);
+    assertOk(app.get(DATA));
     assertThat(node.readings).hasValue(2);
     later(TTL.dividedBy(4));
     Answer refused = app.get(DATA).answer();
@@ -117,8 +112,7 @@ class AppPermissionTest extends ServedApp {
       known.read(DATA);
       slow.registry.replaceAll((wallet, record) -> () -> hang(answers, record));
 
-      Answer refused = unknown.get(DATA).answer();
-      assertRefused(refused, 503, "service_unavailable");
+      assertRefused(unknown.get(DATA), 503, "service_unavailable");
       time.advance(TTL.multipliedBy(3).dividedBy(4));
       slow.heart.open();
       await().until(() -> slow.heart.gate().state() instanceof GateState.Serving);
@@ -138,15 +132,19 @@ class AppPermissionTest extends ServedApp {
 
   @Test
   void faultOfTheRegistryTellsNothing() {
-    node.registry.put(
-        app.wallet(),
-        () -> {
-          throw new IllegalStateException("what nobody may read");
-        });
+    registryThrows(new IllegalStateException("what nobody may read"));
     Answer fault = app.get(DATA).answer();
 
     assertRefused(fault, 500, "internal_error");
     assertThat(fault.body()).doesNotContain("nobody");
+  }
+
+  private void registryThrows(RuntimeException fault) {
+    node.registry.put(
+        app.wallet(),
+        () -> {
+          throw fault;
+        });
   }
 
   private static AppCaller hang(CountDownLatch answers, Supplier<AppCaller> record) {

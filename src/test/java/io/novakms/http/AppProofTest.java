@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
@@ -14,7 +15,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
@@ -48,11 +48,7 @@ class AppProofTest extends ServedApp {
             "with a nonce that was never handed out",
             p -> with(p, "x-app-nonce", "AAAAAAAAAAAAAAAAAAAAAA==")),
         proof("under the headers of peers", AppProofTest::asPeer),
-        proof(
-            "by its word alone",
-            p ->
-                Map.of(
-                    "x-tee-wallet", p.get("x-app-wallet"), "x-app-wallet", p.get("x-app-wallet"))));
+        proof("by its word alone", AppProofTest::walletAlone));
   }
 
   @ParameterizedTest(name = "{0}")
@@ -70,8 +66,7 @@ class AppProofTest extends ServedApp {
 
   @Test
   void walletNeedNotBeSaid() {
-    assertThat(app.send("GET", DATA, without(app.proof(), "x-app-wallet"), "").answer().status())
-        .isEqualTo(200);
+    assertOk(app.send("GET", DATA, without(app.proof(), "x-app-wallet"), ""));
   }
 
   @ParameterizedTest
@@ -83,14 +78,13 @@ class AppProofTest extends ServedApp {
   @ParameterizedTest
   @ValueSource(longs = {-120, 120})
   void timesWithinTheTimeoutAreTaken(long seconds) {
-    assertThat(appWithClockAhead(seconds).get(DATA).answer().status()).isEqualTo(200);
+    assertOk(appWithClockAhead(seconds).get(DATA));
   }
 
   @Test
   void nonceCountsOnceEvenUnderAnotherSignature() {
     String nonce = app.freshNonce();
-    assertThat(app.send("GET", DATA, app.caller().proof(nonce), "").answer().status())
-        .isEqualTo(200);
+    assertOk(app.send("GET", DATA, app.caller().proof(nonce), ""));
     time.advance(Duration.ofSeconds(1));
 
     assertRefused(app.send("GET", DATA, app.caller().proof(nonce), ""), 403, "unauthorized");
@@ -117,9 +111,7 @@ class AppProofTest extends ServedApp {
   void envelopeForAnotherNodeOpensNothingHere() {
     TestNode elsewhere = newNode(Map.of());
     TestApp there = appThatCalls(node.tee.wallet(), elsewhere.tee.publicKey(), time);
-    Exchange refused = there.send("POST", DERIVE, "{\"path\": \"p\"}");
-
-    assertRefused(refused, 400, "bad_request");
+    assertRefused(there.send("POST", DERIVE, "{\"path\": \"p\"}"), 400, "bad_request");
   }
 
   @ParameterizedTest
@@ -129,8 +121,7 @@ class AppProofTest extends ServedApp {
     Map<String, String> proof = app.proof();
     String body = route.body().isEmpty() ? "" : sealed(route.body());
 
-    assertThat(app.send(route.method(), route.target(), proof, body).answer().status())
-        .isEqualTo(200);
+    assertOk(app.send(route.method(), route.target(), proof, body));
     assertRefused(app.send(route.method(), route.target(), proof, body), 403, "unauthorized");
   }
 
@@ -139,8 +130,7 @@ class AppProofTest extends ServedApp {
   void envelopeIsOpenedOnceWhateverProofComesWithIt(AppRoute route) {
     storeThere();
     String body = sealed(route.body());
-    assertThat(app.send(route.method(), route.target(), app.proof(), body).answer().status())
-        .isEqualTo(200);
+    assertOk(app.send(route.method(), route.target(), app.proof(), body));
     storeThere();
     long position = node.store.feed().head();
     Exchange refused = app.send(route.method(), route.target(), app.proof(), body);
@@ -166,7 +156,7 @@ class AppProofTest extends ServedApp {
 
   @Test
   void bodiesSwappedBetweenRoutesDoNothingElse() {
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
     long position = node.store.feed().head();
 
     // A relay may send what was meant for one route to any other.
@@ -195,42 +185,32 @@ class AppProofTest extends ServedApp {
   @ParameterizedTest(name = "{0} as {3}")
   @MethodSource("answersThatLookLikeRequests")
   void answerSentBackAsARequestDoesNothing(String method, String target, String body, String as) {
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
     Exchange exchange = body.isEmpty() ? app.get(target) : app.send(method, target, body);
     ObjectNode answer = StrictJson.object(exchange.answer().body());
-    app.call("PUT", DATA, value("k", "3"));
+    write("k", "3");
     long position = node.store.feed().head();
 
     // Both directions of an envelope have the same key: only the sender's name would be another.
     answer.put("sender_tee_pubkey", app.caller().publicKey().hex());
-    Exchange refused = app.send(as, DATA, app.proof(), answer.toString());
-
-    assertRefused(refused, 403, "unauthorized");
+    assertRefused(app.send(as, DATA, app.proof(), answer.toString()), 403, "unauthorized");
     assertThat(node.store.feed().head()).isEqualTo(position);
   }
 
   @Test
   void developmentIdentityIsTakenOnlyWhereItIsAllowed() {
-    String[] word = {"x-tee-wallet: " + app.wallet()};
-    assertRefused(http.send("GET", DATA, word), 403, "unauthorized");
+    String former = "x-tee-wallet: " + app.wallet();
+    assertRefused(http.send("GET", DATA, former), 403, "unauthorized");
 
-    TestNode developers = newNode(Map.of("KMS_DEV_IDENTITY", "true"));
-    developers.heart.open();
-    TestCaller caller = new TestCaller(CallerKind.APP, developers);
-    developers.registry.put(caller.wallet(), () -> caller.instanceOf(APP));
-    RawHttp theirs = server.serve(developers);
-    Answer answer = theirs.send("GET", DATA, "x-tee-wallet: " + caller.wallet());
+    restart(Map.of("KMS_DEV_IDENTITY", "true"));
+    String claimed = "x-tee-wallet: " + app.wallet();
+    List<String> headers = List.of(claimed, "Content-Type: application/json");
+    Answer answer = http.send("GET", DATA, claimed);
+    Answer plain = http.send("POST", DERIVE, headers, "{\"path\": \"p\"}".getBytes());
 
-    assertThat(caller.open(answer.body()).path("app_id").intValue()).isEqualTo(49);
-    assertRefused(
-        theirs.send(
-            "POST",
-            DERIVE,
-            List.of("x-tee-wallet: " + caller.wallet(), "Content-Type: application/json"),
-            "{\"path\": \"p\"}".getBytes()),
-        400,
-        "bad_request");
-    assertRefused(theirs.send("GET", DATA, "x-tee-wallet: " + app.wallet()), 403, "forbidden");
+    assertThat(app.caller().open(answer.body()).path("app_id").intValue()).isEqualTo(49);
+    assertRefused(plain, 400, "bad_request");
+    assertRefused(http.send("GET", DATA, former), 403, "forbidden");
   }
 
   private TestApp appWithClockAhead(long seconds) {
@@ -247,6 +227,11 @@ class AppProofTest extends ServedApp {
 
   private static Arguments proof(String how, UnaryOperator<Map<String, String>> breaking) {
     return Arguments.of("a proof " + how, breaking);
+  }
+
+  private static Map<String, String> walletAlone(Map<String, String> proof) {
+    String wallet = proof.get("x-app-wallet");
+    return Map.of("x-tee-wallet", wallet, "x-app-wallet", wallet);
   }
 
   private static Map<String, String> asPeer(Map<String, String> proof) {

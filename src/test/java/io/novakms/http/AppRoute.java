@@ -5,8 +5,6 @@ import static io.novakms.testing.TestApp.DERIVE;
 import static io.novakms.testing.TestApp.PUBLIC_KEY;
 import static io.novakms.testing.TestApp.SIGN;
 
-import io.novakms.testing.RawHttp;
-import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
 import java.util.stream.Stream;
@@ -38,11 +36,6 @@ record AppRoute(String method, String target, String body) {
   /** Sends the request as {@code app} should. */
   Exchange send(TestApp app) {
     return body.isEmpty() ? app.get(target) : app.send(method, target, body);
-  }
-
-  /** Sends it without a proof. */
-  Answer sendBare(RawHttp http) {
-    return http.send(method, target);
   }
 
   @Override

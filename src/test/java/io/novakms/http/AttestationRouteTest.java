@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,13 +36,12 @@ class AttestationRouteTest extends ServedNode {
   void documentBindsTheImageToTheNonceAndTheNodesKeys() throws Exception {
     AttestationAuthority authority = nodeRuns(IMAGE);
 
+    HttpRequest.Builder post =
+        HttpRequest.newBuilder(http.base().resolve(PATH))
+            .POST(BodyPublishers.ofString(request(NONCE)));
+
     HttpResponse<byte[]> answer =
-        HttpClient.newHttpClient()
-            .send(
-                HttpRequest.newBuilder(http.base().resolve(PATH))
-                    .POST(BodyPublishers.ofString(request(NONCE)))
-                    .build(),
-                BodyHandlers.ofByteArray());
+        HttpClient.newHttpClient().send(post.build(), BodyHandlers.ofByteArray());
 
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.headers().firstValue("Content-Type")).contains("application/cbor");
@@ -72,7 +72,7 @@ class AttestationRouteTest extends ServedNode {
 
     assertRefused(ask(request(new byte[15])), 400, "bad_request");
     assertRefused(ask(request(new byte[65])), 400, "bad_request");
-    assertThat(ask(request(new byte[64])).status()).isEqualTo(200);
+    assertOk(ask(request(new byte[64])));
   }
 
   @Test
@@ -84,7 +84,7 @@ class AttestationRouteTest extends ServedNode {
   void clientIsLimited() {
     nodeRuns(IMAGE);
     for (int i = 0; i < 3; i++) {
-      assertThat(ask(request(NONCE)).status()).isEqualTo(200);
+      assertOk(ask(request(NONCE)));
     }
 
     assertRefused(ask(request(NONCE)), 429, "rate_limited");

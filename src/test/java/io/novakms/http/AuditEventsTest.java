@@ -8,19 +8,18 @@ import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.auth.CallerKind;
 import io.novakms.http.message.RequestId;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,8 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AuditEventsTest extends ServedApp {
   private static final String VALUE = "recognisable-secret-value";
 
-  private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
-  private final AuditLines log = new AuditLines();
+  private final TestCaller peer = joinPeer();
+  @AutoClose private final AuditLines log = new AuditLines();
 
   AuditEventsTest() {
     super(
@@ -39,22 +38,16 @@ class AuditEventsTest extends ServedApp {
             "MAX_APP_STORAGE_BYTES", "2000",
             "KMS_WRITE_TIMEOUT_MS", "100",
             "RATE_LIMIT_PER_MINUTE", "10"));
-    node.members(peer.member());
-  }
-
-  @AfterEach
-  void close() {
-    log.close();
   }
 
   @Test
   void everyRequestOfAnAppIsOneEvent() {
     app.call("POST", DERIVE, object().put("path", "wallet/0").put("context", "c0ntext"));
-    app.call("PUT", DATA, value("greeting", VALUE));
+    write("greeting", VALUE);
     app.read(DATA + "/greeting");
     app.read(DATA + "?key=greeting");
     app.read(DATA);
-    app.call("DELETE", DATA, object().put("key", "greeting"));
+    delete("greeting");
 
     assertThat(log.events())
         .extracting(e -> words(e, "event", "outcome", "by", "app_id", "wallet", "address"))
@@ -101,7 +94,7 @@ class AuditEventsTest extends ServedApp {
     app.get(DATA + "/absent");
     assertLast("data.read", "refused", "undecided", "absent");
     node.store.put(APP, "other", new byte[1000], 0);
-    app.send("PUT", DATA, value("large", "x".repeat(1500)));
+    put(value("large", "x".repeat(1500)));
     assertLast("data.write", "refused", "storage_full", "large");
     app.send("POST", DERIVE, object().put("path", "data_key"));
     assertLast("derive", "refused", "reserved_path", "");
@@ -116,7 +109,7 @@ class AuditEventsTest extends ServedApp {
     assertLast("data.list", "refused", "unauthorized", "");
     assertThat(words(log.last(), "by", "wallet", "address")).isEqualTo("app 127.0.0.1");
 
-    TestApp stranger = new TestApp(new TestCaller(CallerKind.APP, node), http);
+    TestApp stranger = stranger();
     stranger.get(DATA);
     assertLast("data.list", "refused", "forbidden", "");
     assertThat(words(log.last(), "wallet", "app_id")).isEqualTo(stranger.wallet().address());
@@ -138,7 +131,7 @@ class AuditEventsTest extends ServedApp {
   }
 
   @Test
-  void bodyOfAnotherTypeIsRefusedInTheTrail() {
+  void bodyOfAnotherTypeIsRefusedAndAnEvent() {
     http.send("POST", DERIVE, List.of("Content-Type: text/plain"), new byte[] {'x'});
 
     assertLast("derive", "refused", "unsupported_media_type", "");
@@ -166,8 +159,7 @@ class AuditEventsTest extends ServedApp {
   @Test
   void writeAndDeletionWhoseAnswersCantBeSealedAreNoRefusals() {
     node.tee.failsToEncrypt = true;
-    Answer written = app.send("PUT", DATA, value("k", VALUE)).answer();
-    assertRefused(written, 503, "service_unavailable");
+    assertRefused(put(value("k", VALUE)), 503, "service_unavailable");
     assertThat(node.store.get(APP, "k")).isPresent();
     assertLast("data.write", "failed", "answer_not_sent", "k");
 
@@ -191,10 +183,9 @@ class AuditEventsTest extends ServedApp {
   @Test
   void changesOfAPeerThatWereTakenAreAnEventWhereTheAnswerCantBeSealed() {
     node.tee.failsToEncrypt = true;
-    sync(peer, object().put("type", "echo").put("text", ""));
+    sync(peer, echo(""));
 
-    assertThat(words(log.last(), "event", "outcome", "detail"))
-        .isEqualTo("sync failed answer_not_sent");
+    assertLast("sync", "failed", "answer_not_sent", "");
   }
 
   @Test
@@ -206,7 +197,7 @@ class AuditEventsTest extends ServedApp {
     assertThat(words(log.last(), "event", "outcome")).isEqualTo("sync refused");
     sync(peer, object().put("type", "delta"));
     assertThat(words(log.last(), "event", "outcome")).isEqualTo("sync.delta refused");
-    sync(peer, object().put("type", "echo").put("text", ""));
+    sync(peer, echo(""));
     assertThat(words(log.last(), "event", "outcome")).isEqualTo("sync ok");
     assertThat(log.events()).hasSize(4);
   }
@@ -218,8 +209,7 @@ class AuditEventsTest extends ServedApp {
 
     node.tee.failsToEncrypt = true;
     sync(peer, object().put("type", "lookup"));
-    assertThat(words(log.last(), "event", "outcome", "detail"))
-        .isEqualTo("sync.lookup failed answer_not_sent");
+    assertLast("sync.lookup", "failed", "answer_not_sent", "");
   }
 
   @Test
@@ -233,18 +223,16 @@ class AuditEventsTest extends ServedApp {
   void nothingSecretIsInTheTrail() {
     JsonNode derived =
         app.call("POST", DERIVE, object().put("path", "p").put("context", "c0ntext"));
-    app.call("PUT", DATA, value("k", VALUE));
+    write("k", VALUE);
     app.read(DATA + "/k");
     app.send("PUT", DATA, object().put("key", "k").put("value", VALUE));
-    app.call("DELETE", DATA, object().put("key", "k"));
+    delete("k");
 
-    byte[] stored = VALUE.getBytes(StandardCharsets.UTF_8);
-    List<String> secrets = new ArrayList<>(List.of(VALUE, "c0ntext"));
-    secrets.add(Base64.getEncoder().encodeToString(stored));
-    secrets.add(derived.path("key").textValue());
-    assertThat(log.lines()).hasSize(5);
+    String base64 = Base64.getEncoder().encodeToString(VALUE.getBytes(StandardCharsets.UTF_8));
+    String key = derived.path("key").textValue();
     assertThat(log.lines())
-        .allSatisfy(line -> assertThat(line).doesNotContain(secrets.toArray(String[]::new)));
+        .hasSize(5)
+        .allSatisfy(line -> assertThat(line).doesNotContain(VALUE, "c0ntext", base64, key));
   }
 
   private String did(String action) {
@@ -257,11 +245,9 @@ class AuditEventsTest extends ServedApp {
   }
 
   private static String words(JsonNode event, String... names) {
-    return String.join(
-        " ",
-        Arrays.stream(names)
-            .map(name -> event.path(name).asText())
-            .filter(word -> !word.isEmpty())
-            .toList());
+    return Arrays.stream(names)
+        .map(name -> event.path(name).asText())
+        .filter(word -> !word.isEmpty())
+        .collect(Collectors.joining(" "));
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
@@ -26,7 +27,7 @@ class BoundRequestTest extends ServedApp {
   @ParameterizedTest
   @MethodSource("io.novakms.http.AppRoute#all")
   void answerSaysWhatItAnswers(AppRoute route) {
-    app.call("PUT", DATA, value("there", "1"));
+    write("there", "1");
     Exchange exchange = route.send(app);
 
     JsonNode bound = app.caller().open(exchange.answer().body()).path("bound");
@@ -79,14 +80,12 @@ class BoundRequestTest extends ServedApp {
     Map<String, String> proof = app.proof();
     String signature = proof.get("x-app-signature");
     ((ObjectNode) body.path("bound")).put("request", Binding.of("", "", signature).request());
-    Exchange exchange = app.send("PUT", DATA, proof, app.caller().seal(body).toString());
-
-    assertThat(exchange.answer().status()).as(exchange.toString()).isEqualTo(200);
+    assertOk(app.send("PUT", DATA, proof, app.caller().seal(body).toString()));
   }
 
   @Test
   void bodyForAnotherRouteIsRefused() {
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
     long position = node.store.feed().head();
     ObjectNode deletion = object().put("key", "k");
 
@@ -132,7 +131,7 @@ class BoundRequestTest extends ServedApp {
     ObjectNode body = bound(value("k", "1"), "PUT", DATA);
     ((ObjectNode) body.path("bound")).put("at_ms", time.millis() + off);
 
-    assertThat(app.send("PUT", DATA, body).answer().status()).isEqualTo(200);
+    assertOk(app.send("PUT", DATA, body));
   }
 
   @ParameterizedTest

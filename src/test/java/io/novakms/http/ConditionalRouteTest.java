@@ -10,8 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
-import io.novakms.testing.RawHttp.Answer;
+import io.novakms.testing.TestApp.Exchange;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,9 +23,9 @@ class ConditionalRouteTest extends ServedApp {
   void valueIsCreatedOnce() {
     JsonNode created = app.call("PUT", DATA, value("k", "1").put("if_absent", true));
 
-    assertConflict(app.send("PUT", DATA, value("k", "2").put("if_absent", true)).answer(), created);
-    assertConflict(app.send("PUT", DATA, value("k", "1").put("if_absent", true)).answer(), created);
-    assertThat(text(app.read(DATA + "/k"))).isEqualTo("1");
+    assertConflict(put(value("k", "2").put("if_absent", true)), created);
+    assertConflict(put(value("k", "1").put("if_absent", true)), created);
+    assertThat(read("k")).isEqualTo("1");
   }
 
   @Test
@@ -32,43 +33,38 @@ class ConditionalRouteTest extends ServedApp {
     app.call("PUT", DATA, value("k", "1").put("if_absent", true).put("ttl_ms", 1));
     time.advance(Duration.ofMillis(2));
     app.call("PUT", DATA, value("k", "2").put("if_absent", true));
-    app.call("DELETE", DATA, object().put("key", "k"));
+    delete("k");
 
     app.call("PUT", DATA, value("k", "3").put("if_absent", true));
 
-    assertThat(text(app.read(DATA + "/k"))).isEqualTo("3");
+    assertThat(read("k")).isEqualTo("3");
   }
 
   @Test
   void valueIsReplacedWhereItIsTheOneThatTheRequestStartsFrom() {
-    String first = version(app.call("PUT", DATA, value("k", "1")));
+    String first = version(write("k", "1"));
     JsonNode second = app.call("PUT", DATA, value("k", "2").put("if_version", first));
 
     assertThat(app.read(DATA + "/k").path("version")).isEqualTo(second.path("version"));
-    assertConflict(
-        app.send("PUT", DATA, value("k", "3").put("if_version", first)).answer(), second);
-    assertThat(text(app.read(DATA + "/k"))).isEqualTo("2");
+    assertConflict(put(value("k", "3").put("if_version", first)), second);
+    assertThat(read("k")).isEqualTo("2");
   }
 
   @Test
   void conflictWithNothingHasNoVersion() {
-    Answer refused = app.send("PUT", DATA, value("k", "1").put("if_version", "x")).answer();
-
-    assertConflict(refused, object());
+    assertConflict(put(value("k", "1").put("if_version", "x")), object());
     assertRefused(app.get(DATA + "/k"), 404, "not_found");
     assertConflict(
-        app.send("DELETE", DATA, object().put("key", "k").put("if_version", "x")).answer(),
-        object());
+        app.send("DELETE", DATA, object().put("key", "k").put("if_version", "x")), object());
   }
 
   @Test
   void valueIsDeletedWhereItIsTheOneThatTheRequestStartsFrom() {
-    String first = version(app.call("PUT", DATA, value("k", "1")));
-    JsonNode second = app.call("PUT", DATA, value("k", "2"));
+    String first = version(write("k", "1"));
+    JsonNode second = write("k", "2");
     ObjectNode deletion = object().put("key", "k");
 
-    assertConflict(
-        app.send("DELETE", DATA, deletion.deepCopy().put("if_version", first)).answer(), second);
+    assertConflict(app.send("DELETE", DATA, deletion.deepCopy().put("if_version", first)), second);
     app.call("DELETE", DATA, deletion.put("if_version", version(second)));
 
     assertRefused(app.get(DATA + "/k"), 404, "not_found");
@@ -82,7 +78,7 @@ class ConditionalRouteTest extends ServedApp {
 
   @Test
   void consistentReadGivesTheValueAndItsVersion() {
-    JsonNode written = app.call("PUT", DATA, value("a/b", "1"));
+    JsonNode written = write("a/b", "1");
 
     for (String target : new String[] {"/a/b?consistent=true", "?consistent=true&key=a%2Fb"}) {
       JsonNode read = app.read(DATA + target);
@@ -90,7 +86,7 @@ class ConditionalRouteTest extends ServedApp {
       assertThat(version(read)).isEqualTo(version(written));
     }
     assertRefused(app.get(DATA + "/none?consistent=true"), 404, "not_found");
-    assertThat(text(app.read(DATA + "/a/b?consistent=false"))).isEqualTo("1");
+    assertThat(read("a/b?consistent=false")).isEqualTo("1");
   }
 
   @ParameterizedTest
@@ -102,9 +98,7 @@ class ConditionalRouteTest extends ServedApp {
     "/k?consistent=true&consistent=true"
   })
   void consistencyThatIsNeitherTrueNorFalseIsRefusedByName(String target) {
-    Answer refused = app.get(DATA + target).answer();
-
-    assertRefused(refused, 400, "bad_request", "consistent");
+    assertRefused(app.get(DATA + target), 400, "bad_request", "consistent");
   }
 
   @ParameterizedTest
@@ -127,17 +121,16 @@ class ConditionalRouteTest extends ServedApp {
       },
       quoteCharacter = '`')
   void fieldThatIsNotAsItHasToBeIsRefusedByNameAndChangesNothing(String field, String json) {
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
+    String named = "'" + field + "'";
     String condition = ",\"" + field + "\":" + json.replace('\'', '"') + "}";
 
-    for (Answer refused :
-        new Answer[] {
-          app.send("PUT", DATA, "{\"key\":\"k\",\"value\":\"\"" + condition).answer(),
-          app.send("DELETE", DATA, "{\"key\":\"k\"" + condition).answer()
-        }) {
-      assertRefused(refused, 400, "bad_request", "'" + field + "'");
-    }
-    assertThat(text(app.read(DATA + "/k"))).isEqualTo("1");
+    String write = "{\"key\":\"k\",\"value\":\"\"" + condition;
+    String deletion = "{\"key\":\"k\"" + condition;
+
+    assertRefused(app.send("PUT", DATA, write), 400, "bad_request", named);
+    assertRefused(app.send("DELETE", DATA, deletion), 400, "bad_request", named);
+    assertThat(read("k")).isEqualTo("1");
   }
 
   @Test
@@ -145,27 +138,21 @@ class ConditionalRouteTest extends ServedApp {
     String longest = "\ud83d\udd11".repeat(64);
     app.call("PUT", DATA, value("k", "1").put("id", longest));
 
-    assertRefused(
-        app.send("PUT", DATA, value("k", "1").put("if_version", longest)), 409, "conflict");
+    assertRefused(put(value("k", "1").put("if_version", longest)), 409, "conflict");
   }
 
   @Test
   void bothConditionsAtOnceAreRefused() {
-    Answer refused =
-        app.send("PUT", DATA, value("k", "1").put("if_absent", true).put("if_version", "x"))
-            .answer();
+    Exchange refused = put(value("k", "1").put("if_absent", true).put("if_version", "x"));
 
     assertRefused(refused, 400, "bad_request", "'if_absent'", "'if_version'");
   }
 
-  /**
-   * Checks the conflict with the value that {@code there} is the answer of, in plain and sealed.
-   */
-  private void assertConflict(Answer refused, JsonNode there) {
+  /** Checks the conflict, plain and sealed, with the value that {@code there} is the answer of. */
+  private void assertConflict(Exchange refused, JsonNode there) {
     assertRefused(refused, 409, "conflict");
-    JsonNode body = StrictJson.object(refused.body());
-    for (JsonNode reported :
-        new JsonNode[] {body, app.caller().open(body.path("sealed").toString())}) {
+    JsonNode body = StrictJson.object(refused.answer().body());
+    for (JsonNode reported : List.of(body, app.caller().open(body.path("sealed").toString()))) {
       assertThat(reported.path("code").textValue()).isEqualTo("conflict");
       assertThat(reported.get("version")).isEqualTo(there.get("version"));
       assertThat(reported.get("updated_at_ms")).isEqualTo(there.get("updated_at_ms"));

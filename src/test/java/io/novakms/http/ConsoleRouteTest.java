@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.http.console.ConsoleCluster;
 import io.novakms.http.console.ConsoleFiles;
+import io.novakms.model.Wallet;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
@@ -17,7 +19,6 @@ import io.novakms.testing.TestCaller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +61,7 @@ class ConsoleRouteTest extends ServedNode {
   void fileComesAsItIsUnderStrictHeaders(String name) throws IOException {
     Answer answer = http.send("GET", "/console/" + name);
 
-    assertThat(answer.status()).isEqualTo(200);
+    assertOk(answer);
     assertThat(answer.body()).isEqualTo(Files.readString(FOLDER.resolve(name)));
     assertThat(answer.header("Content-Type").replace(" ", ""))
         .isEqualToIgnoringCase(ConsoleFiles.TYPES.get(name));
@@ -101,7 +101,7 @@ class ConsoleRouteTest extends ServedNode {
     assertThat(same.header("ETag")).isEqualTo(tag);
     assertThat(same.header("Cache-Control")).isEqualTo("no-cache");
     Answer other = http.send("GET", "/console/", "If-None-Match: \"another\"");
-    assertThat(other.status()).isEqualTo(200);
+    assertOk(other);
     assertThat(other.body()).startsWith("<!doctype html>");
   }
 
@@ -109,7 +109,7 @@ class ConsoleRouteTest extends ServedNode {
   void headOfThePageIsThatOfTheGet() {
     Answer head = http.send("HEAD", "/console/");
 
-    assertThat(head.status()).isEqualTo(200);
+    assertOk(head);
     assertThat(head.body()).isEmpty();
     assertThat(head.header("ETag")).isEqualTo(http.send("GET", "/console/").header("ETag"));
   }
@@ -143,12 +143,10 @@ class ConsoleRouteTest extends ServedNode {
 
   @Test
   void consoleOnlyReads() {
-    assertThat(Stream.of("POST", "PUT", "DELETE", "PATCH"))
-        .allSatisfy(
-            method -> {
-              assertThat(http.send(method, "/console/").status()).isEqualTo(405);
-              assertThat(http.send(method, "/console/state").status()).isEqualTo(405);
-            });
+    for (String method : List.of("POST", "PUT", "DELETE", "PATCH")) {
+      assertThat(http.send(method, "/console/").status()).isEqualTo(405);
+      assertThat(http.send(method, "/console/state").status()).isEqualTo(405);
+    }
   }
 
   @ParameterizedTest
@@ -255,27 +253,24 @@ class ConsoleRouteTest extends ServedNode {
   void stateTellsWhatEachMemberSaysAndWhomItSees() {
     Member silent = Members.member(Members.wallet(3), peer.publicKey(), "http://b.example");
     node.members(peer.member(), silent);
+    PeerDetails details =
+        new PeerDetails(
+            Optional.of("awaiting_snapshot"),
+            Optional.of("1.2.3"),
+            OptionalLong.of(7),
+            Optional.of(Set.of(node.tee.wallet(), silent.instance().wallet())),
+            Optional.of(true),
+            OptionalLong.empty(),
+            false,
+            Optional.empty());
+    Optional<Wallet> wallet = Optional.of(peer.wallet());
+    PeerStatus closed =
+        new PeerStatus(
+            wallet, false, false, SecretState.SYNCED, true, Optional.empty(), List.of(), details);
     node.world.statuses =
         asked ->
             asked.wallet().equals(peer.wallet())
-                ? CompletableFuture.completedFuture(
-                    new PeerStatus(
-                        Optional.of(peer.wallet()),
-                        false,
-                        false,
-                        SecretState.SYNCED,
-                        true,
-                        Optional.empty(),
-                        List.of(),
-                        new PeerDetails(
-                            Optional.of("awaiting_snapshot"),
-                            Optional.of("1.2.3"),
-                            OptionalLong.of(7),
-                            Optional.of(Set.of(node.tee.wallet(), silent.instance().wallet())),
-                            Optional.of(true),
-                            OptionalLong.empty(),
-                            false,
-                            Optional.empty())))
+                ? CompletableFuture.completedFuture(closed)
                 : new CompletableFuture<>();
     node.health.refresh(node.peers.current());
     node.push.push(node.secret, node.peers.current());
@@ -302,14 +297,7 @@ class ConsoleRouteTest extends ServedNode {
 
   @Test
   void stateOfAHugeClusterIsBoundedAndSaysSo() {
-    List<Member> many = new ArrayList<>();
-    IntStream.rangeClosed(1, 1000)
-        .forEach(
-            i ->
-                many.add(
-                    Members.member(
-                        Members.wallet(i), peer.publicKey(), "http://n" + i + ".example")));
-    node.members(many.toArray(Member[]::new));
+    joinSilentMembers(1000);
     JsonNode cluster = state().path("cluster");
 
     assertThat(cluster.path("total").intValue()).isEqualTo(1001);

@@ -2,13 +2,11 @@ package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
-import static io.novakms.testing.TestApp.object;
 import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.auth.CallerKind;
 import io.novakms.model.Hex;
 import io.novakms.quorum.Members;
 import io.novakms.testing.RawHttp.Answer;
@@ -34,37 +32,37 @@ class CreateOnlyKeysTest extends ServedApp {
 
   @Test
   void firstValueStaysAndTheSameAgainIsAnsweredAsWritten() {
-    JsonNode first = app.call("PUT", DATA, value(KEY, "1"));
+    JsonNode first = write(KEY, "1");
 
-    assertThat(app.call("PUT", DATA, value(KEY, "1"))).isEqualTo(first);
-    assertRefused(app.send("PUT", DATA, value(KEY, "2")), 409, "conflict");
-    assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("1");
+    assertThat(write(KEY, "1")).isEqualTo(first);
+    assertRefused(put(value(KEY, "2")), 409, "conflict");
+    assertThat(read(KEY)).isEqualTo("1");
   }
 
   @Test
   void deletionMakesRoom() {
-    app.call("PUT", DATA, value(KEY, "1"));
-    app.call("DELETE", DATA, object().put("key", KEY));
+    write(KEY, "1");
+    delete(KEY);
 
-    app.call("PUT", DATA, value(KEY, "2"));
+    write(KEY, "2");
 
-    assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("2");
+    assertThat(read(KEY)).isEqualTo("2");
   }
 
   @Test
   void requestThatSaysWhatItStartsFromReplacesTheValue() {
-    JsonNode first = app.call("PUT", DATA, value(KEY, "1"));
+    JsonNode first = write(KEY, "1");
 
     app.call("PUT", DATA, value(KEY, "2").set("if_version", first.path("version")));
 
-    assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("2");
+    assertThat(read(KEY)).isEqualTo("2");
   }
 
   @Test
   void otherKeysAreWrittenAgainAndAgain() {
     for (String key : new String[] {"wallet/eth/app", "wallet/eth/other/private_key", "k"}) {
-      app.call("PUT", DATA, value(key, "1"));
-      app.call("PUT", DATA, value(key, "2"));
+      write(key, "1");
+      write(key, "2");
       assertThat(text(app.read(DATA + "?key=" + key))).isEqualTo("2");
     }
   }
@@ -72,14 +70,14 @@ class CreateOnlyKeysTest extends ServedApp {
   @Test
   void settingNamesOtherKeysOrNone() {
     restart(Map.of("KMS_CREATE_ONLY_KEYS", "once/"));
-    app.call("PUT", DATA, value("once/k", "1"));
-    assertRefused(app.send("PUT", DATA, value("once/k", "2")), 409, "conflict");
+    write("once/k", "1");
+    assertRefused(put(value("once/k", "2")), 409, "conflict");
 
     restart(Map.of("KMS_CREATE_ONLY_KEYS", "none"));
     app.call("PUT", DATA, value(KEY, Hex.decode(KNOWN_KEY)));
     assertRefused(app.get(DATA + "/" + ADDRESS), 404, "not_found");
-    app.call("PUT", DATA, value(KEY, "2"));
-    assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("2");
+    write(KEY, "2");
+    assertThat(read(KEY)).isEqualTo("2");
   }
 
   @Test
@@ -97,18 +95,14 @@ class CreateOnlyKeysTest extends ServedApp {
   private void assertAddressFollows(byte[] key) {
     restart(Map.of());
     app.call("PUT", DATA, value(KEY, key));
-    assertThat(text(app.read(DATA + "/" + ADDRESS))).isEqualTo(KNOWN_ADDRESS);
-    assertThat(text(app.read(DATA + "/" + ADDRESS + "?consistent=true"))).isEqualTo(KNOWN_ADDRESS);
+    assertThat(read(ADDRESS)).isEqualTo(KNOWN_ADDRESS);
+    assertThat(read(ADDRESS + "?consistent=true")).isEqualTo(KNOWN_ADDRESS);
 
-    Answer other = app.send("PUT", DATA, value(ADDRESS, OTHER_ADDRESS)).answer();
-    assertRefused(other, 409, "conflict");
-    assertRefused(
-        app.send("PUT", DATA, value(ADDRESS, OTHER_ADDRESS).put("if_absent", true)),
-        409,
-        "conflict");
+    assertRefused(put(value(ADDRESS, OTHER_ADDRESS)), 409, "conflict");
+    assertRefused(put(value(ADDRESS, OTHER_ADDRESS).put("if_absent", true)), 409, "conflict");
 
-    app.call("PUT", DATA, value(ADDRESS, KNOWN_ADDRESS));
-    assertThat(text(app.read(DATA + "/" + ADDRESS))).isEqualTo(KNOWN_ADDRESS);
+    write(ADDRESS, KNOWN_ADDRESS);
+    assertThat(read(ADDRESS)).isEqualTo(KNOWN_ADDRESS);
   }
 
   @ParameterizedTest
@@ -121,26 +115,25 @@ class CreateOnlyKeysTest extends ServedApp {
         "ac0974bec39a17e36ba4a6b4d238ff944bacb478cbed5efcae784d7bf4f2ff"
       })
   void noAddressFollowsFromWhatIsNoPrivateKey(String value) {
-    app.call("PUT", DATA, value(KEY, value));
+    write(KEY, value);
 
     assertRefused(app.get(DATA + "/" + ADDRESS), 404, "not_found");
-    app.call("PUT", DATA, value(ADDRESS, OTHER_ADDRESS));
-    assertThat(text(app.read(DATA + "/" + ADDRESS))).isEqualTo(OTHER_ADDRESS);
+    write(ADDRESS, OTHER_ADDRESS);
+    assertThat(read(ADDRESS)).isEqualTo(OTHER_ADDRESS);
   }
 
   @Test
   void plainWritesReplaceBesideAMemberThatKnowsNoConditions() {
     restart(Map.of("KMS_WRITE_CONCERN", "local", "KMS_WRITE_TIMEOUT_MS", "100"));
-    TestCaller peer = new TestCaller(CallerKind.PEER, node);
-    node.members(peer.member());
+    TestCaller peer = joinPeer();
     node.peersSay("{\"node\": {\"protocol\": [\"lookup\"]}}");
     node.catchUp.know(new Members(Set.of(peer.wallet()), Set.of()));
 
-    app.call("PUT", DATA, value(KEY, "1"));
-    app.call("PUT", DATA, value(KEY, "2"));
+    write(KEY, "1");
+    write(KEY, "2");
 
-    assertThat(text(app.read(DATA + "/" + KEY))).isEqualTo("2");
-    Answer conditional = app.send("PUT", DATA, value("k", "1").put("if_absent", true)).answer();
+    assertThat(read(KEY)).isEqualTo("2");
+    Answer conditional = put(value("k", "1").put("if_absent", true)).answer();
     assertRefused(conditional, 503, "undecided");
     assertThat(Integer.parseInt(conditional.header("Retry-After"))).isPositive();
   }

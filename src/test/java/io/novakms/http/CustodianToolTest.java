@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.Provider;
 import java.time.Clock;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
@@ -37,7 +37,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.OutputEncryptor;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.pkcs.PKCSException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,12 +56,15 @@ class CustodianToolTest extends ServedNode {
 
   private final ScriptedRegistry registry = new ScriptedRegistry();
   private String chainId = "0x7a69";
+
+  @AutoClose
   private final RpcDouble rpc =
       RpcDouble.answering(
           call ->
               call.path("method").asText().equals("eth_chainId")
                   ? RpcDouble.result(chainId)
                   : registry.apply(call));
+
   private final TestTerminal terminal = new TestTerminal(PASSWORD);
   private String url;
   private Path file;
@@ -112,7 +115,7 @@ class CustodianToolTest extends ServedNode {
 
   @BeforeEach
   void oneRegisteredNodeWithAFile() throws IOException {
-    Map<String, String> settings =
+    serve(
         Map.of(
             "KMS_CUSTODIANS",
             anna + "," + ben,
@@ -121,8 +124,7 @@ class CustodianToolTest extends ServedNode {
             "NOVA_APP_REGISTRY_ADDRESS",
             registry.apps.address().address(),
             "KMS_REGISTRY_ADDRESS",
-            registry.kms.address().address());
-    serve(settings);
+            registry.kms.address().address()));
     node.members();
     url = http.base().toString();
     node.custody.verified(node.secret);
@@ -130,11 +132,6 @@ class CustodianToolTest extends ServedNode {
     Files.write(file, node.custody.requireFile().bytes());
     registry.answer(registry.kms.masterSecretHash(), node.secret.hash().toString());
     register(node.tee.wallet(), node.tee.publicKey());
-  }
-
-  @AfterEach
-  void close() {
-    rpc.close();
   }
 
   @Test
@@ -150,9 +147,7 @@ class CustodianToolTest extends ServedNode {
   void keyFileThatIsThereStaysAsItIs() throws IOException {
     byte[] before = Files.readAllBytes(keyOf("anna"));
 
-    assertThat(run("new-key", "anna", path("anna.pem"))).isEqualTo(2);
-
-    assertThat(terminal.printed()).contains("is there already");
+    assertThat(run(2, "new-key", "anna", path("anna.pem"))).contains("is there already");
     assertThat(Files.readAllBytes(keyOf("anna"))).isEqualTo(before);
   }
 
@@ -160,24 +155,19 @@ class CustodianToolTest extends ServedNode {
   void shortPasswordIsRefused() {
     terminal.password = "short";
 
-    assertThat(run("new-key", "carla", path("carla.pem"))).isEqualTo(2);
-
-    assertThat(terminal.printed()).contains("12 characters at least");
+    assertThat(run(2, "new-key", "carla", path("carla.pem"))).contains("12 characters at least");
     assertThat(Path.of(path("carla.pem"))).doesNotExist();
   }
 
   @Test
   void badNameMakesNoKey() {
-    assertThat(run("new-key", "a b", path("bad.pem"))).isEqualTo(2);
-
-    assertThat(terminal.printed()).contains("a custodian's name is");
+    assertThat(run(2, "new-key", "a b", path("bad.pem"))).contains("a custodian's name is");
     assertThat(Path.of(path("bad.pem"))).doesNotExist();
   }
 
   @Test
   void lookShowsWhoAndWhichClusterAndWhetherTheSignerIsRegistered() {
-    assertThat(run("look", file.toString())).isZero();
-    assertThat(terminal.printed())
+    assertThat(run(0, "look", file.toString()))
         .contains(
             "chain      31337, KMS app 1",
             "threshold  2 of 2 shares",
@@ -185,43 +175,40 @@ class CustodianToolTest extends ServedNode {
             "signed by  " + node.tee.wallet())
         .doesNotContain("registry vouches");
 
-    assertThat(run("look", file.toString(), "--rpc", rpc.url().toString())).isZero();
-    assertThat(terminal.printed())
+    assertThat(run(0, "look", file.toString(), "--rpc", rpc.url().toString()))
         .contains("(as the chain has it)", "(a node that the registry vouches for)");
 
     registry.list();
-    assertThat(run("look", file.toString(), "--rpc", rpc.url().toString())).isZero();
-    assertThat(terminal.printed()).contains("(NOT a node that the registry vouches for now");
+    assertThat(run(0, "look", file.toString(), "--rpc", rpc.url().toString()))
+        .contains("(NOT a node that the registry vouches for now");
   }
 
   @Test
   void checkOpensTheOwnShare() {
-    assertThat(run("check", file.toString(), "--key", path("ben-as-made.pem"))).isZero();
-
-    assertThat(terminal.printed()).contains("share 2    of ben opens, and is right");
+    assertThat(run(0, "check", file.toString(), "--key", path("ben-as-made.pem")))
+        .contains("share 2    of ben opens, and is right");
   }
 
   @Test
   void wrongPasswordOpensNothing() {
     terminal.password = "wrong horse battery";
 
-    assertThat(run("check", file.toString(), "--key", path("ben.pem"))).isEqualTo(2);
-
-    assertThat(terminal.printed()).contains("the password is another");
+    assertThat(run(2, "check", file.toString(), "--key", path("ben.pem")))
+        .contains("the password is another");
   }
 
   @Test
   void optionsAndUrlsAreTakenAsTheyAreTyped() {
     String shouted = rpc.url().toString().replace("http", "HTTP");
-    assertThat(run("look", file.toString(), "--rpc=" + shouted)).isZero();
-    assertThat(run("check", file.toString(), "--key=" + path("anna.pem"))).isZero();
-    assertThat(run("check", file.toString(), "\u2013key", path("anna.pem"))).isZero();
+    run(0, "look", file.toString(), "--rpc=" + shouted);
+    run(0, "check", file.toString(), "--key=" + path("anna.pem"));
+    run(0, "check", file.toString(), "\u2013key", path("anna.pem"));
     node.custody.missing(node.secret.hash());
     url = url.replace("http", "HTTP") + "/";
-    assertThat(give("anna")).isZero();
+    give(0, "anna");
 
-    assertThat(run("look", file.toString(), "--rpc", "localhost:8545")).isEqualTo(2);
-    assertThat(terminal.printed()).contains("--rpc needs a URL, not localhost:8545: it does not");
+    assertThat(run(2, "look", file.toString(), "--rpc", "localhost:8545"))
+        .contains("--rpc needs a URL, not localhost:8545: it does not");
   }
 
   @Test
@@ -230,47 +217,39 @@ class CustodianToolTest extends ServedNode {
     bytes[bytes.length / 2] ^= 1;
     Files.write(file, bytes);
 
-    assertThat(run("look", file.toString())).isEqualTo(2);
-
-    assertThat(terminal.printed()).contains("the custody file: ");
+    assertThat(run(2, "look", file.toString())).contains("the custody file: ");
   }
 
   @Test
   void twoCustodiansRecoverANode() {
     node.custody.missing(node.secret.hash());
 
-    assertThat(give("anna")).isZero();
-    assertThat(terminal.printed())
+    assertThat(give(0, "anna"))
         .contains(
             "node       " + node.tee.wallet() + ", instance 5",
             "(as registered)",
             "giver      anna, share 1",
             "purpose    recover",
             "the share is right; 1 of 2 shares were given");
-    assertThat(give("ben")).isZero();
-    assertThat(terminal.printed()).contains("the node has the master secret again");
+    assertThat(give(0, "ben")).contains("the node has the master secret again");
   }
 
   @Test
   void twoCustodiansRehearse() {
-    assertThat(give("anna", "--rehearse")).isZero();
-    assertThat(give("ben", "--rehearse")).isZero();
+    give(0, "anna", "--rehearse");
 
-    assertThat(terminal.printed())
+    assertThat(give(0, "ben", "--rehearse"))
         .contains("purpose    rehearse", "the shares make the master secret; nothing was kept");
     assertThat(node.custody.rehearsedAt()).contains(time.instant());
   }
 
   @Test
   void refusalOfTheNodeIsReported() {
-    assertThat(give("anna")).isEqualTo(1);
-
-    assertThat(terminal.printed()).contains("refused    share_not_wanted: this node has");
+    assertThat(give(1, "anna")).contains("refused    share_not_wanted: this node has");
   }
 
   @Test
   void nodeThatTheRegistryDoesNotKnowGetsNothing() {
-    node.custody.missing(node.secret.hash());
     registry.list();
 
     assertNothingIsSent("the registry does not vouch for " + node.tee.wallet());
@@ -278,7 +257,6 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void nodeWhoseAttestationIsNotVerifiedGetsNothing() {
-    node.custody.missing(node.secret.hash());
     registry.instance(
         Structs.unverified(Structs.instance(5, node.tee.wallet(), node.tee.publicKey())));
 
@@ -287,7 +265,6 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void nodeWithAnotherKeyThanTheRegisteredOneGetsNothing() {
-    node.custody.missing(node.secret.hash());
     register(node.tee.wallet(), TeePublicKey.parse(Structs.TEE_PUBLIC_KEY));
 
     assertNothingIsSent("teePubkey is not the one that the registry has");
@@ -295,7 +272,6 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void nothingIsSentWhereTheChainIsAnotherOrHasAnotherHash() {
-    node.custody.missing(node.secret.hash());
     registry.answer(registry.kms.masterSecretHash(), "0x" + "12".repeat(32));
     assertNothingIsSent("the chain has another hash than this file");
 
@@ -305,7 +281,6 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void nothingIsSentUnlessTheCustodianAgrees() {
-    node.custody.missing(node.secret.hash());
     terminal.agrees = false;
 
     assertNothingIsSent("not agreed");
@@ -313,40 +288,34 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void attestShowsWhatANodeProves() {
-    assertThat(run("attest", "--node", url)).isEqualTo(1);
-    assertThat(terminal.printed()).contains("image      NOT PROVEN: the node is in no enclave");
+    assertThat(run(1, "attest", "--node", url))
+        .contains("image      NOT PROVEN: the node is in no enclave");
 
     AttestationAuthority root = nodeRuns(IMAGE.signedBy("release"));
-    assertThat(run("attest", "--node", url, "--root", root.root())).isZero();
-    assertThat(terminal.printed())
+    assertThat(run(0, "attest", "--node", url, "--root", root.root()))
         .contains(
             "node       " + node.tee.wallet(),
             "teePubkey  " + node.tee.publicKey().hex(),
             "image      " + IMAGE.measurement(),
             "signed, PCR 8 " + IMAGE.signedBy("release").pcr8());
 
-    assertThat(run("attest", "--node", url)).isEqualTo(2);
-    assertThat(terminal.printed()).contains("comes from no AWS Nitro enclave");
+    assertThat(run(2, "attest", "--node", url)).contains("comes from no AWS Nitro enclave");
   }
 
   @Test
   void shareGoesOnlyToTheImageThatWasNamed() {
-    node.custody.missing(node.secret.hash());
     String measurement = IMAGE.measurement().toString();
     String root = nodeRuns(EnclaveImage.named("other")).root();
     assertNothingIsSent(
         "does not prove that it runs the image", "--root", root, "--measurement", measurement);
 
     root = nodeRuns(IMAGE).root();
-    assertThat(give("anna", "--root", root, "--measurement", measurement)).isZero();
-    assertThat(terminal.printed())
+    assertThat(give(0, "anna", "--root", root, "--measurement", measurement))
         .contains("image      " + measurement, "1 of 2 shares were given");
   }
 
   @Test
   void nodeOutsideAnEnclaveGetsNoShareWhereAnImageWasNamed() {
-    node.custody.missing(node.secret.hash());
-
     assertNothingIsSent(
         "does not prove that it runs the image", "--measurement", IMAGE.measurement().toString());
   }
@@ -354,7 +323,6 @@ class CustodianToolTest extends ServedNode {
   /** Such a document is genuine: it is of an enclave that the node has no part in. */
   @Test
   void proofOfAnotherEnclaveIsNone() {
-    node.custody.missing(node.secret.hash());
     AttestationAuthority authority = AttestationAuthority.create();
     node.tee.attestation =
         new CapsuleAttestation(
@@ -365,16 +333,11 @@ class CustodianToolTest extends ServedNode {
 
   @Test
   void whatIsMissingOnTheCommandLineIsReported() {
-    assertThat(run()).isEqualTo(2);
-    assertThat(terminal.printed()).contains("usage:");
-    assertThat(run("give", file.toString())).isEqualTo(2);
-    assertThat(terminal.printed()).contains("--node is needed");
-    assertThat(run("look", "--explode")).isEqualTo(2);
-    assertThat(terminal.printed()).contains("there is no option --explode");
-    assertThat(run("check", file.toString(), "--key")).isEqualTo(2);
-    assertThat(terminal.printed()).contains("--key needs one value");
-    assertThat(run("look", directory.resolve("none").toString())).isEqualTo(2);
-    assertThat(terminal.printed()).contains("is not there");
+    assertThat(run(2)).contains("usage:");
+    assertThat(run(2, "give", file.toString())).contains("--node is needed");
+    assertThat(run(2, "look", "--explode")).contains("there is no option --explode");
+    assertThat(run(2, "check", file.toString(), "--key")).contains("--key needs one value");
+    assertThat(run(2, "look", directory.resolve("none").toString())).contains("is not there");
   }
 
   @Test
@@ -395,30 +358,26 @@ class CustodianToolTest extends ServedNode {
     assertThat(run.exit()).isZero();
   }
 
+  /** Checks that a node which lost its secret gets no share, and that the tool says {@code why}. */
   private void assertNothingIsSent(String why, String... more) {
-    assertThat(give("anna", more)).isEqualTo(2);
-    assertThat(terminal.printed()).contains(why);
+    node.custody.missing(node.secret.hash());
+    assertThat(give(2, "anna", more)).contains(why);
     assertThat(node.custody.shares(Purpose.RECOVER)).isZero();
   }
 
-  private int give(String name, String... more) {
-    String[] line = {
-      "give",
-      file.toString(),
-      "--key",
-      path(name + ".pem"),
-      "--node",
-      url,
-      "--rpc",
-      rpc.url().toString()
-    };
-    String[] whole = Arrays.copyOf(line, line.length + more.length);
-    System.arraycopy(more, 0, whole, line.length, more.length);
-    return run(whole);
+  private String give(int status, String name, String... more) {
+    List<String> line = new ArrayList<>(List.of("give", file.toString(), "--node", url));
+    line.addAll(List.of("--key", path(name + ".pem"), "--rpc", rpc.url().toString()));
+    line.addAll(List.of(more));
+    return run(status, line.toArray(String[]::new));
   }
 
-  private int run(String... line) {
-    return new CustodianTool(terminal, time).run(line);
+  /** Runs the tool, which has to end with {@code status}; returns what it printed. */
+  private String run(int status, String... line) {
+    int ended = new CustodianTool(terminal, time).run(line);
+    String printed = terminal.printed();
+    assertThat(ended).as(printed).isEqualTo(status);
+    return printed;
   }
 
   private void register(Wallet wallet, TeePublicKey key) {

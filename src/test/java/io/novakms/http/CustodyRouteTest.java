@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,42 +13,35 @@ import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.Lies;
 import io.novakms.secret.custody.Purpose;
-import io.novakms.secret.custody.ShareOffer;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCustodians;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** {@code GET /custody} and {@code POST /custody/shares}. */
 class CustodyRouteTest extends ServedNode {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
   private static final TestCustodians CUSTODIANS = new TestCustodians();
+  private static final P384KeyPair STRANGER = new P384(CRYPTO).generate();
 
-  private final AuditLines lines = new AuditLines();
+  @AutoClose private final AuditLines lines = new AuditLines();
 
   CustodyRouteTest() {
     super(CUSTODIANS.asSettings());
-  }
-
-  @AfterEach
-  void close() {
-    lines.close();
+    node.custody.verified(node.secret);
   }
 
   @Test
   void fileIsServedAsItWasMadeWhetherOrNotTheGateIsOpen() {
-    node.custody.verified(node.secret);
-
     Answer answer = http.send("GET", "/custody");
 
-    assertThat(answer.status()).isEqualTo(200);
+    assertOk(answer);
     CustodyFile read =
         new CustodyFileReader(CRYPTO).read(answer.body().getBytes(StandardCharsets.UTF_8));
     assertThat(read.signer()).isEqualTo(node.tee.wallet());
@@ -57,7 +51,6 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void whoHasTheFileIsNotSentItAgain() {
-    node.custody.verified(node.secret);
     String tag = http.send("GET", "/custody").header("ETag");
 
     Answer again = http.send("GET", "/custody", "If-None-Match: " + tag);
@@ -68,8 +61,6 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void conditionThatNamesAnotherFileIsNotMet() {
-    node.custody.verified(node.secret);
-
     Answer unmet = http.send("GET", "/custody", "If-Match: \"another\"");
 
     assertRefused(unmet, 412, "precondition_failed");
@@ -77,6 +68,7 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void nodeWithoutAFileSaysWhy() {
+    serveWith(Map.of());
     assertRefused(
         http.send("GET", "/custody"), 503, "service_unavailable", "not verified its master secret");
 
@@ -86,10 +78,8 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void sharesAreRehearsedAndTheAnswerIsSealedForTheGiver() {
-    CustodyFile file = fileOfAServingNode();
-
-    ObjectNode first = give(1, Purpose.REHEARSE, file);
-    ObjectNode second = give(2, Purpose.REHEARSE, file);
+    ObjectNode first = give(1, rehearsal(1));
+    ObjectNode second = give(2, rehearsal(2));
 
     assertThat(first.toString())
         .isEqualTo("{\"result\":\"counted\",\"custodian\":\"anna\",\"given\":1,\"needed\":2}");
@@ -99,10 +89,9 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void everyShareIsAuditedUnderTheNameOfItsCustodian() {
-    CustodyFile file = fileOfAServingNode();
-    give(1, Purpose.REHEARSE, file);
-    give(2, Purpose.REHEARSE, file);
-    post(sealedBy(3, offer(3, Purpose.RECOVER, file)));
+    give(1, rehearsal(1));
+    give(2, rehearsal(2));
+    post(sealedBy(3, offer(3, Purpose.RECOVER, node.custody.requireFile())));
 
     assertThat(lines.events())
         .extracting(
@@ -118,11 +107,10 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void sharesThatMakeAnotherSecretAreARefusalInTheAuditLog() {
-    node.custody.verified(node.secret);
     CustodyFile lie = Lies.fileOfAnotherSecret(CUSTODIANS, node.secret.hash());
-    give(1, Purpose.REHEARSE, lie);
+    give(1, offer(1, Purpose.REHEARSE, lie));
 
-    assertThat(give(2, Purpose.REHEARSE, lie).path("result").textValue())
+    assertThat(give(2, offer(2, Purpose.REHEARSE, lie)).path("result").textValue())
         .isEqualTo("of_another_secret");
     assertThat(lines.last().path("event").textValue()).isEqualTo("custody.rehearse");
     assertThat(lines.last().path("outcome").textValue()).isEqualTo("refused");
@@ -131,12 +119,8 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void shareThatWasTakenIsAuditedAsSuchThoughTheAnswerCanNotBeSealed() {
-    CustodyFile file = fileOfAServingNode();
-    ShareOffer offer = CUSTODIANS.offer(1, Purpose.REHEARSE, file, time.instant());
     node.tee.failsToEncrypt = true;
-    Answer answer = post(sealedBy(1, offer.toJson()));
-
-    assertRefused(answer, 503, "service_unavailable");
+    assertRefused(post(sealedBy(1, rehearsal(1))), 503, "service_unavailable");
     assertThat(lines.last().path("outcome").textValue()).isEqualTo("failed");
     assertThat(lines.last().path("detail").textValue()).isEqualTo("answer_not_sent");
     assertThat(node.custody.shares(Purpose.REHEARSE)).isEqualTo(1);
@@ -144,22 +128,13 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void shareOfAStrangerIsRefusedBeforeItIsOpened() {
-    CustodyFile file = fileOfAServingNode();
-    P384KeyPair stranger = new P384(CRYPTO).generate();
-    ShareOffer offer = CUSTODIANS.offer(1, Purpose.REHEARSE, file, time.instant());
-
-    Answer answer = post(TestCustodians.seal(stranger, node.tee.publicKey(), offer.toJson()));
-
-    assertRefused(answer, 403, "forbidden");
+    assertRefused(post(sealedByAStranger(rehearsal(1))), 403, "forbidden");
     assertThat(node.custody.shares(Purpose.REHEARSE)).isZero();
   }
 
   @Test
   void strangerUnderTheKeyOfACustodianProvesNothing() {
-    CustodyFile file = fileOfAServingNode();
-    P384KeyPair stranger = new P384(CRYPTO).generate();
-    ObjectNode envelope =
-        TestCustodians.seal(stranger, node.tee.publicKey(), offer(1, Purpose.REHEARSE, file));
+    ObjectNode envelope = sealedByAStranger(rehearsal(1));
     envelope.put("sender_tee_pubkey", CUSTODIANS.key(1).publicKey().hex());
 
     assertRefused(post(envelope), 400, "bad_request");
@@ -167,17 +142,15 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void shareThatIsSentAgainIsRefused() {
-    CustodyFile file = fileOfAServingNode();
-    ObjectNode envelope = sealedBy(1, offer(1, Purpose.REHEARSE, file));
-    assertThat(post(envelope).status()).isEqualTo(200);
+    ObjectNode envelope = sealedBy(1, rehearsal(1));
+    assertOk(post(envelope));
 
     assertRefused(post(envelope), 403, "unauthorized");
   }
 
   @Test
   void whatIsNoShareIsRefusedWithItsReason() {
-    CustodyFile file = fileOfAServingNode();
-    ObjectNode offer = offer(1, Purpose.REHEARSE, file);
+    ObjectNode offer = rehearsal(1);
     assertOfferRefused(offer.deepCopy().put("type", "share"), "bad_request", "type");
     assertOfferRefused(offer.deepCopy().put("purpose", "keep"), "bad_request", "purpose");
     assertOfferRefused(offer.deepCopy().put("index", 0), "bad_request", "index");
@@ -197,7 +170,6 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void bodyOverTheLimitIsRefused() {
-    fileOfAServingNode();
     String body = "{\"encrypted_data\":\"" + "00".repeat(1 << 17) + "\"}";
 
     assertRefused(post(body), 413, "too_large");
@@ -205,9 +177,7 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void clientThatSendsTooManyIsRefused() {
-    Map<String, String> settings = new HashMap<>(CUSTODIANS.asSettings());
-    settings.put("RATE_LIMIT_PER_MINUTE", "1");
-    serve(settings);
+    serveWith(Map.of("RATE_LIMIT_PER_MINUTE", "1"));
 
     assertRefused(post("{}"), 400, "bad_request");
     assertRefused(post("{}"), 429, "rate_limited");
@@ -215,48 +185,43 @@ class CustodyRouteTest extends ServedNode {
 
   @Test
   void strangersAtTheAddressOfACustodianShutNobodyOut() {
-    Map<String, String> settings = new HashMap<>(CUSTODIANS.asSettings());
-    settings.put("RATE_LIMIT_PER_MINUTE", "2");
-    settings.put("IN_ENCLAVE", "true");
-    serve(settings);
-    CustodyFile file = fileOfAServingNode();
-    P384KeyPair stranger = new P384(CRYPTO).generate();
-    ObjectNode offer = offer(1, Purpose.REHEARSE, file);
+    serveWith(Map.of("RATE_LIMIT_PER_MINUTE", "2", "IN_ENCLAVE", "true"));
+    node.custody.verified(node.secret);
+    ObjectNode offer = rehearsal(1);
     for (int i = 0; i < 5; i++) {
-      assertRefused(
-          post(TestCustodians.seal(stranger, node.tee.publicKey(), offer)), 403, "forbidden");
+      assertRefused(post(sealedByAStranger(offer)), 403, "forbidden");
     }
 
-    give(1, Purpose.REHEARSE, file);
-    give(2, Purpose.REHEARSE, file);
-    give(1, Purpose.REHEARSE, file);
+    give(1, rehearsal(1));
+    give(2, rehearsal(2));
+    give(1, rehearsal(1));
     ObjectNode third = sealedBy(1, offer);
     assertRefused(post(third), 429, "rate_limited");
   }
 
   private void assertOfferRefused(ObjectNode offer, String code, String words) {
-    Answer answer = post(sealedBy(1, offer));
-    assertRefused(answer, 400, code);
-    assertThat(answer.body()).contains(words);
+    assertRefused(post(sealedBy(1, offer)), 400, code, words);
   }
 
-  private CustodyFile fileOfAServingNode() {
-    node.custody.verified(node.secret);
-    return node.custody.requireFile();
-  }
-
-  private ObjectNode give(int custodian, Purpose purpose, CustodyFile file) {
-    ObjectNode offer = offer(custodian, purpose, file);
+  private ObjectNode give(int custodian, ObjectNode offer) {
     Answer answer = post(sealedBy(custodian, offer));
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    assertOk(answer);
     ObjectNode opened =
         CUSTODIANS.open(custodian, node.tee.publicKey(), StrictJson.object(answer.body()));
     LiveAnswers.OF_THIS_BUILD.opened("POST", "/custody/shares", offer.toString(), opened);
     return opened;
   }
 
+  private ObjectNode rehearsal(int custodian) {
+    return offer(custodian, Purpose.REHEARSE, node.custody.requireFile());
+  }
+
   private ObjectNode offer(int custodian, Purpose purpose, CustodyFile file) {
     return CUSTODIANS.offer(custodian, purpose, file, time.instant()).toJson();
+  }
+
+  private ObjectNode sealedByAStranger(ObjectNode offer) {
+    return TestCustodians.seal(STRANGER, node.tee.publicKey(), offer);
   }
 
   private ObjectNode sealedBy(int custodian, ObjectNode offer) {

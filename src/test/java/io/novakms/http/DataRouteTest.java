@@ -38,23 +38,21 @@ class DataRouteTest extends ServedApp {
   private static final int MAX_STORAGE = 5000;
   private static final int MAX_BODY = 20_000;
 
-  private static final Map<String, String> LIMITS =
-      Map.of(
-          "MAX_KV_VALUE_SIZE_BYTES", Integer.toString(MAX_VALUE),
-          "MAX_APP_STORAGE_BYTES", Integer.toString(MAX_STORAGE),
-          "MAX_REQUEST_BODY_BYTES", Integer.toString(MAX_BODY));
-
   DataRouteTest() {
-    super(LIMITS);
+    super(
+        Map.of(
+            "MAX_KV_VALUE_SIZE_BYTES", Integer.toString(MAX_VALUE),
+            "MAX_APP_STORAGE_BYTES", Integer.toString(MAX_STORAGE),
+            "MAX_REQUEST_BODY_BYTES", Integer.toString(MAX_BODY)));
   }
 
   @Test
   void valueIsWrittenReadListedAndDeleted() {
     long now = time.millis();
-    JsonNode written = app.call("PUT", DATA, value("k", "hello"));
+    JsonNode written = write("k", "hello");
     JsonNode read = app.read(DATA + "/k");
     JsonNode list = app.read(DATA);
-    JsonNode deleted = app.call("DELETE", DATA, object().put("key", "k"));
+    JsonNode deleted = delete("k");
 
     String version = ",\"version\":\"" + written.path("version").textValue() + "\"}";
     assertThat(written.toString())
@@ -77,8 +75,8 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void laterWriteReplacesAndIsStampedLater() {
-    long first = app.call("PUT", DATA, value("k", "1")).path("updated_at_ms").longValue();
-    long second = app.call("PUT", DATA, value("k", "2")).path("updated_at_ms").longValue();
+    long first = write("k", "1").path("updated_at_ms").longValue();
+    long second = write("k", "2").path("updated_at_ms").longValue();
 
     assertThat(second).isGreaterThan(first);
     assertThat(text(app.read(DATA + "?key=k"))).isEqualTo("2");
@@ -86,8 +84,8 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void versionIsAlikeAtAllMembersAndAnotherOneForEachWrite() {
-    String first = app.call("PUT", DATA, value("k", "same")).path("version").textValue();
-    String second = app.call("PUT", DATA, value("k", "same")).path("version").textValue();
+    String first = write("k", "same").path("version").textValue();
+    String second = write("k", "same").path("version").textValue();
 
     TestNode other = TestNode.serving(node.secret);
     TestApp there = new TestApp(other, server.serve(other), APP);
@@ -127,7 +125,7 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void emptyValueIsAValue() {
-    app.call("PUT", DATA, value("k", ""));
+    write("k", "");
 
     assertThat(app.read(DATA + "/k").path("value").textValue()).isEmpty();
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(1);
@@ -135,7 +133,7 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void valueWithoutATtlStays() {
-    app.call("PUT", DATA, value("unsaid", "1"));
+    write("unsaid", "1");
     app.call("PUT", DATA, value("zero", "2").put("ttl_ms", 0));
     app.call("PUT", DATA, value("most", "3").put("ttl_ms", Long.MAX_VALUE));
     app.call("PUT", DATA, value("null", "4").putNull("ttl_ms"));
@@ -143,14 +141,14 @@ class DataRouteTest extends ServedApp {
     app.forgetNonce();
 
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(4);
-    assertThat(text(app.read(DATA + "/most"))).isEqualTo("3");
+    assertThat(read("most")).isEqualTo("3");
   }
 
   @Test
   void valueIsGoneAfterItsTtl() {
     app.call("PUT", DATA, value("k", "1").put("ttl_ms", 1));
     time.advance(Duration.ofMillis(1));
-    assertThat(text(app.read(DATA + "/k"))).isEqualTo("1");
+    assertThat(read("k")).isEqualTo("1");
 
     time.advance(Duration.ofMillis(1));
 
@@ -176,11 +174,11 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void requestThatCameInWithAnotherSecretThanTheStoresIsRefused() {
-    app.call("PUT", DATA, value("k", "v"));
+    write("k", "v");
     node.store.switchTo(node.secret.hash());
     node.store.switchTo(TestSecrets.secret(99).hash());
 
-    assertRefused(app.send("PUT", DATA, value("k", "v")), 503, "service_unavailable");
+    assertRefused(put(value("k", "v")), 503, "service_unavailable");
     assertRefused(app.get(DATA + "/k"), 503, "service_unavailable");
     assertRefused(app.get(DATA), 503, "service_unavailable");
     assertRefused(app.send("DELETE", DATA, object().put("key", "k")), 503, "service_unavailable");
@@ -195,8 +193,8 @@ class DataRouteTest extends ServedApp {
         .forEach(i -> app.call("PUT", DATA, value(Integer.toString(i), new byte[each])));
     long position = node.store.feed().head();
 
-    assertRefused(app.send("PUT", DATA, value("5", "")), 507, "storage_full");
-    assertRefused(app.send("PUT", DATA, value("0", new byte[each + 1])), 507, "storage_full");
+    assertRefused(put(value("5", "")), 507, "storage_full");
+    assertRefused(put(value("0", new byte[each + 1])), 507, "storage_full");
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(5);
     assertThat(app.read(DATA + "/0").path("value").textValue())
         .isEqualTo(Base64.getEncoder().encodeToString(new byte[each]));
@@ -206,14 +204,14 @@ class DataRouteTest extends ServedApp {
     // Same or smaller is no growth, and a deletion makes room; others have their own.
     app.call("PUT", DATA, value("0", new byte[each]));
     new TestApp(node, http, AppId.of(50)).call("PUT", DATA, value("5", new byte[each]));
-    app.call("DELETE", DATA, object().put("key", "1"));
+    delete("1");
     app.call("PUT", DATA, value("5", new byte[each - 301]));
   }
 
   @Test
   void valueAtTheLimitIsTakenAndNoneBeyond() {
     app.call("PUT", DATA, value("k", new byte[MAX_VALUE]));
-    Exchange refused = app.send("PUT", DATA, value("k", new byte[MAX_VALUE + 1]));
+    Exchange refused = put(value("k", new byte[MAX_VALUE + 1]));
 
     assertSignedRefusal(
         refused, 413, "too_large", "'value'", "MAX_KV_VALUE_SIZE_BYTES, " + MAX_VALUE);
@@ -225,8 +223,7 @@ class DataRouteTest extends ServedApp {
     Map<String, String> proof = app.proof();
     String body = app.caller().seal(value("k", new byte[MAX_BODY])).toString();
 
-    Exchange refused = app.send("PUT", DATA, proof, body);
-    assertSignedRefusal(refused, 413, "too_large");
+    assertSignedRefusal(app.send("PUT", DATA, proof, body), 413, "too_large");
     Answer chunked = http.sendChunked("PUT", DATA, TestApp.headers(app.proof()), body.getBytes());
     assertRefused(chunked, 413, "too_large", "MAX_REQUEST_BODY_BYTES, " + MAX_BODY);
     assertNothingStored();
@@ -238,13 +235,10 @@ class DataRouteTest extends ServedApp {
     int largest = node.config.http().largestValueBytes();
     String longest = "k".repeat(DataRecord.MAX_KEY_BYTES);
     app.call("PUT", DATA, value(longest, new byte[largest]).put("ttl_ms", Long.MAX_VALUE));
-    Exchange refused = app.send("PUT", DATA, value(longest, new byte[largest + 200]));
+    Exchange refused = put(value(longest, new byte[largest + 200]));
 
-    assertRefused(
-        refused,
-        413,
-        "too_large",
-        "MAX_REQUEST_BODY_BYTES, 65536; values of up to " + largest + " bytes");
+    String named = "MAX_REQUEST_BODY_BYTES, 65536; values of up to " + largest + " bytes";
+    assertRefused(refused, 413, "too_large", named);
   }
 
   @ParameterizedTest
@@ -315,11 +309,9 @@ class DataRouteTest extends ServedApp {
         "{\"key\": \"k\", \"id\": \"\"}"
       })
   void badDeletionIsRefusedAndDeletesNothing(String body) {
-    app.call("PUT", DATA, value("k", "1"));
-    Exchange refused = app.send("DELETE", DATA, body);
-
-    assertSignedRefusal(refused, 400, "bad_request");
-    assertThat(text(app.read(DATA + "/k"))).isEqualTo("1");
+    write("k", "1");
+    assertSignedRefusal(app.send("DELETE", DATA, body), 400, "bad_request");
+    assertThat(read("k")).isEqualTo("1");
   }
 
   @Test
@@ -340,11 +332,9 @@ class DataRouteTest extends ServedApp {
         "/kms/data?key=%ED%A0%80"
       })
   void readThatNamesNoOneKeyIsRefused(String target) {
-    app.call("PUT", DATA, value("a", "1"));
-    app.call("PUT", DATA, value("b", "2"));
-    Exchange refused = app.get(target);
-
-    assertSignedRefusal(refused, 400, "bad_request");
+    write("a", "1");
+    write("b", "2");
+    assertSignedRefusal(app.get(target), 400, "bad_request");
   }
 
   @Test
@@ -359,31 +349,28 @@ class DataRouteTest extends ServedApp {
       assertThat(text(app.read(DATA + "?key=" + key))).isEqualTo(key);
     }
     assertThat(app.read(DATA).path("count").intValue()).isEqualTo(2);
-    assertThat(text(app.read(DATA + "/" + tooLong))).isEqualTo(tooLong);
+    assertThat(read(tooLong)).isEqualTo(tooLong);
   }
 
   @Test
   void longestKeyIsTakenInEveryFormAndNamedWhereItIsExceeded() {
     String longest = "é".repeat(DataRecord.MAX_KEY_BYTES / 2);
     String encoded = "%C3%A9".repeat(DataRecord.MAX_KEY_BYTES / 2);
-    app.call("PUT", DATA, value(longest, "1"));
+    write(longest, "1");
 
-    assertThat(text(app.read(DATA + "/" + encoded))).isEqualTo("1");
+    assertThat(read(encoded)).isEqualTo("1");
     assertThat(text(app.read(DATA + "?key=" + encoded))).isEqualTo("1");
     assertThat(app.read(DATA).path("keys").get(0).textValue()).isEqualTo(longest);
-    app.call("DELETE", DATA, object().put("key", longest));
+    delete(longest);
     String tooLong = longest + "x";
-    for (Exchange refused :
-        List.of(
-            app.send("PUT", DATA, value(tooLong, "1")),
-            app.send("DELETE", DATA, object().put("key", tooLong)))) {
-      assertRefused(refused, 400, "bad_request", Integer.toString(DataRecord.MAX_KEY_BYTES));
-    }
+    String most = Integer.toString(DataRecord.MAX_KEY_BYTES);
+    assertRefused(put(value(tooLong, "1")), 400, "bad_request", most);
+    assertRefused(app.send("DELETE", DATA, object().put("key", tooLong)), 400, "bad_request", most);
   }
 
   @Test
   void bodyOfAReadMeansNothing() {
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
 
     assertThat(text(app.open(app.send("GET", DATA + "/k", "[]")))).isEqualTo("1");
     assertThat(text(app.open(app.send("GET", DATA + "/k", app.proof(), "{\"x\": "))))
@@ -392,7 +379,7 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void otherParametersOfAReadMeanNothing() {
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
 
     assertThat(text(app.read(DATA + "?x=1&key=k&&y&=&keys=z"))).isEqualTo("1");
     assertThat(app.read(DATA + "?x=1").path("count").intValue()).isEqualTo(1);
@@ -402,9 +389,9 @@ class DataRouteTest extends ServedApp {
   @ParameterizedTest
   @ValueSource(strings = {"/kms;x/data/k", "/kms/data;x/k", "/kms/d%61ta/k", "//kms/data/k"})
   void routeThatIsSpelledInAnotherWayReadsNoOtherKey(String target) {
-    app.call("PUT", DATA, value("kms;x/data/k", "another"));
-    app.call("PUT", DATA, value("kms/data/k", "another"));
-    app.call("PUT", DATA, value("/kms/data/k", "another"));
+    write("kms;x/data/k", "another");
+    write("kms/data/k", "another");
+    write("/kms/data/k", "another");
     Answer answer = app.get(target).answer();
 
     assertThat(answer.status()).as(answer.toString()).isIn(400, 404);
@@ -420,13 +407,11 @@ class DataRouteTest extends ServedApp {
 
   @Test
   void valueThatWasAlteredInTheStoreIsAFaultAndNotAValue() {
-    app.call("PUT", DATA, value("k", "1"));
+    write("k", "1");
     byte[] stored = node.store.get(APP, "k").orElseThrow().ciphertext();
     stored[20] ^= 1;
     node.store.put(APP, "k", stored, 0);
-    Exchange refused = app.get(DATA + "/k");
-
-    assertSignedRefusal(refused, 500, "internal_error");
+    assertSignedRefusal(app.get(DATA + "/k"), 500, "internal_error");
   }
 
   private String refusedMethod(String method, String target) {

@@ -12,6 +12,16 @@ import java.util.List;
 public final class ErrorShape {
   private ErrorShape() {}
 
+  /** Checks that the answer to an app is 200. */
+  public static void assertOk(Exchange exchange) {
+    assertOk(exchange.answer());
+  }
+
+  /** Checks that {@code answer} is 200. */
+  public static void assertOk(Answer answer) {
+    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+  }
+
   /** As below, of the answer to an app. */
   public static void assertRefused(Exchange exchange, int status, String code, String... words) {
     assertRefused(exchange.answer(), status, code, words);

@@ -1,16 +1,15 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.http.exchange.MemoryBudget;
-import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.AddressBlock;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Requests and answers on their way, on a server that the exchange does not know. */
 class ExchangeTest extends ServedApp {
   private static final Duration SOON = Duration.ofSeconds(60);
+  private static final String POST = "POST /kms/derive HTTP/1.1\r\nHost: node\r\n";
 
   /** Starts a node that waits for a client one second only. */
   private void startImpatient() {
@@ -30,15 +30,14 @@ class ExchangeTest extends ServedApp {
   @Test
   void bodyThatArrivesInPiecesIsReadAsAWhole() throws IOException {
     String body = app.caller().sealText("{\"path\": \"a/b\"}").toString();
-    try (Socket socket = connected()) {
-      List<String> head = TestApp.headers(app.proof());
-      send(socket, "POST /kms/derive HTTP/1.1\r\nHost: node\r\nConnection: close\r\n");
+    List<String> head = TestApp.headers(app.proof());
+    try (Socket socket = connect(POST + "Connection: close\r\n")) {
       send(socket, String.join("\r\n", head) + "\r\nContent-Length: " + body.length() + "\r\n\r\n");
       for (int at = 0; at < body.length(); at += 50) {
         send(socket, body.substring(at, Math.min(body.length(), at + 50)));
       }
 
-      assertThat(read(socket)).startsWith("HTTP/1.1 200").contains("X-KMS-Next-Nonce");
+      assertThat(received(socket)).startsWith("HTTP/1.1 200").contains("X-KMS-Next-Nonce");
     }
     assertEverythingIsGivenBack();
   }
@@ -46,10 +45,8 @@ class ExchangeTest extends ServedApp {
   @Test
   void bodyThatDoesNotArriveInItsTimeCostsTheConnection() throws IOException {
     startImpatient();
-    try (Socket socket = connected()) {
-      send(socket, "POST /kms/derive HTTP/1.1\r\nHost: node\r\nContent-Length: 100\r\n\r\n{");
-
-      assertThat(read(socket)).doesNotContain("HTTP/1.1 2");
+    try (Socket socket = connect(POST + "Content-Length: 100\r\n\r\n{")) {
+      assertThat(received(socket)).doesNotContain("HTTP/1.1 2");
     }
     assertThat(failures("body")).isEqualTo(1);
     assertEverythingIsGivenBack();
@@ -58,7 +55,7 @@ class ExchangeTest extends ServedApp {
   @Test
   void answerThatIsNotTakenInItsTimeIsGivenUp() throws IOException {
     startImpatient();
-    try (Socket socket = connected()) {
+    try (Socket socket = connect("")) {
       for (int i = 0; i < 200; i++) {
         send(socket, "GET /openapi.json HTTP/1.1\r\nHost: node\r\n\r\n");
       }
@@ -106,7 +103,7 @@ class ExchangeTest extends ServedApp {
     long taken = server.budget().taken();
     assertThat(http.send("GET", "/status").status()).isGreaterThanOrEqualTo(429);
 
-    assertThat(http.send("GET", "/health").status()).isEqualTo(200);
+    assertOk(http.send("GET", "/health"));
     assertRefused(http.send("GET", "/health/none"), 404, "not_found");
     assertRefused(http.send("POST", "/health", List.of(), new byte[2]), 405, "method_not_allowed");
     assertThat(server.budget().taken()).isEqualTo(taken);
@@ -118,7 +115,7 @@ class ExchangeTest extends ServedApp {
     holding("127.0.0.1/32", 300_000);
 
     assertRefused(http.send("GET", "/openapi.json"), 429, "rate_limited");
-    assertThat(http.send("GET", "/nonce").status()).isEqualTo(200);
+    assertOk(http.send("GET", "/nonce"));
   }
 
   @Test
@@ -126,34 +123,30 @@ class ExchangeTest extends ServedApp {
     Answer got = http.send("GET", "/openapi.json");
     Answer head = http.send("HEAD", "/openapi.json");
 
-    assertThat(head.status()).isEqualTo(200);
+    assertOk(head);
     assertThat(head.body()).isEmpty();
     assertThat(head.header("Content-Length")).isIn(null, got.header("Content-Length"));
   }
 
   @Test
   void fieldsOfAFormAreNoParametersOfTheRequest() {
-    Answer answer =
-        http.send(
-            "POST",
-            "/kms/derive?path=a",
-            List.of("Content-Type: application/x-www-form-urlencoded"),
-            "path=b".getBytes(StandardCharsets.US_ASCII));
+    List<String> form = List.of("Content-Type: application/x-www-form-urlencoded");
+
+    Answer answer = http.send("POST", "/kms/derive?path=a", form, "path=b".getBytes());
 
     assertRefused(answer, 415, "unsupported_media_type");
   }
 
   @Test
   void bodyThatWaitsForAWordGetsIt() throws IOException {
-    try (Socket socket = connected()) {
-      send(socket, "POST /kms/derive HTTP/1.1\r\nHost: node\r\nExpect: 100-continue\r\n");
+    try (Socket socket = connect(POST + "Expect: 100-continue\r\n")) {
       send(socket, "Connection: close\r\nContent-Length: 2\r\n\r\n");
       byte[] word = socket.getInputStream().readNBytes("HTTP/1.1 100".length());
       assertThat(new String(word, StandardCharsets.US_ASCII)).isEqualTo("HTTP/1.1 100");
 
       send(socket, "{}");
 
-      assertThat(read(socket)).contains("HTTP/1.1 403");
+      assertThat(received(socket)).contains("HTTP/1.1 403");
     }
   }
 
@@ -169,28 +162,15 @@ class ExchangeTest extends ServedApp {
     return request;
   }
 
-  private long failures(String cause) {
-    String all = new String(node.metrics.scrape(ScrapeFormat.TEXT), StandardCharsets.UTF_8);
-    return all.lines()
-        .filter(line -> line.startsWith("nova_kms_exchanges_failed_total{cause=\"" + cause))
-        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-        .sum();
-  }
-
-  private Socket connected() throws IOException {
-    Socket socket = new Socket();
-    socket.setReceiveBufferSize(4096);
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout((int) SOON.toMillis());
-    socket.connect(new InetSocketAddress(http.base().getHost(), http.base().getPort()));
-    return socket;
+  private double failures(String cause) {
+    return metrics().value("nova_kms_exchanges_failed_total", "cause", cause);
   }
 
   private static void send(Socket socket, String text) throws IOException {
     socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private static String read(Socket socket) throws IOException {
+  private static String received(Socket socket) throws IOException {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
   }
 }

@@ -4,17 +4,15 @@ import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.secret.TestSecrets;
 import io.novakms.testing.LogLines;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,10 +24,7 @@ class FailingRoutesTest {
   @RegisterExtension
   static final InProcessServer server = new InProcessServer(FailingServlet.class);
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private final RawHttp http = server.serve(node);
+  private final RawHttp http = server.serve(TestNode.serving(TestSecrets.verified(7)));
 
   /** Writes something, and then fails as its path says. */
   public static final class FailingServlet extends HttpServlet {

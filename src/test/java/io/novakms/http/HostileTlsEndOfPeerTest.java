@@ -1,10 +1,10 @@
 package io.novakms.http;
 
+import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
@@ -22,18 +22,13 @@ import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import io.novakms.testing.TlsEnd;
 import io.novakms.testing.TlsEnd.Told;
 import io.novakms.transport.PeerHttpClient;
 import io.novakms.wiring.server.ExecutorScheduler;
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -43,22 +38,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a machine that ends TLS in front of a node can make another node believe: nothing. */
-class HostileTlsEndOfPeerTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class HostileTlsEndOfPeerTest extends ServedNode {
   private static final Duration PLENTY = Duration.ofSeconds(30);
   private static final CryptoProviders PROVIDERS = CryptoProviders.available();
 
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), Clock.systemUTC(), new ManualTime(), Runnable::run);
   private final Tee tee = new KeystoreTee(TeeKeys.generate(PROVIDERS), PROVIDERS);
   private final ExecutorService executor = Executors.newCachedThreadPool();
-  private final PeerHttp http =
+  private final PeerHttp connections =
       PeerHttpClient.open(
           new KmsConfig.Peers(
               PLENTY, true, Optional.empty(), Duration.ofSeconds(10), Duration.ofSeconds(10)),
@@ -66,7 +56,7 @@ class HostileTlsEndOfPeerTest {
           new ExecutorScheduler(executor));
   private final PeerClient client =
       new PeerClient(
-          http,
+          connections,
           new PeerProof(tee, new Eip191(PROVIDERS), Clock.systemUTC()),
           new Envelopes(tee, new ReplayGuard(PROVIDERS, 1000)),
           new PeerClient.Limits(PLENTY, 1_000_000, Duration.ofSeconds(90)),
@@ -78,9 +68,9 @@ class HostileTlsEndOfPeerTest {
 
   @BeforeEach
   void start() throws Exception {
+    serveInRealTime();
     node.members(Members.member(tee.wallet(), tee.publicKey(), "http://caller.example:8080"));
-    node.heart.open();
-    end = new TlsEnd(URI.create("http://" + server.serve(node).authority()));
+    end = new TlsEnd(http.base());
     peer = Members.peer(node.tee.wallet(), node.tee.publicKey(), end.url().toString());
     client.status(peer).get(PLENTY.toSeconds(), TimeUnit.SECONDS);
   }
@@ -88,16 +78,16 @@ class HostileTlsEndOfPeerTest {
   @AfterEach
   void stop() {
     end.close();
-    http.close();
+    connections.close();
     executor.shutdownNow();
   }
 
   @Test
   void honestEndChangesNothing() throws Exception {
-    assertThat(ask("1").path("text").textValue()).isEqualTo("1");
+    assertThat(ask(echo("1")).path("text").textValue()).isEqualTo("1");
     assertThat(node.answered).singleElement().matches(request -> request.inner().has("bound"));
 
-    PeerException refusal = fails(JsonNodeFactory.instance.objectNode().put("type", "no such"));
+    PeerException refusal = fails(object().put("type", "no such"));
     assertThat(refusal.fault()).isEqualTo(Fault.REFUSED);
     assertThat(refusal.status()).hasValue(400);
     assertThat(refusal).hasMessage("it answered with HTTP status 400, bad_request");
@@ -130,7 +120,7 @@ class HostileTlsEndOfPeerTest {
     end.withholdsAnswers();
     assertThat(fails(echo("1")).fault()).isEqualTo(Fault.UNREACHABLE);
     end.isHonest();
-    ask("2");
+    ask(echo("2"));
     end.givesWhatItKept(200);
 
     assertThat(fails(echo("1")).fault()).isEqualTo(Fault.UNTRUSTED);
@@ -139,7 +129,7 @@ class HostileTlsEndOfPeerTest {
   @Test
   void refusalThatWasHeldBackIsNotBelievedLater() {
     end.withholdsAnswers();
-    fails(JsonNodeFactory.instance.objectNode().put("type", "no such"));
+    fails(object().put("type", "no such"));
     end.givesWhatItKept(400);
 
     assertThat(fails(echo("1")).fault()).isEqualTo(Fault.UNTRUSTED);
@@ -148,7 +138,7 @@ class HostileTlsEndOfPeerTest {
   @Test
   void answerThatIsGivenAgainIsNotBelieved() throws Exception {
     end.copiesAnswers();
-    ask("1");
+    ask(echo("1"));
     end.givesWhatItKept(200);
 
     assertThat(fails(echo("1")).fault()).isEqualTo(Fault.UNTRUSTED);
@@ -156,7 +146,7 @@ class HostileTlsEndOfPeerTest {
 
   @Test
   void statusThatHidesTheExtensionTurnsNothingOff() throws Exception {
-    ask("1");
+    ask(echo("1"));
     end.does(
         (node, asked) -> {
           Told answer = node.ask(asked);
@@ -190,26 +180,16 @@ class HostileTlsEndOfPeerTest {
     assertThat(node.answered).isEmpty();
   }
 
-  private JsonNode ask(String text) throws Exception {
+  private JsonNode ask(ObjectNode request) throws Exception {
     return client
-        .sync(peer, echo(text), Optional.of(node.secret.keys().syncMac()), PLENTY)
+        .sync(peer, request, Optional.of(node.secret.keys().syncMac()), PLENTY)
         .get(PLENTY.toSeconds(), TimeUnit.SECONDS);
   }
 
   private PeerException fails(ObjectNode request) {
-    ExecutionException failure =
-        catchThrowableOfType(
-            ExecutionException.class,
-            () ->
-                client
-                    .sync(peer, request, Optional.of(node.secret.keys().syncMac()), PLENTY)
-                    .get(PLENTY.toSeconds(), TimeUnit.SECONDS));
+    ExecutionException failure = catchThrowableOfType(ExecutionException.class, () -> ask(request));
     assertThat(failure).as("what became of the request").isNotNull();
     assertThat(failure).hasCauseInstanceOf(PeerException.class);
     return (PeerException) failure.getCause();
-  }
-
-  private static ObjectNode echo(String text) {
-    return JsonNodeFactory.instance.objectNode().put("type", "echo").put("text", text);
   }
 }

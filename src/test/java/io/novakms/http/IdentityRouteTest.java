@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
-import io.novakms.crypto.StrictJson;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,15 +16,13 @@ class IdentityRouteTest extends ServedNode {
 
   @Test
   void walletSignsTheNonceAndTheTeePubkey() {
-    JsonNode reported = StrictJson.object(http.send("GET", "/identity?nonce=" + NONCE).body());
+    JsonNode reported = get("/identity?nonce=" + NONCE);
 
     assertThat(reported.path("tee_wallet").asText()).isEqualTo(node.tee.wallet().address());
     assertThat(reported.path("tee_pubkey").asText()).isEqualTo(node.tee.publicKey().hex());
-    assertThat(
-            new Eip191(CryptoProviders.available())
-                .recover(
-                    "NovaKMS:Identity:" + NONCE + ":" + node.tee.publicKey().hex(),
-                    reported.path("signature").asText()))
+    String signed = "NovaKMS:Identity:" + NONCE + ":" + node.tee.publicKey().hex();
+    String signature = reported.path("signature").asText();
+    assertThat(new Eip191(CryptoProviders.available()).recover(signed, signature))
         .isEqualTo(node.tee.wallet());
   }
 

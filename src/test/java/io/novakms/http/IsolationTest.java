@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.DERIVE;
@@ -82,7 +83,7 @@ class IsolationTest extends ServedNode {
   @MethodSource("claims")
   void valueOfAnotherIsNotFound(String target) {
     assertRefused(attacker.get(target), 404, "not_found");
-    assertRefused(sendClaiming("GET", target, attacker.proof(), ""), 404, "not_found");
+    assertRefused(readClaimingToBeTheVictim(target), 404, "not_found");
   }
 
   @Test
@@ -165,10 +166,9 @@ class IsolationTest extends ServedNode {
 
     // Authenticated encryption: under the victim's name it does not open.
     own.put("sender_tee_pubkey", victim.caller().publicKey().hex());
-    assertRefused(
-        attacker.send(route.method(), route.target(), victim.proof(), own.toString()),
-        400,
-        "bad_request");
+    Exchange renamed =
+        attacker.send(route.method(), route.target(), victim.proof(), own.toString());
+    assertRefused(renamed, 400, "bad_request");
   }
 
   /** The answer is sealed to the key that the registry has for the wallet that proved itself. */
@@ -177,7 +177,7 @@ class IsolationTest extends ServedNode {
   void answerToACaughtProofOpensForItsOwnerOnly(String target) {
     Exchange answer = attacker.send("GET", target, victim.proof(), "");
 
-    assertThat(answer.answer().status()).isEqualTo(200);
+    assertOk(answer);
     assertThat(answer.answer().body()).doesNotContain(SECRET);
     assertThatExceptionOfType(KmsException.class)
         .isThrownBy(() -> attacker.caller().open(answer.answer().body()));
@@ -191,8 +191,7 @@ class IsolationTest extends ServedNode {
 
     assertRefused(
         attacker.send("GET", DATA, attacker.caller().proof(next), ""), 403, "unauthorized");
-    assertThat(victim.send("GET", DATA, victim.caller().proof(next), "").answer().status())
-        .isEqualTo(200);
+    assertOk(victim.send("GET", DATA, victim.caller().proof(next), ""));
   }
 
   /** Who is registered with another's key can neither send nor read anything with it. */
@@ -249,9 +248,8 @@ class IsolationTest extends ServedNode {
         .isEqualTo(victim.call("POST", DERIVE, object().put("path", "p")));
   }
 
-  private Answer sendClaiming(
-      String method, String target, Map<String, String> proof, String body) {
-    List<String> headers = new ArrayList<>(TestCaller.lines(proof));
+  private Answer readClaimingToBeTheVictim(String target) {
+    List<String> headers = new ArrayList<>(TestCaller.lines(attacker.proof()));
     headers.addAll(
         List.of(
             "x-app-id: 49",
@@ -261,6 +259,6 @@ class IsolationTest extends ServedNode {
             "X-Forwarded-For: 127.0.0.1",
             "X-HTTP-Method-Override: DELETE",
             "X-Original-URL: " + DATA + "/k"));
-    return http.send(method, target, headers, body.getBytes());
+    return http.send("GET", target, headers, new byte[0]);
   }
 }

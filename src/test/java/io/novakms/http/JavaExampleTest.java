@@ -3,25 +3,15 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.devnet.CapsuleEmulator;
-import io.novakms.devnet.CapsuleIdentity;
-import io.novakms.model.AppId;
-import io.novakms.model.TeePublicKey;
-import io.novakms.model.Wallet;
-import io.novakms.registry.AppCaller;
 import io.novakms.registry.ScriptedRegistry;
 import io.novakms.registry.Structs;
 import io.novakms.registry.Structs.InstanceFields;
 import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.testing.ManualTime;
 import io.novakms.testing.Program;
-import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import java.io.File;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,21 +19,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The example of the Java client's page, as it stands: it finds a node in the registry, and has the
  * enclave sign and seal.
  */
-class JavaExampleTest {
-  @RegisterExtension static final InProcessServer server = new InProcessServer();
-
+class JavaExampleTest extends ServedNode {
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
 
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), Clock.systemUTC(), new ManualTime(), Runnable::run);
-  private final CapsuleIdentity app = CapsuleIdentity.random();
   private final ScriptedRegistry registry = new ScriptedRegistry();
 
   @Test
@@ -52,7 +36,7 @@ class JavaExampleTest {
     assertThat(example.find()).isTrue();
     Files.writeString(folder.resolve("Example.java"), example.group(1));
     register();
-    try (CapsuleEmulator enclave = CapsuleEmulator.start(app);
+    try (CapsuleEmulator enclave = CapsuleEmulator.start(registerInstance());
         RpcDouble chain = RpcDouble.answering(registry::apply)) {
       chain.misbehave(
           (exchange, call) -> RpcDouble.send(exchange, 200, registry.apply(call).toString()));
@@ -64,13 +48,9 @@ class JavaExampleTest {
               "NOVA_KMS_CLIENT_KMS_APP_ID", ScriptedRegistry.KMS.toString(),
               "NOVA_KMS_CLIENT_CAPSULE_URL", enclave.url().toString());
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+      String classPath = absolute(System.getProperty("java.class.path"));
       List<String> line =
-          List.of(
-              java,
-              "-XX:TieredStopAtLevel=1",
-              "-cp",
-              absolute(System.getProperty("java.class.path")),
-              "Example.java");
+          List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, "Example.java");
 
       List<String> printed =
           new Program(line, folder, settings).run(Duration.ofMinutes(2)).lines().toList();
@@ -81,12 +61,9 @@ class JavaExampleTest {
   }
 
   private void register() {
-    node.heart.open();
-    Wallet wallet = Wallet.parse(app.address());
-    TeePublicKey key = TeePublicKey.parse(app.teePubkey());
-    node.registry.put(wallet, () -> new AppCaller(AppId.of(49), BigInteger.ONE, key, wallet));
+    serveInRealTime();
     InstanceFields fields = Structs.instance(1, node.tee.wallet(), node.tee.publicKey());
-    fields.url = ("http://" + server.serve(node).authority()).getBytes(StandardCharsets.UTF_8);
+    fields.url = ("http://" + http.authority()).getBytes(StandardCharsets.UTF_8);
     registry.list(fields.wallet);
     registry.instance(fields);
   }

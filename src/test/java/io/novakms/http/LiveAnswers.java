@@ -8,7 +8,6 @@ import io.novakms.testing.OpenApiDocument;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.RawHttp.Witness;
 import java.nio.charset.StandardCharsets;
-import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -113,19 +112,12 @@ public final class LiveAnswers implements Witness {
     }
     for (String name : answer.headers().keySet()) {
       boolean isOfServer = OF_HTTP.contains(name) || name.equals(OF_PAYARA);
-      if (!isOfServer && !names(described, name)) {
+      boolean isDescribed =
+          described.propertyStream().anyMatch(header -> header.getKey().equalsIgnoreCase(name));
+      if (!isOfServer && !isDescribed) {
         throw new AssertionError(what + " has the header " + name + " that nothing describes");
       }
     }
-  }
-
-  private static boolean names(JsonNode described, String name) {
-    for (Iterator<String> names = described.fieldNames(); names.hasNext(); ) {
-      if (names.next().equalsIgnoreCase(name)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private void checkBody(JsonNode content, Answer answer, String what) {

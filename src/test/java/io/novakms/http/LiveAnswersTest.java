@@ -1,9 +1,8 @@
 package io.novakms.http;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.testing.RawHttp.Answer;
@@ -30,9 +29,9 @@ class LiveAnswersTest {
 
   @Test
   void answersAsDescribedPass() {
-    assertThatCode(() -> answered(200, NONCE)).doesNotThrowAnyException();
+    answered(200, NONCE);
     headers.put("retry-after", "3");
-    assertThatCode(() -> answered(429, error("rate_limited"))).doesNotThrowAnyException();
+    answered(429, error("rate_limited"));
   }
 
   @ParameterizedTest
@@ -92,46 +91,29 @@ class LiveAnswersTest {
   void plainAnswersToAppsAreFaults() {
     headers.put("x-kms-response-signature", "0x" + "11".repeat(65));
     headers.put("x-kms-next-nonce", "AAAAAAAAAAAAAAAAAAAAAA==");
-    assertThatCode(() -> answers.answered("GET", "/kms/data", new Answer(200, headers, envelope())))
-        .doesNotThrowAnyException();
+    answers.answered("GET", "/kms/data", new Answer(200, headers, envelope()));
 
-    assertFault(
-        () ->
-            answers.answered(
-                "GET",
-                "/kms/data",
-                new Answer(200, headers, "{\"app_id\": 2, \"keys\": [], \"count\": 0}")));
+    String plain = "{\"app_id\": 2, \"keys\": [], \"count\": 0}";
+    assertFault(() -> answers.answered("GET", "/kms/data", new Answer(200, headers, plain)));
   }
 
   @Test
   void whatIsInAnEnvelopeIsHeldAgainstItsSchema() {
-    ObjectNode list =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("app_id", 2)
-            .put("count", 0)
-            .put("complete", true);
+    ObjectNode list = object().put("app_id", 2).put("count", 0).put("complete", true);
     list.set("bound", bound("GET", "/kms/data"));
     assertFault(() -> answers.opened("GET", "/kms/data", null, list));
     list.putArray("keys");
-    assertThatCode(() -> answers.opened("GET", "/kms/data", null, list)).doesNotThrowAnyException();
+    answers.opened("GET", "/kms/data", null, list);
     list.put("value", "");
     assertFault(() -> answers.opened("GET", "/kms/data", null, list));
   }
 
   @Test
   void requestsThatWereTakenAreHeldAgainstTheirSchema() {
-    ObjectNode key =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("app_id", 2)
-            .put("path", "p")
-            .put("key", "AAAA")
-            .put("length", 3);
+    ObjectNode key = object().put("app_id", 2).put("path", "p").put("key", "AAAA").put("length", 3);
     key.set("bound", bound("POST", "/kms/derive"));
 
-    assertThatCode(() -> answers.opened("POST", "/kms/derive", "{\"path\": \"p\"}", key))
-        .doesNotThrowAnyException();
+    answers.opened("POST", "/kms/derive", "{\"path\": \"p\"}", key);
     assertFault(() -> answers.opened("POST", "/kms/derive", "{\"path\": \"\"}", key));
     assertFault(
         () -> answers.opened("POST", "/kms/derive", "{\"path\": \"p\", \"length\": 1025}", key));
@@ -150,13 +132,11 @@ class LiveAnswersTest {
   }
 
   private static String envelope() {
-    return "{\"sender_tee_pubkey\": \""
-        + "ab".repeat(120)
-        + "\", \"nonce\": \""
-        + "00".repeat(12)
-        + "\", \"encrypted_data\": \""
-        + "00".repeat(16)
-        + "\"}";
+    return object()
+        .put("sender_tee_pubkey", "ab".repeat(120))
+        .put("nonce", "00".repeat(12))
+        .put("encrypted_data", "00".repeat(16))
+        .toString();
   }
 
   private static void assertFault(ThrowingCallable check) {

@@ -1,21 +1,19 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.auth.CallerKind;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AddressBlock;
 import io.novakms.testing.Members;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +34,7 @@ class LongAnswersTest extends ServedNode {
   private static final int VALUES = 9;
   private static final int VALUE_BYTES = 500_000;
 
-  private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
+  private final TestCaller peer = joinPeer();
 
   LongAnswersTest() {
     super(Map.of("MAX_SYNC_PAYLOAD_BYTES", Integer.toString(MAX_PAYLOAD)));
@@ -44,7 +42,6 @@ class LongAnswersTest extends ServedNode {
 
   @BeforeEach
   void start() {
-    node.members(peer.member());
     node.heart.open();
     http = server.serve(node, new MemoryBudget(BUDGET));
     for (int i = 0; i < VALUES; i++) {
@@ -98,7 +95,7 @@ class LongAnswersTest extends ServedNode {
   }
 
   private void assertWhole(Answer answer) {
-    assertThat(answer.status()).isEqualTo(200);
+    assertOk(answer);
     assertThat(peer.open(answer.body()).path("data").path("49")).hasSize(VALUES);
   }
 
@@ -124,21 +121,13 @@ class LongAnswersTest extends ServedNode {
 
   private Socket askAndReadNothing() throws IOException {
     ObjectNode envelope = envelope();
-    byte[] body = bytes(envelope);
-    URI at = URI.create("http://" + http.authority());
-    Socket socket = new Socket();
-    socket.setReceiveBufferSize(4096);
-    socket.connect(new InetSocketAddress(at.getHost(), at.getPort()));
     List<String> head = new ArrayList<>(List.of("POST /sync HTTP/1.1", "Host: node"));
     head.addAll(syncHeaders(peer.proof(nonce()), envelope));
-    head.add("Content-Length: " + body.length);
-    String text = String.join("\r\n", head) + "\r\n\r\n";
-    socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
-    socket.getOutputStream().write(body);
-    return socket;
+    head.add("Content-Length: " + bytes(envelope).length);
+    return connect(String.join("\r\n", head) + "\r\n\r\n" + envelope);
   }
 
   private ObjectNode envelope() {
-    return peer.seal(JsonNodeFactory.instance.objectNode().put("type", "snapshot_request"));
+    return peer.seal(object().put("type", "snapshot_request"));
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Several instances of an app that write one key at the same time. */
@@ -25,26 +25,22 @@ class ManyWritersTest extends ServedApp {
   private static final int WRITERS = 8;
   private static final int WRITES = 20;
 
+  @AutoClose("shutdownNow")
   private final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
 
   ManyWritersTest() {
     super(Map.of("RATE_LIMIT_PER_MINUTE", "100000"));
   }
 
-  @AfterEach
-  void stop() {
-    threads.shutdownNow();
-  }
-
   @Test
   void everyAnsweredWriteIsInTheKeysHistory() throws Exception {
-    app.call("PUT", DATA, value("k", "before"));
+    write("k", "before");
     long before = counter();
     List<Future<Map<Long, String>>> running = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {
       TestApp writer = new TestApp(node, http, APP);
       String name = "writer " + i;
-      running.add(threads.submit(() -> write(writer, name)));
+      running.add(threads.submit(() -> writeMany(writer, name)));
     }
     Map<Long, String> answered = new TreeMap<>();
     for (Future<Map<Long, String>> writes : running) {
@@ -68,7 +64,7 @@ class ManyWritersTest extends ServedApp {
     return node.store.get(APP, "k").orElseThrow().version().counter(node.tee.wallet());
   }
 
-  private static Map<Long, String> write(TestApp writer, String name) {
+  private static Map<Long, String> writeMany(TestApp writer, String name) {
     Map<Long, String> answered = new TreeMap<>();
     long before = 0;
     for (int i = 0; i < WRITES; i++) {

@@ -1,6 +1,5 @@
 package io.novakms.http;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
@@ -15,12 +14,15 @@ final class NoProofs {
 
   static Stream<Arguments> all() {
     String now = Long.toString(System.currentTimeMillis() / 1000);
+    List<String> whole = headers(SIGNATURE, NONCE, now);
+    String wallet = "x-kms-wallet: " + WALLET;
+
     return Stream.of(
         Arguments.of("no headers at all", List.of()),
         Arguments.of("no signature", headers(null, NONCE, now)),
         Arguments.of("no nonce", headers(SIGNATURE, null, now)),
         Arguments.of("no timestamp", headers(SIGNATURE, NONCE, null)),
-        Arguments.of("an unknown nonce", headers(SIGNATURE, NONCE, now)),
+        Arguments.of("an unknown nonce", whole),
         Arguments.of("empty values", headers("", "", "")),
         Arguments.of("a nonce of another length", headers(SIGNATURE, "AAAA", now)),
         Arguments.of("a nonce that is not Base64", headers(SIGNATURE, "!".repeat(24), now)),
@@ -31,16 +33,9 @@ final class NoProofs {
         Arguments.of("a fraction of a second", headers(SIGNATURE, NONCE, "1.5")),
         Arguments.of("a time beyond any clock", headers(SIGNATURE, NONCE, "9".repeat(40))),
         Arguments.of("the time 0", headers(SIGNATURE, NONCE, "0")),
-        Arguments.of(
-            "a wallet that is none", with(headers(SIGNATURE, NONCE, now), "x-kms-wallet: me")),
-        Arguments.of(
-            "a nonce twice", with(headers(SIGNATURE, NONCE, now), "x-kms-nonce: " + NONCE)),
-        Arguments.of(
-            "a wallet twice",
-            with(
-                headers(SIGNATURE, NONCE, now),
-                "x-kms-wallet: " + WALLET,
-                "x-kms-wallet: " + WALLET)),
+        Arguments.of("a wallet that is none", with(whole, "x-kms-wallet: me")),
+        Arguments.of("a nonce twice", with(whole, "x-kms-nonce: " + NONCE)),
+        Arguments.of("a wallet twice", with(whole, wallet, wallet)),
         Arguments.of("a very long signature", headers("0x" + "11".repeat(2000), NONCE, now)),
         Arguments.of(
             "an app's headers",
@@ -51,18 +46,14 @@ final class NoProofs {
         Arguments.of("a development identity", List.of("x-tee-wallet: " + WALLET)));
   }
 
+  /** Without those that are null. */
   private static List<String> headers(String signature, String nonce, String timestamp) {
-    List<String> headers = new ArrayList<>();
-    add(headers, "x-kms-signature", signature);
-    add(headers, "x-kms-nonce", nonce);
-    add(headers, "x-kms-timestamp", timestamp);
-    return headers;
-  }
-
-  private static void add(List<String> headers, String name, String value) {
-    if (value != null) {
-      headers.add(name + ": " + value);
-    }
+    return Stream.of(
+            "x-kms-signature: " + signature,
+            "x-kms-nonce: " + nonce,
+            "x-kms-timestamp: " + timestamp)
+        .filter(header -> !header.endsWith(": null"))
+        .toList();
   }
 
   static List<String> with(List<String> headers, String... others) {

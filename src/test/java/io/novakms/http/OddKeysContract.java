@@ -29,14 +29,7 @@ public interface OddKeysContract {
   /** All of them beside each other. */
   @Test
   default void keysAreReadUnderTheirPaths() {
-    List<OddKey> keys = OddKey.inPaths().toList();
-    writeAll(keys);
-
-    for (OddKey key : keys) {
-      assertReads(key.path(), key.key());
-      assertReads(key.parameter(), key.key());
-    }
-    deleteAll(keys);
+    assertReadUnderTheirPaths(OddKey.inPaths().toList());
   }
 
   /** One by one: no other value is there to be taken for it. */
@@ -44,27 +37,13 @@ public interface OddKeysContract {
   @ParameterizedTest
   @MethodSource("io.novakms.http.OddKey#inPaths")
   default void keyIsReadUnderItsPath(OddKey key) {
-    writeAll(List.of(key));
-
-    assertReads(key.path(), key.key());
-    assertReads(key.parameter(), key.key());
-    deleteAll(List.of(key));
+    assertReadUnderTheirPaths(List.of(key));
   }
 
   /** All of them beside each other, and beside what a server could make of them. */
   @Test
   default void keysThatAPathCannotHoldAreReadAsAParameter() {
-    List<OddKey> keys = OddKey.notInPaths().toList();
-    List<OddKey> rewritten = List.of(new OddKey("a/b", "a/b"), new OddKey("b", "b"));
-    writeAll(keys);
-    writeAll(rewritten);
-
-    for (OddKey key : keys) {
-      assertReads(key.parameter(), key.key());
-      assertReadsOrRefuses(key);
-    }
-    deleteAll(keys);
-    deleteAll(rewritten);
+    assertReadAsAParameter(OddKey.notInPaths().toList());
   }
 
   /** One by one. */
@@ -72,12 +51,7 @@ public interface OddKeysContract {
   @ParameterizedTest
   @MethodSource("io.novakms.http.OddKey#notInPaths")
   default void keyThatAPathCannotHoldIsReadAsAParameter(OddKey key) {
-    List<OddKey> all = List.of(key, new OddKey("a/b", "a/b"), new OddKey("b", "b"));
-    writeAll(all);
-
-    assertReads(key.parameter(), key.key());
-    assertReadsOrRefuses(key);
-    deleteAll(all);
+    assertReadAsAParameter(List.of(key));
   }
 
   @Test
@@ -114,6 +88,27 @@ public interface OddKeysContract {
     Answer refused = app().get(target).answer();
 
     assertThat(refused.status()).as(refused.toString()).isEqualTo(400);
+  }
+
+  private void assertReadUnderTheirPaths(List<OddKey> keys) {
+    writeAll(keys);
+    for (OddKey key : keys) {
+      assertReads(key.path(), key.key());
+      assertReads(key.parameter(), key.key());
+    }
+    deleteAll(keys);
+  }
+
+  private void assertReadAsAParameter(List<OddKey> keys) {
+    List<OddKey> rewritten = List.of(new OddKey("a/b", "a/b"), new OddKey("b", "b"));
+    writeAll(keys);
+    writeAll(rewritten);
+    for (OddKey key : keys) {
+      assertReads(key.parameter(), key.key());
+      assertReadsOrRefuses(key);
+    }
+    deleteAll(keys);
+    deleteAll(rewritten);
   }
 
   /**

@@ -93,7 +93,7 @@ class OpenApiTest extends ServedNode {
 
   @Test
   void overviewNamesTheSameRoutes() {
-    JsonNode overview = StrictJson.object(http.send("GET", "/").body());
+    JsonNode overview = get("/");
     Set<String> named = new TreeSet<>();
     for (JsonNode route : overview.path("endpoints")) {
       String path = route.path("path").textValue().replaceAll("\\?.*|(?<=.)/$", "");
@@ -207,15 +207,11 @@ class OpenApiTest extends ServedNode {
 
   @Test
   void saysOfEveryRouteThatAClientHasItsShare() {
-    Map<String, String> once =
+    serve(
         Map.of(
-            "RATE_LIMIT_PER_MINUTE",
-            "1",
-            "NONCE_RATE_LIMIT_PER_MINUTE",
-            "1",
-            "PUBLIC_RATE_LIMIT_PER_MINUTE",
-            "1");
-    serve(once);
+            "RATE_LIMIT_PER_MINUTE", "1",
+            "NONCE_RATE_LIMIT_PER_MINUTE", "1",
+            "PUBLIC_RATE_LIMIT_PER_MINUTE", "1"));
     node.heart.open();
     JsonNode paths = OpenApiDocument.resolved(document).path("paths");
     Set<String> refused = new TreeSet<>();

@@ -1,10 +1,10 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.http.ErrorShape.assertSafeHeaders;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.store.StoreStats;
 import io.novakms.testing.Exposition;
@@ -14,13 +14,11 @@ import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,21 +33,13 @@ class PrometheusRouteTest extends ServedNode {
   private static final String REFUSALS = "nova_kms_refusals_total";
   private static final String TOKEN = "s3cret-token-of-the-scraper";
 
-  @BeforeEach
-  void start() {
-    use(Map.of());
-  }
-
-  private void use(Map<String, String> settings) {
-    Map<String, String> all = new HashMap<>(Map.of("NONCE_RATE_LIMIT_PER_MINUTE", "100000"));
-    all.put("RATE_LIMIT_PER_MINUTE", "1000000");
-    all.putAll(settings);
-    serve(all);
+  PrometheusRouteTest() {
+    super(Map.of("NONCE_RATE_LIMIT_PER_MINUTE", "100000", "RATE_LIMIT_PER_MINUTE", "1000000"));
   }
 
   private Exposition scrape() {
     Answer answer = http.send("GET", ROUTE);
-    assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    assertOk(answer);
     return Exposition.text(answer.body());
   }
 
@@ -57,7 +47,7 @@ class PrometheusRouteTest extends ServedNode {
   void isInPrometheusTextFormatUnlessOpenMetricsIsAskedFor() {
     Answer answer = http.send("GET", ROUTE);
 
-    assertThat(answer.status()).isEqualTo(200);
+    assertOk(answer);
     assertSafeHeaders(answer);
     assertThat(answer.header("Content-Type").replace(" ", "")).isEqualTo(TEXT);
     assertThat(Exposition.text(answer.body()).families()).hasSizeGreaterThan(40);
@@ -79,7 +69,7 @@ class PrometheusRouteTest extends ServedNode {
                 + "application/openmetrics-text;version=0.0.1;q=0.5,text/plain;version=0.0.4;"
                 + "q=0.2,*/*;q=0.1");
 
-    assertThat(answer.status()).isEqualTo(200);
+    assertOk(answer);
     assertThat(answer.header("Content-Type").replace(" ", "")).isEqualTo(OPEN);
     assertThat(Exposition.openMetrics(answer.body()).families()).hasSizeGreaterThan(40);
     assertThat(
@@ -90,8 +80,7 @@ class PrometheusRouteTest extends ServedNode {
 
   @Test
   void bothFormatsTellTheSame() {
-    TestApp app = anApp();
-    app.read(TestApp.DATA);
+    anApp().read(TestApp.DATA);
 
     Exposition open =
         Exposition.openMetrics(
@@ -108,25 +97,25 @@ class PrometheusRouteTest extends ServedNode {
 
   @Test
   void canBeSwitchedOffAndIsLikeNoRouteThen() {
-    use(Map.of("KMS_METRICS", "false"));
+    serveWith(Map.of("KMS_METRICS", "false"));
 
     assertRefused(http.send("GET", ROUTE), 404, "not_found");
   }
 
   @Test
   void isForLoopbackOnlyByDefault() {
-    use(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1"));
+    serveWith(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1"));
 
-    assertThat(http.send("GET", ROUTE).status()).isEqualTo(200);
-    assertThat(http.send("GET", ROUTE, "X-Forwarded-For: 127.0.0.9").status()).isEqualTo(200);
+    assertOk(http.send("GET", ROUTE));
+    assertOk(http.send("GET", ROUTE, "X-Forwarded-For: 127.0.0.9"));
     assertRefused(http.send("GET", ROUTE, "X-Forwarded-For: 192.0.2.7"), 403, "forbidden");
   }
 
   @Test
   void isForTheAddressesThatAreAllowed() {
-    use(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1", "KMS_METRICS_ALLOW", "192.0.2.0/24"));
+    serveWith(Map.of("KMS_TRUSTED_PROXIES", "127.0.0.1", "KMS_METRICS_ALLOW", "192.0.2.0/24"));
 
-    assertThat(http.send("GET", ROUTE, "X-Forwarded-For: 192.0.2.7").status()).isEqualTo(200);
+    assertOk(http.send("GET", ROUTE, "X-Forwarded-For: 192.0.2.7"));
     assertRefused(http.send("GET", ROUTE), 403, "forbidden");
   }
 
@@ -139,47 +128,40 @@ class PrometheusRouteTest extends ServedNode {
   @ParameterizedTest
   @ValueSource(strings = {"", "127.0.0.1", "127.0.0.1, 192.0.2.7"})
   void enclaveNeedsATokenFromLoopbackTooWhateverIsTrusted(String proxies) {
-    Map<String, String> enclave = Map.of("IN_ENCLAVE", "true", "KMS_TRUSTED_PROXIES", proxies);
     for (String allowed : List.of("", "127.0.0.0/8,::1", "127.0.0.1,::1,192.0.2.7")) {
-      use(with(enclave, "KMS_METRICS_ALLOW", allowed));
+      serveWith(
+          Map.of(
+              "IN_ENCLAVE", "true", "KMS_TRUSTED_PROXIES", proxies, "KMS_METRICS_ALLOW", allowed));
       assertRefused(http.send("GET", ROUTE), 403, "forbidden");
       for (String forged : List.of("127.0.0.1", "::1", "127.0.0.1, 127.0.0.1", "192.0.2.9")) {
         assertRefused(http.send("GET", ROUTE, "X-Forwarded-For: " + forged), 403, "forbidden");
       }
     }
-    use(with(enclave, "KMS_METRICS_TOKEN", TOKEN));
+    serveWith(
+        Map.of("IN_ENCLAVE", "true", "KMS_TRUSTED_PROXIES", proxies, "KMS_METRICS_TOKEN", TOKEN));
     assertRefused(http.send("GET", ROUTE), 403, "unauthorized");
-    assertThat(http.send("GET", ROUTE, "Authorization: Bearer " + TOKEN).status()).isEqualTo(200);
+    assertOk(http.send("GET", ROUTE, "Authorization: Bearer " + TOKEN));
   }
 
   @Test
   void enclaveWhoseOperatorLetsEveryoneReadTheMetricsDoes() {
-    use(Map.of("IN_ENCLAVE", "true", "KMS_METRICS_ALLOW", "0.0.0.0/0"));
+    serveWith(Map.of("IN_ENCLAVE", "true", "KMS_METRICS_ALLOW", "0.0.0.0/0"));
 
-    assertThat(http.send("GET", ROUTE).status()).isEqualTo(200);
-  }
-
-  private static Map<String, String> with(Map<String, String> some, String name, String value) {
-    Map<String, String> all = new HashMap<>(some);
-    all.put(name, value);
-    return all;
+    assertOk(http.send("GET", ROUTE));
   }
 
   @Test
   void aTokenIsNeededWhereOneIsSetAndEnoughFromAnywhere() {
-    use(Map.of("KMS_METRICS_TOKEN", TOKEN, "KMS_METRICS_ALLOW", "192.0.2.1"));
+    serveWith(Map.of("KMS_METRICS_TOKEN", TOKEN, "KMS_METRICS_ALLOW", "192.0.2.1"));
 
-    assertThat(http.send("GET", ROUTE, "Authorization: Bearer " + TOKEN).status()).isEqualTo(200);
-    assertThat(http.send("GET", ROUTE, "Authorization: bearer " + TOKEN, "Via: 1.1 p").status())
-        .isEqualTo(200);
+    assertOk(http.send("GET", ROUTE, "Authorization: Bearer " + TOKEN));
+    assertOk(http.send("GET", ROUTE, "Authorization: bearer " + TOKEN, "Via: 1.1 p"));
     assertRefused(http.send("GET", ROUTE), 403, "unauthorized");
     for (String wrong : List.of("Bearer", "Bearer ", "Bearer x" + TOKEN, "Basic " + TOKEN, TOKEN)) {
       assertRefused(http.send("GET", ROUTE, "Authorization: " + wrong), 403, "unauthorized");
     }
-    assertRefused(
-        http.send("GET", ROUTE, "Authorization: Bearer " + TOKEN, "Authorization: Bearer x"),
-        403,
-        "unauthorized");
+    String[] twice = {"Authorization: Bearer " + TOKEN, "Authorization: Bearer x"};
+    assertRefused(http.send("GET", ROUTE, twice), 403, "unauthorized");
   }
 
   @Test
@@ -253,7 +235,7 @@ class PrometheusRouteTest extends ServedNode {
 
   @Test
   void whatIsStoredIsToldWithoutNamingAnyApp() {
-    use(Map.of("MAX_APP_STORAGE_BYTES", "2000", "MAX_KV_VALUE_SIZE_BYTES", "1000"));
+    serveWith(Map.of("MAX_APP_STORAGE_BYTES", "2000", "MAX_KV_VALUE_SIZE_BYTES", "1000"));
     TestApp app = anApp();
     app.call("PUT", TestApp.DATA, TestApp.value("a", new byte[100]));
     app.call("PUT", TestApp.DATA, TestApp.value("b", new byte[100]));
@@ -284,18 +266,18 @@ class PrometheusRouteTest extends ServedNode {
     node.heart.open();
     http.send("POST", "/sync");
     postWithoutMac(peer.proof(nonce()), "{}");
-    postWithoutMac(peer.proof("AAAAAAAAAAAAAAAAAAAAAA=="), peer.seal(echo()).toString());
+    postWithoutMac(peer.proof("AAAAAAAAAAAAAAAAAAAAAA=="), peer.seal(echo("t")).toString());
     TestCaller stranger = new TestCaller(CallerKind.PEER, node);
-    postWithoutMac(stranger.proof(nonce()), stranger.seal(echo()).toString());
-    postWithoutMac(peer.proof(nonce()), stranger.seal(echo()).toString());
-    String once = peer.seal(echo()).toString();
+    postWithoutMac(stranger.proof(nonce()), stranger.seal(echo("t")).toString());
+    postWithoutMac(peer.proof(nonce()), stranger.seal(echo("t")).toString());
+    String once = peer.seal(echo("t")).toString();
     postWithoutMac(peer.proof(nonce()), once);
     postWithoutMac(peer.proof(nonce()), once);
     Map<String, String> old = peer.proof(nonce());
     time.advance(node.config.auth().popTimeout().plusSeconds(1));
     node.heart.open();
     node.members(peer.member());
-    postWithoutMac(old, peer.seal(echo()).toString());
+    postWithoutMac(old, peer.seal(echo("t")).toString());
 
     Exposition seen = scrape();
 
@@ -322,9 +304,9 @@ class PrometheusRouteTest extends ServedNode {
 
   @Test
   void appsThatMayNotCallOrCallTooOftenAreCounted() {
-    use(Map.of("RATE_LIMIT_PER_MINUTE", "2", "NONCE_RATE_LIMIT_PER_MINUTE", "3"));
+    serveWith(Map.of("RATE_LIMIT_PER_MINUTE", "2", "NONCE_RATE_LIMIT_PER_MINUTE", "3"));
     node.heart.open();
-    TestApp unknown = new TestApp(new TestCaller(CallerKind.APP, node), http);
+    TestApp unknown = stranger();
     unknown.get(TestApp.DATA);
     unknown.forgetNonce();
     unknown.get(TestApp.DATA);
@@ -394,7 +376,6 @@ class PrometheusRouteTest extends ServedNode {
   }
 
   private void assertNoSeriesFor(int requests) {
-    node.heart.open();
     TestApp app = anApp();
     app.read(TestApp.DATA);
     everyKindOfRequest(app, new Random(0), 1);
@@ -420,8 +401,7 @@ class PrometheusRouteTest extends ServedNode {
       http.send(random.nextInt(5) == 0 ? "M" + name.toUpperCase(Locale.ROOT) : "GET", path);
     }
     app.get(TestApp.DATA + "/" + random.nextInt(1_000_000));
-    TestApp stranger = new TestApp(new TestCaller(CallerKind.APP, node), http);
-    stranger.get(TestApp.DATA);
+    stranger().get(TestApp.DATA);
   }
 
   private static void assertKnownLabels(Sample sample) {
@@ -461,10 +441,6 @@ class PrometheusRouteTest extends ServedNode {
   private TestApp anApp() {
     node.heart.open();
     return new TestApp(node, http, APP);
-  }
-
-  private static ObjectNode echo() {
-    return TestApp.object().put("type", "echo").put("text", "t");
   }
 
   private void postWithoutMac(Map<String, String> proof, String body) {

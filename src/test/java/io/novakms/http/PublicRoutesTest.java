@@ -1,32 +1,28 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.auth.CallerKind;
 import io.novakms.model.AppId;
 import io.novakms.peer.PeerDetails;
-import io.novakms.registry.Member;
-import io.novakms.testing.Members;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
-import io.novakms.testing.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the routes that are for everyone tell. */
+/** What the routes for everyone tell; {@link AnswersSurface} holds each value of the usual case. */
 class PublicRoutesTest extends ServedNode {
   private static final int NONCES_PER_MINUTE = 5;
 
@@ -67,7 +63,7 @@ class PublicRoutesTest extends ServedNode {
   @Test
   void healthAndStatusTellOfANodeThatLeavesWritesToOthers(@TempDir Path directory) {
     serve(Map.of("KMS_DATA_DIR", directory.toString()));
-    node.members(new TestCaller(CallerKind.PEER, node).member());
+    joinPeer();
     node.heart.open();
     assertThat(get("/health").path("status").textValue()).isEqualTo("UP");
 
@@ -96,41 +92,6 @@ class PublicRoutesTest extends ServedNode {
   }
 
   @Test
-  void statusOfAServingNodeHasEveryFieldOfTheProtocol() {
-    TestCaller peer = new TestCaller(CallerKind.PEER, node);
-    node.members(peer.member());
-    node.heart.open();
-    time.advance(Duration.ofSeconds(2));
-    JsonNode status = get("/status");
-
-    JsonNode self = status.path("node");
-    assertThat(self.path("node_url").textValue()).isEqualTo(TestNode.URL);
-    assertThat(self.path("is_operator").booleanValue()).isTrue();
-    assertThat(self.path("service_available").booleanValue()).isTrue();
-    assertThat(self.path("takes_writes").booleanValue()).isTrue();
-    assertThat(self.path("reason").isNull()).isTrue();
-    assertThat(self.path("master_secret").toString())
-        .isEqualTo("{\"state\":\"seeded\",\"synced_from\":null,\"synced_from_wallet\":null}");
-    assertThat(self.path("master_secret_initialized").booleanValue()).isTrue();
-    assertThat(self.path("lease_left_ms").longValue())
-        .isEqualTo(node.config.tick().lease().minusSeconds(2).toMillis());
-    assertThat(self.path("protocol").isArray()).isTrue();
-    assertThat(self.path("boot_epoch").textValue()).isEqualTo(node.store.feed().epoch().toString());
-    JsonNode cluster = status.path("cluster");
-    assertThat(cluster.path("kms_app_id").isIntegralNumber()).isTrue();
-    assertThat(cluster.path("kms_app_id").intValue()).isEqualTo(1);
-    assertThat(cluster.path("registry_address").textValue())
-        .isEqualTo(node.config.chain().kmsRegistry().address());
-    assertThat(cluster.path("app_registry_address").textValue())
-        .isEqualTo(node.config.chain().appRegistry().address());
-    assertThat(cluster.path("total_instances").intValue()).isEqualTo(2);
-    assertThat(status.path("chain").path("block").longValue()).isEqualTo(42);
-    assertThat(status.path("chain").path("age_ms").longValue()).isEqualTo(2000);
-    assertThat(status.path("data_store").toString())
-        .isEqualTo("{\"namespaces\":0,\"total_keys\":0,\"total_bytes\":0}");
-  }
-
-  @Test
   void storeIsToldAsItIsKeptUpWithSoThatWhoAsksHoldsUpNoWrite() {
     node.store.put(AppId.of(5), "stays", new byte[5], 0);
     node.store.put(AppId.of(5), "expires", new byte[3], 1);
@@ -155,33 +116,17 @@ class PublicRoutesTest extends ServedNode {
 
   @Test
   void statusOfAHugeClusterListsNoMemberAndIsAsDescribed() {
-    TestCaller peer = new TestCaller(CallerKind.PEER, node);
-    node.members(members(PeerDetails.MAX_SEEN, peer));
+    joinSilentMembers(PeerDetails.MAX_SEEN);
     assertThat(get("/status").at("/cluster/peers_seen").isArray()).isTrue();
 
-    node.members(members(PeerDetails.MAX_SEEN + 1, peer));
+    joinSilentMembers(PeerDetails.MAX_SEEN + 1);
     assertThat(get("/status").at("/cluster/total_instances").intValue()).isEqualTo(258);
     assertThat(get("/status").at("/cluster/peers_seen").isNull()).isTrue();
   }
 
   @Test
-  void statusTellsWhyTheNodeDoesNotServeAndWhatItsLastTickDid() {
-    node.heart.close();
-    JsonNode status = get("/status");
-
-    assertThat(status.path("node").path("reason").textValue()).isEqualTo("not_registered");
-    assertThat(status.path("node").path("reason_detail").textValue()).isEqualTo("the test says so");
-    assertThat(status.path("node").path("since").textValue()).isEqualTo(time.instant().toString());
-    assertThat(status.path("last_tick").toString())
-        .isEqualTo(
-            "{\"number\":1,\"started_at\":\"2026-01-01T00:00:00Z\",\"duration_ms\":12,"
-                + "\"chain_round_trips\":1,\"steps\":[{\"step\":\"discover\","
-                + "\"outcome\":\"stopped\",\"duration_ms\":7,\"detail\":\"scripted\"}]}");
-  }
-
-  @Test
   void noRouteTellsTheSecret() {
-    node.members(new TestCaller(CallerKind.PEER, node).member());
+    joinPeer();
     node.heart.open();
     String secret = "07".repeat(32);
 
@@ -191,8 +136,7 @@ class PublicRoutesTest extends ServedNode {
 
   @Test
   void nodesListsThisNodeAndItsPeersWithoutWaitingForAProbe() {
-    TestCaller peer = new TestCaller(CallerKind.PEER, node);
-    node.members(peer.member());
+    TestCaller peer = joinPeer();
     JsonNode nodes = get("/nodes");
 
     assertThat(nodes.path("count").intValue()).isEqualTo(2);
@@ -237,23 +181,16 @@ class PublicRoutesTest extends ServedNode {
   void tooManyNoncesOfOneClientAreRefusedUntilItHasWaited() {
     RawHttp client = http.with("X-Forwarded-For: 192.0.2.1");
     for (int i = 0; i < NONCES_PER_MINUTE; i++) {
-      assertThat(client.send("GET", "/nonce").status()).isEqualTo(200);
+      assertOk(client.send("GET", "/nonce"));
     }
     Answer refused = client.send("GET", "/nonce");
 
     assertRefused(refused, 429, "rate_limited");
     int seconds = Integer.parseInt(refused.header("Retry-After"));
     assertThat(seconds).isBetween(1, 60);
-    assertThat(http.send("GET", "/nonce", "X-Forwarded-For: 192.0.2.7").status()).isEqualTo(200);
+    assertOk(http.send("GET", "/nonce", "X-Forwarded-For: 192.0.2.7"));
     time.advance(Duration.ofSeconds(seconds));
-    assertThat(client.send("GET", "/nonce").status()).isEqualTo(200);
-  }
-
-  private static Member[] members(int count, TestCaller key) {
-    return IntStream.rangeClosed(1, count)
-        .mapToObj(
-            i -> Members.member(Members.wallet(i), key.publicKey(), "http://n" + i + ".example"))
-        .toArray(Member[]::new);
+    assertOk(client.send("GET", "/nonce"));
   }
 
   @ParameterizedTest
@@ -261,8 +198,8 @@ class PublicRoutesTest extends ServedNode {
   void clientThatLooksTooOftenHasToWait(String path) {
     serve(Map.of("PUBLIC_RATE_LIMIT_PER_MINUTE", "2"));
 
-    assertThat(http.send("GET", path).status()).isEqualTo(200);
-    assertThat(http.send("GET", path).status()).isEqualTo(200);
+    assertOk(http.send("GET", path));
+    assertOk(http.send("GET", path));
     Answer refused = http.send("GET", path);
 
     assertRefused(refused, 429, "rate_limited");

@@ -115,16 +115,10 @@ class RegistryToolTest extends ServedNode {
     TeeKeys app = TeeKeys.generate(CryptoProviders.available());
 
     assertThat(run(0, "enroll", "shop", "--new-app")).contains("enrolled   app 2, version 1");
-    assertThat(
-            run(
-                0,
-                "register",
-                "--app=2",
-                "--wallet",
-                app.walletKey().wallet().address(),
-                "--tee-pubkey",
-                app.envelopeKeys().publicKey().hex()))
-        .contains("instance   1 ACTIVE, version 1, " + app.walletKey().wallet());
+    String wallet = app.walletKey().wallet().address();
+    String key = app.envelopeKeys().publicKey().hex();
+    assertThat(run(0, "register", "--app=2", "--wallet", wallet, "--tee-pubkey", key))
+        .contains("instance   1 ACTIVE, version 1, " + wallet);
   }
 
   @Test
@@ -152,15 +146,10 @@ class RegistryToolTest extends ServedNode {
     JsonNode unsigned = StrictJson.object(text.substring(text.indexOf('{')));
 
     assertThat(text).startsWith("There is no --key, so nothing is sent.");
+    String to = unsigned.path("to").asText();
+    String data = unsigned.path("data").asText();
     chain.call(
-        "eth_sendTransaction",
-        Map.of(
-            "from",
-            DevChain.OWNER.address(),
-            "to",
-            unsigned.path("to").asText(),
-            "data",
-            unsigned.path("data").asText()));
+        "eth_sendTransaction", Map.of("from", DevChain.OWNER.address(), "to", to, "data", data));
     assertThat(run(0, "list")).contains("app        1, version 1");
   }
 
@@ -285,13 +274,7 @@ class RegistryToolTest extends ServedNode {
 
   @Test
   void nothingIsPaidForWhereTheSettingsCanNotBeWritten() {
-    assertThat(
-            printed(
-                2,
-                "deploy",
-                "--settings=" + directory.resolve("nowhere/cluster.env"),
-                "--rpc=" + chain.url(),
-                "--key=" + directory.resolve("owner")))
+    assertThat(deploy(2, "nowhere/cluster.env"))
         .contains("can't be written")
         .doesNotContain("will ");
   }
@@ -308,14 +291,15 @@ class RegistryToolTest extends ServedNode {
   }
 
   private String deployBeside(int status, String registry, String app) {
-    return printed(
-        status,
-        "deploy",
-        "--settings=" + directory.resolve("beside.env"),
-        "--rpc=" + chain.url(),
-        "--key=" + directory.resolve("owner"),
-        "--app-registry=" + registry,
-        "--app=" + app);
+    return deploy(status, "beside.env", "--app-registry=" + registry, "--app=" + app);
+  }
+
+  private String deploy(int status, String settings, String... more) {
+    List<String> all = new ArrayList<>(List.of("deploy", "--rpc=" + chain.url()));
+    all.add("--settings=" + directory.resolve(settings));
+    all.add("--key=" + directory.resolve("owner"));
+    all.addAll(List.of(more));
+    return printed(status, all.toArray(String[]::new));
   }
 
   private static String settings() {

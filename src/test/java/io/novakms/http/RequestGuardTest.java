@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.http.ErrorShape.assertSafeHeaders;
 import static io.novakms.testing.TestApp.DATA;
@@ -33,7 +34,7 @@ class RequestGuardTest extends ServedApp {
     storeThere();
     Exchange exchange = route.send(app);
 
-    assertThat(exchange.answer().status()).as(exchange.toString()).isEqualTo(200);
+    assertOk(exchange);
     assertSafeHeaders(exchange.answer());
     assertThat(StrictJson.object(exchange.answer().body()).fieldNames())
         .toIterable()
@@ -50,33 +51,24 @@ class RequestGuardTest extends ServedApp {
   void closedGateComesBeforeEverything(AppRoute route) {
     storeThere();
     node.heart.close();
-    Answer stranger = route.sendBare(http);
+    Answer stranger = http.send(route.method(), route.target());
     Exchange proven = route.send(app);
 
     assertRefused(stranger, 503, "service_unavailable", "not_registered");
     assertRefused(proven, 503, "service_unavailable", "not_registered");
-    assertRefused(
-        http.send(
-            route.method(),
-            route.target(),
-            List.of("Content-Type: text/plain", "Accept: text/html"),
-            "hello".getBytes()),
-        503,
-        "service_unavailable");
+    List<String> noJson = List.of("Content-Type: text/plain", "Accept: text/html");
+    Answer plain = http.send(route.method(), route.target(), noJson, "hello".getBytes());
+    assertRefused(plain, 503, "service_unavailable");
     assertThat(node.readings).hasValue(0);
     // Not even a nonce was used up.
     node.heart.open();
-    assertThat(
-            app.send("POST", DERIVE, proven.proof(), sealed("{\"path\": \"p\"}")).answer().status())
-        .isEqualTo(200);
+    assertOk(app.send("POST", DERIVE, proven.proof(), sealed("{\"path\": \"p\"}")));
   }
 
   @Test
   void gateWhoseLeaseRanOutIsClosed() {
     time.advance(node.config.tick().lease());
-    Answer answer = app.get(DATA).answer();
-
-    assertRefused(answer, 503, "service_unavailable", "lease_expired");
+    assertRefused(app.get(DATA), 503, "service_unavailable", "lease_expired");
   }
 
   @Test
@@ -84,7 +76,7 @@ class RequestGuardTest extends ServedApp {
     app.get(DATA);
     int fetched = node.nonces.size();
     for (int i = 0; i < 5; i++) {
-      assertThat(app.get(DATA).answer().status()).isEqualTo(200);
+      assertOk(app.get(DATA));
     }
     assertThat(node.nonces.size()).isEqualTo(fetched).isEqualTo(1);
   }
@@ -105,7 +97,7 @@ class RequestGuardTest extends ServedApp {
     headers.add("Accept: text/html");
     Answer answer = http.send("POST", DERIVE, headers, sealed("{\"path\": \"p\"}").getBytes());
 
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+    assertOk(answer);
     assertThat(answer.header("Content-Type")).isEqualTo("application/json");
   }
 
@@ -154,7 +146,7 @@ class RequestGuardTest extends ServedApp {
 
     later(Duration.ofSeconds(seconds));
     // The nonce was not used up by the request that was one too many.
-    assertThat(caller.send("GET", DATA, kept, "").answer().status()).isEqualTo(200);
+    assertOk(caller.send("GET", DATA, kept, ""));
   }
 
   @Test

@@ -3,13 +3,11 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.novakms.auth.CallerKind;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.AppId;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
-import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +26,10 @@ class RequestIdTest extends ServedNode {
   private static final String ID = "X-Request-Id";
   private static final System.Logger LOG = LogContext.logger("io.novakms.test.registry");
 
+  @AutoClose("shutdownNow")
   private final ExecutorService workers = Executors.newCachedThreadPool();
-  private final LogLines log = new LogLines("io.novakms");
+
+  @AutoClose private final LogLines log = new LogLines("io.novakms");
 
   @BeforeEach
   @AfterEach
@@ -36,16 +37,9 @@ class RequestIdTest extends ServedNode {
     assertThat(LogContext.current()).isEmpty();
   }
 
-  @AfterEach
-  void close() {
-    log.close();
-    workers.shutdownNow();
-  }
-
   @Test
   void everyLineOfARequestCarriesTheIdOfItsAnswer() {
-    TestCaller peer = new TestCaller(CallerKind.PEER, node);
-    node.members(peer.member());
+    joinPeer();
     node.heart.open();
     int before = log.lines().size();
 

@@ -2,16 +2,14 @@ package io.novakms.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.testing.ManualTime;
+import io.novakms.secret.TestSecrets;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestNode;
-import io.novakms.testing.TestSettings;
 import jakarta.servlet.UnavailableException;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Map;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,9 +44,7 @@ class RoutesNotReadyTest {
     }
   }
 
-  private final ManualTime time = new ManualTime();
-  private final TestNode node =
-      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
+  private final TestNode node = TestNode.serving(TestSecrets.verified(7));
 
   @ParameterizedTest
   @CsvSource({"GET, /kms/data/k", "GET, /kms/data?key=k", "POST, /kms/derive", "POST, /sync"})

@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.testing.TestApp.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,6 +48,26 @@ abstract class ServedApp extends ServedNode {
     app = new TestApp(node, http, APP);
   }
 
+  /** Has the app write a value, which has to succeed. */
+  final JsonNode write(String key, String text) {
+    return app.call("PUT", DATA, TestApp.value(key, text));
+  }
+
+  /** Has the app delete a value, which has to succeed. */
+  final JsonNode delete(String key) {
+    return app.call("DELETE", DATA, TestApp.object().put("key", key));
+  }
+
+  /** The value that the app reads under {@code key}, as it stands in a path. */
+  final String read(String key) {
+    return TestApp.text(app.read(DATA + "/" + key));
+  }
+
+  /** Has the app ask for a write, which may be refused. */
+  final Exchange put(JsonNode body) {
+    return app.send("PUT", DATA, body);
+  }
+
   /** Stores the value that each {@link AppRoute} needs. */
   final void storeThere() {
     byte[] stored = node.values.seal(node.secret.keys().dataKey(APP), new byte[1]);
@@ -69,7 +90,7 @@ abstract class ServedApp extends ServedNode {
     assertThat(app.caller().signerOfAnswer(exchange.proof(), exchange.answer()))
         .isEqualTo(node.tee.wallet());
     assertThat(exchange.answer().header("X-KMS-Next-Nonce")).isNotBlank();
-    assertThat(app.read(TestApp.DATA).path("app_id").intValue()).isEqualTo(49);
+    assertThat(app.read(DATA).path("app_id").intValue()).isEqualTo(49);
   }
 
   final void assertSignedRefusal(Exchange exchange, int status, String code, String... words) {

@@ -18,7 +18,6 @@ import io.novakms.crypto.Keccak;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.WalletKey;
 import io.novakms.crypto.WalletSignature;
-import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.secret.TestSecrets;
@@ -30,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +53,8 @@ class SignRouteTest extends ServedApp {
   /** The largest private key of secp256k1. */
   private static final BigInteger MOST =
       new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364140", 16);
+
+  @AutoClose private final AuditLines log = new AuditLines();
 
   static Stream<JsonNode> knownKeys() {
     return Vectors.cases("signing_key");
@@ -136,11 +138,9 @@ class SignRouteTest extends ServedApp {
   void keysOfAppsAndOfNamesAreDifferentOnes() {
     TestApp other = new TestApp(node, http, AppId.of(50));
 
-    assertThat(
-            other
-                .call("POST", PUBLIC_KEY, object().put("key", "k").put("app_id", 49))
-                .path("address"))
-        .isNotEqualTo(app.call("POST", PUBLIC_KEY, object().put("key", "k")).path("address"));
+    JsonNode key = other.call("POST", PUBLIC_KEY, object().put("key", "k").put("app_id", 49));
+
+    assertThat(key.path("address").textValue()).isNotEqualTo(address("k"));
     assertThat(address("k")).isNotEqualTo(address("K"));
   }
 
@@ -227,40 +227,34 @@ class SignRouteTest extends ServedApp {
   /** An envelope does not name its route: whoever delivers it may choose another. */
   @Test
   void requestToSignThatIsSentAsADeletionDeletesNothing() {
-    app.call("PUT", DATA, value("k", "kept"));
+    write("k", "kept");
 
     for (String more :
         List.of("\"message\": \"m\"", "\"digest\": \"00\"", "\"algorithm\": \"secp256k1\"")) {
-      TestApp.Exchange refused = app.send("DELETE", DATA, "{\"key\": \"k\", " + more + "}");
-      assertRefused(refused, 400, "bad_request");
+      assertRefused(app.send("DELETE", DATA, "{\"key\": \"k\", " + more + "}"), 400, "bad_request");
     }
-    assertThat(TestApp.text(app.read(DATA + "/k"))).isEqualTo("kept");
+    assertThat(read("k")).isEqualTo("kept");
   }
 
   @Test
   void auditNamesTheKeyAndWhatWasSignedAndNeverTheContent() {
-    AuditLines log = new AuditLines();
-    try {
-      address("k");
-      sign("message", "\"recognisable\"");
-      sign("typed_data", "{typed_data}");
-      app.send("POST", SIGN, "{\"key\": \"k\", \"transaction\": {}}");
-      app.send("POST", SIGN, "{\"key\": \"k\"}");
+    address("k");
+    sign("message", "\"recognisable\"");
+    sign("typed_data", "{typed_data}");
+    app.send("POST", SIGN, "{\"key\": \"k\", \"transaction\": {}}");
+    app.send("POST", SIGN, "{\"key\": \"k\"}");
 
-      assertThat(log.events())
-          .extracting(e -> e.path("event").asText() + " " + e.path("outcome").asText())
-          .containsExactly(
-              "public_key ok",
-              "sign.message ok",
-              "sign.typed_data ok",
-              "sign.transaction refused",
-              "sign refused");
-      assertThat(log.events())
-          .allSatisfy(e -> assertThat(e.path("key").textValue()).isEqualTo("k"))
-          .allSatisfy(e -> assertThat(e.toString()).doesNotContain("recognisable", "0x1b"));
-    } finally {
-      log.close();
-    }
+    assertThat(log.events())
+        .extracting(e -> e.path("event").asText() + " " + e.path("outcome").asText())
+        .containsExactly(
+            "public_key ok",
+            "sign.message ok",
+            "sign.typed_data ok",
+            "sign.transaction refused",
+            "sign refused");
+    assertThat(log.events())
+        .allSatisfy(e -> assertThat(e.path("key").textValue()).isEqualTo("k"))
+        .allSatisfy(e -> assertThat(e.toString()).doesNotContain("recognisable", "0x1b"));
   }
 
   @Test
@@ -269,9 +263,9 @@ class SignRouteTest extends ServedApp {
     sign("message", "\"n\"");
     app.send("POST", SIGN, "{\"key\": \"k\", \"digest\": \"00\"}");
 
-    assertThat(new String(node.metrics.scrape(ScrapeFormat.TEXT), StandardCharsets.UTF_8))
-        .contains("nova_kms_signatures_total{algorithm=\"secp256k1\",signed=\"message\"} 2.0")
-        .contains("nova_kms_signatures_total{algorithm=\"secp256k1\",signed=\"digest\"} 0.0");
+    String total = "nova_kms_signatures_total";
+    assertThat(metrics().value(total, "algorithm", "secp256k1", "signed", "message")).isEqualTo(2);
+    assertThat(metrics().value(total, "algorithm", "secp256k1", "signed", "digest")).isZero();
   }
 
   @Test

@@ -1,9 +1,9 @@
 package io.novakms.http;
 
+import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
@@ -123,10 +123,7 @@ class SyncMessagesTest {
   }
 
   private ObjectNode request(String type) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("type", type)
-        .put("sender_wallet", peer.wallet().address());
+    return object().put("type", type).put("sender_wallet", peer.wallet().address());
   }
 
   private JsonNode ask(ObjectNode inner) {

@@ -1,15 +1,17 @@
 package io.novakms.http;
 
+import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.http.ErrorShape.assertSafeHeaders;
+import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.crypto.StrictJson;
 import io.novakms.node.GateState;
+import io.novakms.sync.SyncRequest;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
@@ -34,13 +36,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SyncRouteTest extends ServedNode {
   private static final int LIMIT = 70_000;
 
-  private final TestCaller peer = new TestCaller(CallerKind.PEER, node);
+  private final TestCaller peer = joinPeer();
 
   SyncRouteTest() {
     super(
         Map.of(
             "MAX_SYNC_PAYLOAD_BYTES", Integer.toString(LIMIT), "MAX_KV_VALUE_SIZE_BYTES", "1000"));
-    node.members(peer.member());
     node.heart.open();
   }
 
@@ -50,7 +51,7 @@ class SyncRouteTest extends ServedNode {
     Map<String, String> proof = peer.proof(nonce());
     Answer answer = sync(proof, envelope);
 
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+    assertOk(answer);
     assertSafeHeaders(answer);
     JsonNode body = StrictJson.object(answer.body());
     assertThat(body.fieldNames())
@@ -60,14 +61,11 @@ class SyncRouteTest extends ServedNode {
     assertThat(inner.path("status").textValue()).isEqualTo("ok");
     assertThat(inner.path("text").textValue()).isEqualTo("hello");
     assertThat(peer.signerOfAnswer(proof, answer)).isEqualTo(node.tee.wallet());
-    assertThat(node.answered)
-        .singleElement()
-        .satisfies(
-            request -> {
-              assertThat(request.caller()).isEqualTo(peer.wallet());
-              assertThat(request.secret()).isSameAs(node.secret);
-              assertThat(request.envelope()).isEqualTo(envelope);
-            });
+    assertThat(node.answered).hasSize(1);
+    SyncRequest handled = node.answered.get(0);
+    assertThat(handled.caller()).isEqualTo(peer.wallet());
+    assertThat(handled.secret()).isSameAs(node.secret);
+    assertThat(handled.envelope()).isEqualTo(envelope);
   }
 
   @Test
@@ -76,7 +74,7 @@ class SyncRouteTest extends ServedNode {
     envelope.set("ciphertext", envelope.remove("encrypted_data"));
     Answer answer = sync(peer.proof(nonce()), envelope);
 
-    assertThat(answer.status()).isEqualTo(200);
+    assertOk(answer);
     assertThat(StrictJson.object(answer.body()).has("ciphertext")).isTrue();
     assertThat(StrictJson.object(answer.body()).has("encrypted_data")).isFalse();
     assertThat(peer.open(answer.body()).path("text").textValue()).isEqualTo("hello");
@@ -87,7 +85,7 @@ class SyncRouteTest extends ServedNode {
     Map<String, String> proof = peer.proof(nonce());
     proof.remove("x-kms-wallet");
 
-    assertThat(sync(proof, peer.seal(echo(""))).status()).isEqualTo(200);
+    assertOk(sync(proof, peer.seal(echo(""))));
   }
 
   @Test
@@ -96,7 +94,7 @@ class SyncRouteTest extends ServedNode {
     String next = first.header("X-KMS-Next-Nonce");
     Answer second = sync(peer.proof(next), peer.seal(echo("2")));
 
-    assertThat(second.status()).isEqualTo(200);
+    assertOk(second);
     assertThat(second.header("X-KMS-Next-Nonce")).isNotEqualTo(next);
     assertThat(node.answered).hasSize(2);
   }
@@ -106,7 +104,7 @@ class SyncRouteTest extends ServedNode {
     Map<String, String> proof = peer.proof(nonce());
     ObjectNode envelope = peer.seal(echo("once"));
 
-    assertThat(sync(proof, envelope).status()).isEqualTo(200);
+    assertOk(sync(proof, envelope));
     assertRefused(sync(proof, envelope), 403, "unauthorized");
     assertRefused(sync(peer.proof(nonce()), envelope), 403, "unauthorized");
     assertThat(node.answered).hasSize(1);
@@ -116,8 +114,7 @@ class SyncRouteTest extends ServedNode {
   void closedGateAnswersNoPeerAndNamesItsReason() {
     node.heart.close();
 
-    Answer anyone = sync(Map.of(), JsonNodeFactory.instance.objectNode());
-    assertRefused(anyone, 503, "service_unavailable", "not_registered");
+    assertRefused(sync(Map.of(), object()), 503, "service_unavailable", "not_registered");
     assertRefused(sync(peer, echo("")), 503, "service_unavailable");
     assertThat(node.answered).isEmpty();
   }
@@ -126,7 +123,7 @@ class SyncRouteTest extends ServedNode {
   void nodeThatWaitsForDataAnswersPeersAsLongAsItsSecretIsVerified() {
     node.heart.awaitData();
 
-    assertThat(sync(peer, echo("")).status()).isEqualTo(200);
+    assertOk(sync(peer, echo("")));
     time.advance(node.config.tick().lease());
     assertRefused(sync(peer, echo("")), 503, "service_unavailable");
   }
@@ -134,12 +131,10 @@ class SyncRouteTest extends ServedNode {
   @Test
   void drainedNodeAnswersPeersAsLongAsItIsVerified() {
     node.heart.gate().drain();
-    Answer drained = sync(peer, echo(""));
-    assertThat(drained.status()).isEqualTo(200);
+    assertOk(sync(peer, echo("")));
 
     node.heart.close();
-    Answer closed = sync(peer, echo(""));
-    assertRefused(closed, 503, "service_unavailable", "not_registered");
+    assertRefused(sync(peer, echo("")), 503, "service_unavailable", "not_registered");
   }
 
   @Test
@@ -196,8 +191,11 @@ class SyncRouteTest extends ServedNode {
   @ValueSource(
       strings = {"", "hello", "[]", "{\"type\": \"echo\", \"text\": \"hello\"}", "\ufeff{}"})
   void bodyThatIsNoEnvelopeIsRefused(String body) {
-    assertRefusedWithNextNonce(
-        post(peer.proof(nonce()), body.getBytes(StandardCharsets.UTF_8)), 400, "bad_request");
+    List<String> headers = TestApp.headers(peer.proof(nonce()));
+
+    Answer answer = http.send("POST", "/sync", headers, body.getBytes(StandardCharsets.UTF_8));
+
+    assertRefusedWithNextNonce(answer, 400, "bad_request");
   }
 
   @ParameterizedTest
@@ -249,33 +247,23 @@ class SyncRouteTest extends ServedNode {
   @ParameterizedTest
   @ValueSource(strings = {"fault", "known-fault"})
   void faultOfTheNodeTellsNothingButWhereToLook(String type) {
-    ObjectNode request = JsonNodeFactory.instance.objectNode().put("type", type);
-    Answer answer = sync(peer, request);
+    Answer answer = sync(peer, object().put("type", type));
 
     assertRefused(answer, 500, "internal_error");
     assertThat(answer.body()).doesNotContain("nobody").contains("X-Request-Id");
   }
 
-  @Test
-  void bodyOverTheLimitIsRefusedByItsLength() {
-    byte[] body = filled(LIMIT + 1);
+  @ParameterizedTest
+  @ValueSource(strings = {"with its length", "in chunks", "only announced"})
+  void bodyOverTheLimitIsRefused(String sent) {
+    List<String> headers = TestApp.headers(peer.proof(nonce()));
 
-    assertRefusedWithNextNonce(post(peer.proof(nonce()), body), 413, "too_large");
-  }
-
-  @Test
-  void bodyOverTheLimitIsRefusedWhateverItsLength() {
     Answer answer =
-        http.sendChunked("POST", "/sync", TestApp.headers(peer.proof(nonce())), filled(LIMIT + 1));
-
-    assertRefusedWithNextNonce(answer, 413, "too_large");
-  }
-
-  @Test
-  void announcedLengthAloneIsRefused() {
-    Answer answer =
-        http.sendAnnounced(
-            "POST", "/sync", TestApp.headers(peer.proof(nonce())), filled(10), Long.MAX_VALUE);
+        switch (sent) {
+          case "with its length" -> http.send("POST", "/sync", headers, filled(LIMIT + 1));
+          case "in chunks" -> http.sendChunked("POST", "/sync", headers, filled(LIMIT + 1));
+          default -> http.sendAnnounced("POST", "/sync", headers, filled(10), Long.MAX_VALUE);
+        };
 
     assertRefusedWithNextNonce(answer, 413, "too_large");
   }
@@ -288,7 +276,7 @@ class SyncRouteTest extends ServedNode {
     Arrays.fill(padded, body.length, LIMIT, (byte) ' ');
     List<String> headers = syncHeaders(peer.proof(nonce()), envelope);
 
-    assertThat(http.sendChunked("POST", "/sync", headers, padded).status()).isEqualTo(200);
+    assertOk(http.sendChunked("POST", "/sync", headers, padded));
   }
 
   @Test
@@ -301,7 +289,7 @@ class SyncRouteTest extends ServedNode {
           under.countDown();
           await(end);
         };
-    ObjectNode hold = JsonNodeFactory.instance.objectNode().put("type", "hold");
+    ObjectNode hold = object().put("type", "hold");
     ExecutorService pool = Executors.newFixedThreadPool(share);
     try {
       List<Future<Answer>> waiting = new ArrayList<>();
@@ -318,9 +306,9 @@ class SyncRouteTest extends ServedNode {
 
       end.countDown();
       for (Future<Answer> answer : waiting) {
-        assertThat(answer.get(10, TimeUnit.SECONDS).status()).isEqualTo(200);
+        assertOk(answer.get(10, TimeUnit.SECONDS));
       }
-      assertThat(sync(peer, hold).status()).isEqualTo(200);
+      assertOk(sync(peer, hold));
     } finally {
       end.countDown();
       pool.shutdownNow();
@@ -350,16 +338,7 @@ class SyncRouteTest extends ServedNode {
     assertThat(node.heart.gate().state()).isInstanceOf(GateState.Serving.class);
     assertThat(node.store.totals().namespaces()).isZero();
     assertThat(answer.header("X-KMS-Peer-Signature")).isNotBlank();
-    Answer next = sync(peer.proof(answer.header("X-KMS-Next-Nonce")), peer.seal(echo("next")));
-    assertThat(next.status()).isEqualTo(200);
-  }
-
-  private Answer post(Map<String, String> proof, byte[] body) {
-    return http.send("POST", "/sync", TestApp.headers(proof), body);
-  }
-
-  private static ObjectNode echo(String text) {
-    return JsonNodeFactory.instance.objectNode().put("type", "echo").put("text", text);
+    assertOk(sync(peer.proof(answer.header("X-KMS-Next-Nonce")), peer.seal(echo("next"))));
   }
 
   private static byte[] filled(int length) {

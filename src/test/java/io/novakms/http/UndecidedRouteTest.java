@@ -3,14 +3,10 @@ package io.novakms.http;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.object;
-import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.auth.CallerKind;
 import io.novakms.quorum.Members;
 import io.novakms.testing.RawHttp.Answer;
-import io.novakms.testing.TestApp;
-import io.novakms.testing.TestCaller;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,9 +20,7 @@ class UndecidedRouteTest extends ServedApp {
 
   @BeforeEach
   void joinAMemberThatDoesNotAnswer() {
-    TestCaller peer = new TestCaller(CallerKind.PEER, node);
-    node.members(peer.member());
-    node.catchUp.know(new Members(Set.of(peer.wallet()), Set.of()));
+    node.catchUp.know(new Members(Set.of(joinPeer().wallet()), Set.of()));
   }
 
   @Test
@@ -41,9 +35,9 @@ class UndecidedRouteTest extends ServedApp {
 
   @Test
   void valueThatIsHereIsReadAndTheListSaysThatItMayLackOthers() {
-    app.call("PUT", DATA, value("k", "v"));
+    write("k", "v");
 
-    assertThat(TestApp.text(app.read(DATA + "/k"))).isEqualTo("v");
+    assertThat(read("k")).isEqualTo("v");
     assertThat(app.read(DATA).path("complete").booleanValue()).isFalse();
   }
 

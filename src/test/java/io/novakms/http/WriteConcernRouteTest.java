@@ -3,15 +3,10 @@ package io.novakms.http;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.object;
-import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.P384;
-import io.novakms.registry.Member;
-import io.novakms.testing.Members;
-import io.novakms.testing.RawHttp.Answer;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,39 +23,30 @@ class WriteConcernRouteTest extends ServedApp {
     members(0);
 
     assertThat(replicas("all")).isEqualTo(1);
-    assertThat(
-            app.call("DELETE", DATA, object().put("key", "k").put("write_concern", "all"))
-                .path("replicas")
-                .intValue())
-        .isEqualTo(1);
+    ObjectNode deletion = object().put("key", "k").put("write_concern", "all");
+    assertThat(app.call("DELETE", DATA, deletion).path("replicas").intValue()).isEqualTo(1);
   }
 
   @Test
   void writeThatTooFewHoldIsRefusedAndStaysWhereItIs() {
     members(1);
 
-    Answer refused = app.send("PUT", DATA, value("k", "v")).answer();
-
-    assertRefused(refused, 503, "not_replicated", "1 of the 2");
-    assertThat(text(app.read(DATA + "/k"))).isEqualTo("v");
+    assertRefused(put(value("k", "v")), 503, "not_replicated", "1 of the 2");
+    assertThat(read("k")).isEqualTo("v");
     assertRefused(app.send("DELETE", DATA, object().put("key", "k")), 503, "not_replicated");
   }
 
   @Test
   void requestAsksForMoreThanTheNodeDemandsAndNeverForLess() {
     members(2);
-    assertRefused(
-        app.send("PUT", DATA, value("k", "v").put("write_concern", "local")),
-        503,
-        "not_replicated");
+    assertRefused(put(value("k", "v").put("write_concern", "local")), 503, "not_replicated");
 
     restart(demanding("local"));
     members(2);
     assertThat(replicas("local")).isEqualTo(1);
     assertThat(app.call("PUT", DATA, value("k", "v").putNull("write_concern")).path("replicas"))
         .hasToString("1");
-    assertRefused(
-        app.send("PUT", DATA, value("k", "v").put("write_concern", "one")), 503, "not_replicated");
+    assertRefused(put(value("k", "v").put("write_concern", "one")), 503, "not_replicated");
   }
 
   @ParameterizedTest
@@ -70,12 +56,8 @@ class WriteConcernRouteTest extends ServedApp {
     String body = "{\"key\":\"k\",\"value\":\"dg==\",\"write_concern\":" + concern + "}";
     String deletion = "{\"key\":\"k\",\"write_concern\":" + concern + "}";
 
-    for (Answer answer :
-        new Answer[] {
-          app.send("PUT", DATA, body).answer(), app.send("DELETE", DATA, deletion).answer()
-        }) {
-      assertRefused(answer, 400, "bad_request", "'write_concern'");
-    }
+    assertRefused(app.send("PUT", DATA, body), 400, "bad_request", "'write_concern'");
+    assertRefused(app.send("DELETE", DATA, deletion), 400, "bad_request", "'write_concern'");
     assertThat(node.store.totals().values()).isZero();
   }
 
@@ -87,14 +69,7 @@ class WriteConcernRouteTest extends ServedApp {
 
   /** Gives the node as many other members, which give no answer to anything. */
   private void members(int others) {
-    P384 p384 = new P384(CryptoProviders.available());
-    Member[] members = new Member[others];
-    for (int i = 0; i < others; i++) {
-      members[i] =
-          Members.member(
-              Members.wallet(20 + i), p384.generate().publicKey(), "https://n" + i + ".example");
-    }
-    node.members(members);
+    joinSilentMembers(others);
     node.push.push(node.secret, node.peers.current());
   }
 
