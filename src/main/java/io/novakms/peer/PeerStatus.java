@@ -81,7 +81,8 @@ public record PeerStatus(
         secret,
         initialized || holds,
         word(node.path("boot_epoch")),
-        words(StreamSupport.stream(node.path("protocol").spliterator(), false))
+        StreamSupport.stream(node.path("protocol").spliterator(), false)
+            .flatMap(name -> word(name).stream())
             .limit(MAX_PROTOCOL_NAMES)
             .toList(),
         PeerDetails.of(json));
@@ -102,14 +103,10 @@ public record PeerStatus(
     }
   }
 
+  /** A short word or number of a plain alphabet: untrusted input that is copied into answers. */
   static Optional<String> word(JsonNode node) {
-    return words(Stream.of(node)).findFirst();
-  }
-
-  /** Short words and numbers of a plain alphabet: untrusted input that is copied into answers. */
-  private static Stream<String> words(Stream<JsonNode> nodes) {
-    return nodes
-        .filter(node -> node.isTextual() || node.isIntegralNumber())
+    return Optional.of(node)
+        .filter(value -> value.isTextual() || value.isIntegralNumber())
         .map(JsonNode::asText)
         .filter(text -> WORD.matcher(text).matches());
   }

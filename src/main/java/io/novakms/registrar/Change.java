@@ -13,17 +13,14 @@ import java.util.Optional;
  * @param wei what is sent with it
  */
 record Change(String what, Optional<Wallet> to, String data, BigInteger wei) {
-  /** A call of {@code contract}. */
   static Change call(String what, Wallet contract, String data) {
     return new Change(what, Optional.of(contract), data, BigInteger.ZERO);
   }
 
-  /** A new contract. */
   static Change create(String what, String code) {
     return new Change(what, Optional.empty(), code, BigInteger.ZERO);
   }
 
-  /** A payment. */
   static Change pay(String what, Wallet receiver, BigInteger wei) {
     return new Change(what, Optional.of(receiver), "0x", wei);
   }

@@ -69,12 +69,10 @@ final class ClusterSettings {
     return get(RPC, text -> TypedUrl.parse(text.split(",")[0]));
   }
 
-  /** {@code NovaAppRegistry}. */
   Wallet appRegistry() {
     return get(APP_REGISTRY, TypedAddress::parse);
   }
 
-  /** {@code KMSRegistry}. */
   Wallet kmsRegistry() {
     return get(KMS_REGISTRY, TypedAddress::parse);
   }

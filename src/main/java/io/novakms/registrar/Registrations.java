@@ -73,14 +73,9 @@ final class Registrations {
     // A new app was agreed to, and is of no use without a version.
     Optional<Receipt> receipt =
         arguments.has("--new-app") ? Optional.of(owner.send(change)) : owner.change(change);
-    receipt.ifPresent(
-        done ->
-            owner.line(
-                "enrolled",
-                "app "
-                    + app.get()
-                    + ", version "
-                    + done.topic(cluster.appRegistry(), VERSION_TOPIC)));
+    receipt
+        .map(done -> done.topic(cluster.appRegistry(), VERSION_TOPIC))
+        .ifPresent(version -> owner.line("enrolled", "app " + app.get() + ", version " + version));
   }
 
   private Optional<AppId> registerApp(String name) {
@@ -110,12 +105,11 @@ final class Registrations {
     if (version.signum() == 0) {
       throw new ToolException("app " + app() + " has no version yet: enroll one");
     }
-    active(identity.wallet())
-        .ifPresent(
-            known -> {
-              throw new ToolException(
-                  identity.wallet() + " is instance " + known.id() + " already: update changes it");
-            });
+    Optional<Instance> known = active(identity.wallet());
+    if (known.isPresent()) {
+      throw new ToolException(
+          identity.wallet() + " is instance " + known.get().id() + " already: update changes it");
+    }
     change(
         identity.wallet(),
         "register "

@@ -82,37 +82,30 @@ final class MembershipPlan implements ReadPlan {
     return records.stream().anyMatch(read.data()::startsWith);
   }
 
-  /** The read of the master secret's hash. */
   ContractRead hash() {
     return kms.masterSecretHash();
   }
 
-  /** The read of the list of wallets. */
   ContractRead activeInstances() {
     return apps.getActiveInstances(app);
   }
 
-  /** The read of the KMS's own app. */
   ContractRead theApp() {
     return apps.getApp(app);
   }
 
-  /** The read of one of its versions. */
   ContractRead version(BigInteger version) {
     return apps.getVersion(app, version);
   }
 
-  /** The read of the ids of a version's instances. */
   ContractRead instancesOf(BigInteger version) {
     return apps.getInstancesForVersion(app, version);
   }
 
-  /** The read of a wallet's instance. */
   ContractRead instance(Wallet wallet) {
     return apps.getInstanceByWallet(wallet);
   }
 
-  /** The read of an instance by its id. */
   ContractRead instance(BigInteger id) {
     return apps.getInstance(id);
   }

@@ -9,15 +9,12 @@ import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.KmsRegistryContract;
-import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
-import io.novakms.registry.tx.OwnerCalls;
 import io.novakms.registry.tx.RevertReason;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -42,8 +39,7 @@ public final class OwnedContracts {
 
   /** Who owns {@code contract}. */
   public Wallet owner(Wallet contract) {
-    return ask(
-        new ContractRead(contract, OwnerCalls.get("owner")), hex -> AbiReader.of(hex).wallet(0));
+    return ask(ContractRead.of(contract, "owner"), hex -> AbiReader.of(hex).wallet(0));
   }
 
   /** The master secret's hash; empty where none is set. */
@@ -77,12 +73,7 @@ public final class OwnedContracts {
   }
 
   private <T> T ask(ContractRead read, Function<String, T> decode) {
-    RpcResponse answer =
-        rpc.call(
-            RpcCall.of(
-                "eth_call",
-                Map.of("to", read.contract().address(), "data", read.data()),
-                "latest"));
+    RpcResponse answer = rpc.call(read.at("latest"));
     if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
       throw RevertReason.isKnown(failure)
           ? new ChainException(read.contract() + " says " + RevertReason.of(failure), null)

@@ -118,13 +118,13 @@ public final class Web3Chain
         reading.unchanged()
             ? before.snapshot.seenAgain(reading.block(), reading.requests())
             : assembler.assemble(reading, now, start);
-    ChainSnapshot judged = judged(snapshot, reading);
+    ChainSnapshot judged = withConfirmation(snapshot, reading);
     known = new Known(reading, now, judged);
     return judged;
   }
 
   /** {@code snapshot}, with what its hash still waits for. */
-  private ChainSnapshot judged(ChainSnapshot snapshot, Reading reading) {
+  private ChainSnapshot withConfirmation(ChainSnapshot snapshot, Reading reading) {
     Optional<SecretHash> hash = snapshot.masterSecretHash();
     if (hash.isEmpty()) {
       confirmation.none();

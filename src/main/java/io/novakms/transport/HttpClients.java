@@ -38,7 +38,7 @@ final class HttpClients {
         .protocols(List.of(Protocol.HTTP_1_1))
         .followRedirects(false)
         .followSslRedirects(false)
-        .socketFactory(new PromptSockets(Optional.empty()))
+        .socketFactory(new NoDelaySockets(Optional.empty()))
         .addNetworkInterceptor(HttpClients::withoutInvitation)
         .connectionPool(idle)
         .connectTimeout(connect)

@@ -236,11 +236,7 @@ public final class PeerHttpClient implements PeerHttp {
     }
 
     private static void checkAnnounced(Head head, int limit) {
-      Optional<String> announced = head.header("content-length");
-      if (announced.isEmpty()) {
-        return;
-      }
-      long bytes = length(announced.get());
+      long bytes = head.header("content-length").map(Exchange::length).orElse(0L);
       if (bytes < 0) {
         throw new PeerException(Fault.GARBLED, "its answer has a length that is none");
       }

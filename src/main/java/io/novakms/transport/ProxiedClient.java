@@ -75,7 +75,7 @@ final class ProxiedClient {
         .connectTimeout(limit)
         // The proxy looks the name up; what stands here is never connected to.
         .dns(host -> List.of(InetAddress.getByAddress(host, new byte[4])))
-        .socketFactory(new PromptSockets(Optional.of(proxy)))
+        .socketFactory(new NoDelaySockets(Optional.of(proxy)))
         .build();
   }
 

@@ -3,10 +3,7 @@ package io.novakms.registry.rpc;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
-import java.util.List;
-import org.web3j.abi.FunctionEncoder;
 import org.web3j.abi.datatypes.Address;
-import org.web3j.abi.datatypes.Function;
 import org.web3j.abi.datatypes.Type;
 import org.web3j.abi.datatypes.generated.Uint256;
 
@@ -47,7 +44,6 @@ public record AppRegistryContract(Wallet address) {
   }
 
   private ContractRead read(String function, Type<?>... arguments) {
-    Function call = new Function(function, List.of(arguments), List.of());
-    return new ContractRead(address, FunctionEncoder.encode(call));
+    return ContractRead.of(address, function, arguments);
   }
 }

@@ -4,7 +4,6 @@ import io.novakms.registry.rpc.JsonRpc.Batch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Asks a provider until it has answered every call, or the time for that is over. What a request
@@ -113,15 +112,13 @@ public final class BatchRetry {
     Batch batch = rpc.call(some.stream().map(i -> questions.get(i).call()).toList());
     requests += batch.requests();
     List<Integer> unanswered = new ArrayList<>();
-    IntStream.range(0, some.size())
-        .forEach(
-            i -> {
-              int place = some.get(i);
-              answers.set(place, batch.answers().get(i));
-              if (!questions.get(place).isAnswer().test(answers.get(place))) {
-                unanswered.add(place);
-              }
-            });
+    for (int i = 0; i < some.size(); i++) {
+      int place = some.get(i);
+      answers.set(place, batch.answers().get(i));
+      if (!questions.get(place).isAnswer().test(answers.get(place))) {
+        unanswered.add(place);
+      }
+    }
     open.removeAll(some);
     // The calls after them may be answered.
     open.addAll(unanswered);

@@ -137,9 +137,7 @@ final class BundledReads {
         together.add(read);
       }
     }
-    for (int from = 0; from < together.size(); from += size) {
-      bundles.add(together.subList(from, Math.min(from + size, together.size())));
-    }
+    bundles.addAll(JsonRpc.parts(together, size));
     return bundles;
   }
 

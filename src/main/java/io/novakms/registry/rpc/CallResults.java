@@ -3,6 +3,7 @@ package io.novakms.registry.rpc;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -61,11 +62,10 @@ public record CallResults(Map<ContractRead, RpcResponse> byRead) {
    */
   public <T> T decode(ContractRead read, Function<String, T> translator) {
     RpcResponse answer = byRead.get(read);
-    ContractResponse.doubt(answer)
-        .ifPresent(
-            why -> {
-              throw UnreadableException.unanswered(why);
-            });
+    Optional<String> doubt = ContractResponse.doubt(answer);
+    if (doubt.isPresent()) {
+      throw UnreadableException.unanswered(doubt.get());
+    }
     if (answer instanceof RpcResponse.Result result) {
       return translator.apply(result.value().asText());
     }

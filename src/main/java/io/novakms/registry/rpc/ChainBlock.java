@@ -29,11 +29,13 @@ public record ChainBlock(long number, String hash, Instant timestamp) {
       throw UnreadableException.malformed("its hash is not 32 bytes in hex");
     }
     return new ChainBlock(
-        date(block.path("number")), hash, Instant.ofEpochSecond(date(block.path("timestamp"))));
+        heightOrDate(block.path("number")),
+        hash,
+        Instant.ofEpochSecond(heightOrDate(block.path("timestamp"))));
   }
 
-  /** A height or a date: anything longer is neither. */
-  private static long date(JsonNode quantity) {
+  /** Anything longer than 40 bits is neither. */
+  private static long heightOrDate(JsonNode quantity) {
     BigInteger value = Quantity.parse(quantity);
     if (value.bitLength() > 40) {
       throw UnreadableException.malformed("its number or date is out of range");

@@ -170,10 +170,11 @@ public final class JsonRpc implements AutoCloseable {
     return Batch.of(batches);
   }
 
-  private static List<List<RpcCall>> parts(List<RpcCall> calls, int size) {
-    List<List<RpcCall>> parts = new ArrayList<>();
-    for (int from = 0; from < calls.size(); from += size) {
-      parts.add(calls.subList(from, Math.min(from + size, calls.size())));
+  /** {@code all} in order, in parts of {@code size}; the last may be smaller. */
+  static <T> List<List<T>> parts(List<T> all, int size) {
+    List<List<T>> parts = new ArrayList<>();
+    for (int from = 0; from < all.size(); from += size) {
+      parts.add(all.subList(from, Math.min(from + size, all.size())));
     }
     return parts;
   }

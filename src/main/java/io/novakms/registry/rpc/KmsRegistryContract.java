@@ -2,9 +2,6 @@ package io.novakms.registry.rpc;
 
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
-import java.util.List;
-import org.web3j.abi.FunctionEncoder;
-import org.web3j.abi.datatypes.Function;
 import org.web3j.abi.datatypes.generated.Bytes32;
 
 /**
@@ -15,13 +12,11 @@ import org.web3j.abi.datatypes.generated.Bytes32;
 public record KmsRegistryContract(Wallet address) {
   /** Answered with 32 bytes, all zero where no hash is set. */
   public ContractRead masterSecretHash() {
-    return new ContractRead(
-        address, FunctionEncoder.encode(new Function("masterSecretHash", List.of(), List.of())));
+    return ContractRead.of(address, "masterSecretHash");
   }
 
   /** The call data of the transaction that sets {@code hash}: {@code 0x} and hex. */
   public String setMasterSecretHash(SecretHash hash) {
-    return FunctionEncoder.encode(
-        new Function("setMasterSecretHash", List.of(new Bytes32(hash.bytes())), List.of()));
+    return ContractRead.callData("setMasterSecretHash", new Bytes32(hash.bytes()));
   }
 }

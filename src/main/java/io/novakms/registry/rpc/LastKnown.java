@@ -35,16 +35,13 @@ public record LastKnown(Map<ContractRead, Kept> kept) {
    */
   public LastKnown after(CallResults answers, long nanos) {
     Map<ContractRead, Kept> now = new LinkedHashMap<>();
-    answers
-        .byRead()
-        .forEach(
-            (read, answer) -> {
-              if (ContractResponse.counts(answer)) {
-                now.put(read, new Kept(answer, nanos));
-              } else if (kept.containsKey(read)) {
-                now.put(read, kept.get(read));
-              }
-            });
+    for (ContractRead read : answers.reads()) {
+      if (answers.isAnswered(read)) {
+        now.put(read, new Kept(answers.byRead().get(read), nanos));
+      } else if (kept.containsKey(read)) {
+        now.put(read, kept.get(read));
+      }
+    }
     return new LastKnown(now);
   }
 

@@ -49,9 +49,8 @@ public final class Provider implements ChainSource {
       return new Round(block, newest.answers(), Optional.empty(), newest.requests());
     }
     Round rest = at(block, newest.open(), DeeperRead.NONE, patience);
-    return new Round(
-            block, newest.answers().plus(rest.answers()), Optional.empty(), rest.requests())
-        .after(newest.requests());
+    CallResults all = newest.answers().plus(rest.answers());
+    return new Round(block, all, Optional.empty(), newest.requests() + rest.requests());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.novakms.registry.tx;
 
+import static io.novakms.registry.rpc.ContractRead.callData;
+
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -10,8 +12,6 @@ import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.Bool;
 import org.web3j.abi.datatypes.DynamicBytes;
 import org.web3j.abi.datatypes.DynamicStruct;
-import org.web3j.abi.datatypes.Function;
-import org.web3j.abi.datatypes.Type;
 import org.web3j.abi.datatypes.Utf8String;
 import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint256;
@@ -31,25 +31,25 @@ public final class OwnerCalls {
 
   /** Names the KMS's own app to {@code KMSRegistry}, once and for all. */
   public static String setKmsAppId(AppId app) {
-    return call("setKmsAppId", new Uint256(app.value()));
+    return callData("setKmsAppId", new Uint256(app.value()));
   }
 
   /** Registers an app of {@code owner}; {@code contract} hears of its instances, or is zero. */
   public static String registerApp(Wallet owner, Wallet contract, String name) {
-    return call(
+    return callData(
         "registerApp", address(owner), address(contract), new Utf8String(name), Address.DEFAULT);
   }
 
   /** Enrolls a version; {@code measurement} has 32 bytes, all zero outside an enclave. */
   public static String enrollVersion(AppId app, String name, byte[] measurement) {
-    return call(
+    return callData(
         "enrollVersion", new Uint256(app.value()), new Utf8String(name), new Bytes32(measurement));
   }
 
   /** Registers an instance, and vouches for it. */
   public static String registerInstance(
       AppId app, BigInteger version, Wallet operator, String url, TeePublicKey key, Wallet wallet) {
-    return call(
+    return callData(
         "registerInstance",
         new Uint256(app.value()),
         new Uint256(version),
@@ -63,25 +63,16 @@ public final class OwnerCalls {
 
   /** Changes where an instance listens, and its key. */
   public static String updateInstance(BigInteger instance, String url, TeePublicKey key) {
-    return call(
+    return callData(
         "updateInstance", new Uint256(instance), new Utf8String(url), new DynamicBytes(key.spki()));
   }
 
   /** Changes an instance's status, which is the ordinal of an {@code InstanceStatus}. */
   public static String setInstanceStatus(BigInteger instance, int status) {
-    return call("setInstanceStatus", new Uint256(instance), new Uint8(status));
-  }
-
-  /** Asks a contract for a value without arguments, such as {@code owner}. */
-  public static String get(String name) {
-    return call(name);
+    return callData("setInstanceStatus", new Uint256(instance), new Uint8(status));
   }
 
   private static Address address(Wallet wallet) {
     return new Address(wallet.address());
-  }
-
-  private static String call(String function, Type<?>... arguments) {
-    return FunctionEncoder.encode(new Function(function, List.of(arguments), List.of()));
   }
 }

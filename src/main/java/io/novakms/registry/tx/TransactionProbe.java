@@ -126,7 +126,7 @@ final class TransactionProbe {
 
   /** How many of the wallet's transactions are mined: the nonce of the next. */
   BigInteger nonce() {
-    return quantity(NONCE);
+    return rpc.quantity(answers.get(NONCE));
   }
 
   /**
@@ -166,7 +166,7 @@ final class TransactionProbe {
   /** The call as a transaction with {@code nonce}, which offers {@code fees}. */
   UnsignedTransaction transaction(BigInteger nonce, Fees fees) {
     return new UnsignedTransaction(
-        quantity(CHAIN_ID).longValue(),
+        rpc.quantity(answers.get(CHAIN_ID)).longValue(),
         nonce,
         fees.priority(),
         fees.max(),
@@ -205,9 +205,5 @@ final class TransactionProbe {
     return answers.get(place) instanceof RpcResponse.Result result
         ? Quantity.find(result.value())
         : Optional.empty();
-  }
-
-  private BigInteger quantity(int place) {
-    return rpc.quantity(answers.get(place));
   }
 }

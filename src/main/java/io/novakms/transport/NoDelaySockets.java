@@ -13,11 +13,11 @@ import javax.net.SocketFactory;
  * of a request of more than 8 KiB waits until the other side has acknowledged its beginning, which
  * takes 40 ms where that has nothing to say yet (RFC 9293, section 3.7.4).
  */
-final class PromptSockets extends SocketFactory {
+final class NoDelaySockets extends SocketFactory {
   private final Optional<HttpProxy> proxy;
 
   /** Sockets that connect through {@code proxy}, where there is one. */
-  PromptSockets(Optional<HttpProxy> proxy) {
+  NoDelaySockets(Optional<HttpProxy> proxy) {
     this.proxy = proxy;
   }
 
