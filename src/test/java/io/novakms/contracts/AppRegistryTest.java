@@ -5,9 +5,9 @@ import static io.novakms.contracts.Solidity.assertReverts;
 import static io.novakms.contracts.Solidity.assertRevertsSilently;
 import static io.novakms.contracts.Solidity.number;
 import static io.novakms.contracts.Solidity.read;
-import static io.novakms.contracts.Solidity.wallet;
 import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.devnet.DevChain.OWNER;
+import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.devnet.Anvil;
@@ -214,9 +214,7 @@ class AppRegistryTest {
 
   @Test
   void nobodysWalletIsNoInstance() {
-    NewInstance nobody =
-        NewInstance.verified(
-            Wallet.parse(Address.DEFAULT.getValue()), "https://node.example", new byte[120]);
+    NewInstance nobody = NewInstance.verified(Wallet.NOBODY, "https://node.example", new byte[120]);
 
     assertReverts(() -> chain.registerInstance(kms, FIRST_VERSION, nobody), "ZeroAddress()");
   }

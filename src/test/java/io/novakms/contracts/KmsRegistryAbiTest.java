@@ -3,10 +3,7 @@ package io.novakms.contracts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,46 +40,36 @@ class KmsRegistryAbiTest {
 
   @Test
   void everyFunctionIsThere() throws IOException {
-    Set<String> functions =
-        entries("function")
-            .map(
-                entry ->
-                    signature(entry, "inputs")
-                        + " "
-                        + entry.path("stateMutability").asText()
-                        + " returns "
-                        + types(entry.path("outputs")))
-            .collect(Collectors.toSet());
-
-    assertThat(functions).containsAll(FUNCTIONS);
+    assertThat(entries("function").map(entry -> signature(entry) + effect(entry)))
+        .containsAll(FUNCTIONS);
   }
 
   @Test
   void everyEventIsThere() throws IOException {
-    Set<String> events =
-        entries("event").map(entry -> signature(entry, "inputs")).collect(Collectors.toSet());
-
-    assertThat(events).containsAll(EVENTS);
+    assertThat(entries("event").map(KmsRegistryAbiTest::signature)).containsAll(EVENTS);
   }
 
   @Test
   void everyErrorIsThere() throws IOException {
-    Set<String> errors =
-        entries("error").map(entry -> signature(entry, "inputs")).collect(Collectors.toSet());
-
-    assertThat(errors).containsAll(ERRORS);
+    assertThat(entries("error").map(KmsRegistryAbiTest::signature)).containsAll(ERRORS);
   }
 
   private static Stream<JsonNode> entries(String type) throws IOException {
-    Path artifact =
-        Path.of(System.getProperty("kms.solidity", "target/solidity"), "KMSRegistry.json");
-    JsonNode abi = new ObjectMapper().readTree(artifact.toFile()).path("abi");
-    List<JsonNode> entries = StreamSupport.stream(abi.spliterator(), false).toList();
-    return entries.stream().filter(entry -> entry.path("type").asText().equals(type));
+    return Solidity.compiled("KMSRegistry")
+        .path("abi")
+        .valueStream()
+        .filter(entry -> entry.path("type").asText().equals(type));
   }
 
-  private static String signature(JsonNode entry, String parameters) {
-    return entry.path("name").asText() + types(entry.path(parameters));
+  private static String signature(JsonNode entry) {
+    return entry.path("name").asText() + types(entry.path("inputs"));
+  }
+
+  private static String effect(JsonNode entry) {
+    return " "
+        + entry.path("stateMutability").asText()
+        + " returns "
+        + types(entry.path("outputs"));
   }
 
   private static String types(JsonNode parameters) {

@@ -5,8 +5,8 @@ import static io.novakms.contracts.Solidity.assertEvent;
 import static io.novakms.contracts.Solidity.assertReverts;
 import static io.novakms.contracts.Solidity.number;
 import static io.novakms.contracts.Solidity.read;
-import static io.novakms.contracts.Solidity.wallet;
 import static io.novakms.devnet.DevChain.OWNER;
+import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.data.Offset.offset;
 
@@ -216,9 +216,7 @@ class KmsRegistryOperatorsTest {
 
   @Test
   void zeroAddressIsNoOperator() {
-    assertReverts(
-        () -> change(registry, "addOperator", Wallet.parse(Address.DEFAULT.getValue())),
-        "ZeroOperator()");
+    assertReverts(() -> change(registry, "addOperator", Wallet.NOBODY), "ZeroOperator()");
   }
 
   @ParameterizedTest

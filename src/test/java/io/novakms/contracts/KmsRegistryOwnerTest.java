@@ -5,8 +5,8 @@ import static io.novakms.contracts.Solidity.assertEvent;
 import static io.novakms.contracts.Solidity.assertReverts;
 import static io.novakms.contracts.Solidity.number;
 import static io.novakms.contracts.Solidity.read;
-import static io.novakms.contracts.Solidity.wallet;
 import static io.novakms.devnet.DevChain.OWNER;
+import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -124,7 +124,7 @@ class KmsRegistryOwnerTest {
 
   @Test
   void registryMustBeAContract() {
-    for (Wallet none : List.of(STRANGER, Wallet.parse(Address.DEFAULT.getValue()))) {
+    for (Wallet none : List.of(STRANGER, Wallet.NOBODY)) {
       assertReverts(
           () -> bare.send(OWNER, "setNovaAppRegistry", address(none)),
           "NotAContract(address)",

@@ -5,9 +5,9 @@ import static io.novakms.contracts.Solidity.assertEvent;
 import static io.novakms.contracts.Solidity.assertReverts;
 import static io.novakms.contracts.Solidity.hash;
 import static io.novakms.contracts.Solidity.hex;
-import static io.novakms.contracts.Solidity.wallet;
 import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.devnet.DevChain.OWNER;
+import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -53,6 +53,7 @@ class KmsRegistrySetHashTest {
     this.chain = chain;
     instance = register(chain.kmsAppId(), NODE);
     chain.impersonate(NODE);
+    chain.impersonate(OTHER_NODE);
   }
 
   private BigInteger register(AppId app, Wallet wallet) {
@@ -64,13 +65,13 @@ class KmsRegistrySetHashTest {
     return chain.kmsRegistry().send(sender, "setMasterSecretHash", hash);
   }
 
-  private void assertRefused(Wallet sender) {
-    assertReverts(() -> set(sender, HASH), "NotAuthorizedToSetHash()");
-    assertThat(chain.masterSecretHash()).isEmpty();
+  private void assertNodeSetsTheHash() {
+    set(NODE, HASH);
+    assertThat(chain.masterSecretHash()).isPresent();
   }
 
-  @Test
-  void hashIsUnsetAtFirst() {
+  private void assertRefused(Wallet sender) {
+    assertReverts(() -> set(sender, HASH), "NotAuthorizedToSetHash()");
     assertThat(chain.masterSecretHash()).isEmpty();
   }
 
@@ -91,9 +92,7 @@ class KmsRegistrySetHashTest {
     // The protocol asks for ACTIVE and ENROLLED only.
     chain.setZkVerified(instance, false);
 
-    set(NODE, HASH);
-
-    assertThat(chain.masterSecretHash()).isPresent();
+    assertNodeSetsTheHash();
   }
 
   @Test
@@ -108,7 +107,6 @@ class KmsRegistrySetHashTest {
   @Test
   void loserOfARaceLearnsThatItLost() {
     register(chain.kmsAppId(), OTHER_NODE);
-    chain.impersonate(OTHER_NODE);
     set(NODE, HASH);
 
     assertReverts(() -> set(OTHER_NODE, hash(8)), "MasterSecretHashAlreadySet()");
@@ -116,7 +114,6 @@ class KmsRegistrySetHashTest {
 
   @Test
   void hashAlreadySetIsSaidBeforeAnythingAboutTheCaller() {
-    chain.impersonate(OTHER_NODE);
     set(NODE, HASH);
 
     assertReverts(() -> set(OTHER_NODE, HASH), "MasterSecretHashAlreadySet()");
@@ -129,8 +126,6 @@ class KmsRegistrySetHashTest {
 
   @Test
   void strangerMayNotSetTheHash() {
-    chain.impersonate(OTHER_NODE);
-
     assertRefused(OTHER_NODE);
   }
 
@@ -162,9 +157,7 @@ class KmsRegistrySetHashTest {
     assertRefused(NODE);
 
     chain.moveInstance(instance, second);
-    set(NODE, HASH);
-
-    assertThat(chain.masterSecretHash()).isPresent();
+    assertNodeSetsTheHash();
   }
 
   @Test
@@ -189,7 +182,6 @@ class KmsRegistrySetHashTest {
   void instanceOfAnotherAppMayNotSetTheHash() {
     AppId other = chain.registerApp("other", Optional.empty(), Optional.empty());
     register(other, OTHER_NODE);
-    chain.impersonate(OTHER_NODE);
 
     assertRefused(OTHER_NODE);
   }
@@ -199,26 +191,20 @@ class KmsRegistrySetHashTest {
     chain.setInstanceStatus(instance, InstanceStatus.STOPPED);
     register(chain.kmsAppId(), NODE);
 
-    set(NODE, HASH);
-
-    assertThat(chain.masterSecretHash()).isPresent();
+    assertNodeSetsTheHash();
   }
 
   @Test
   void olderRegistryThatRevertsForAStrangerMeansNo() {
     use(DevChain.deployLegacy(anvil.url()));
-    chain.impersonate(OTHER_NODE);
     assertRefused(OTHER_NODE);
 
-    set(NODE, HASH);
-
-    assertThat(chain.masterSecretHash()).isPresent();
+    assertNodeSetsTheHash();
   }
 
   @Test
   void noWalletMaySetTheHashWithoutARegistry() {
-    Contract bare =
-        Contract.deploy(chain.rpc(), OWNER, "KMSRegistry", new Address(Address.DEFAULT.getValue()));
+    Contract bare = Contract.deploy(chain.rpc(), OWNER, "KMSRegistry", Address.DEFAULT);
     bare.send(OWNER, "setKmsAppId", Solidity.number(chain.kmsAppId().value()));
 
     assertReverts(() -> bare.send(NODE, "setMasterSecretHash", HASH), "NotAuthorizedToSetHash()");

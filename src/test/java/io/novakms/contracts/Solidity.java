@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.devnet.Contract;
 import io.novakms.devnet.RpcFault;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;
@@ -22,12 +25,13 @@ import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.crypto.Hash;
 
 /** Short words for what the contract tests say again and again. */
-final class Solidity {
+public final class Solidity {
   private Solidity() {}
 
-  /** The wallet of test account {@code number}. */
-  static Wallet wallet(int number) {
-    return Wallet.parse(String.format("%040x", 0xace0_0000L + number));
+  /** What the build made of the contract {@code name}: its {@code abi} and {@code bytecode}. */
+  public static JsonNode compiled(String name) throws IOException {
+    Path artifact = Path.of(System.getProperty("kms.solidity", "target/solidity"), name + ".json");
+    return new ObjectMapper().readTree(artifact.toFile());
   }
 
   static Address address(Wallet wallet) {

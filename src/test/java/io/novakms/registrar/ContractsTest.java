@@ -2,9 +2,8 @@ package io.novakms.registrar;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.novakms.contracts.Solidity;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -13,12 +12,8 @@ class ContractsTest {
   @ParameterizedTest
   @EnumSource
   void codeIsWhatTheBuildCompiles(Contracts contract) throws IOException {
-    Path artifact =
-        Path.of(System.getProperty("kms.solidity", "target/solidity"))
-            .resolve(contract.contract() + ".json");
-
     assertThat(contract.code())
-        .as("copy the bytecode of %s to src/main/resources", artifact.getFileName())
-        .isEqualTo(new ObjectMapper().readTree(artifact.toFile()).path("bytecode").asText());
+        .as("copy the bytecode of %s.json to src/main/resources", contract.contract())
+        .isEqualTo(Solidity.compiled(contract.contract()).path("bytecode").asText());
   }
 }

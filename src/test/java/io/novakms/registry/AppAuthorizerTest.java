@@ -20,14 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +39,7 @@ class AppAuthorizerTest {
 
   private final ManualTicker ticker = new ManualTicker();
   private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final CompletableFuture<Void> answer = new CompletableFuture<>();
   private final AtomicInteger readings = new AtomicInteger();
   private volatile Supplier<AppCaller> registry = () -> caller(1);
   private final List<Runnable> queue = new ArrayList<>();
@@ -47,6 +47,7 @@ class AppAuthorizerTest {
 
   @AfterEach
   void stop() {
+    answer.complete(null);
     threads.shutdownNow();
   }
 
@@ -64,13 +65,16 @@ class AppAuthorizerTest {
   }
 
   private AppAuthorizer authorizer(Executor executor) {
-    return new AppAuthorizer(this::find, TTL, PATIENCE, ticker, new ExecutorScheduler(executor));
+    return authorizer(TTL, PATIENCE, executor);
+  }
+
+  private AppAuthorizer authorizer(Duration ttl, Duration patience, Executor executor) {
+    return new AppAuthorizer(this::find, ttl, patience, ticker, new ExecutorScheduler(executor));
   }
 
   /** One that gives up at once what {@link #queue} has not done. */
   private AppAuthorizer impatient() {
-    return new AppAuthorizer(
-        this::find, TTL, Duration.ofMillis(1), ticker, new ExecutorScheduler(queue::add));
+    return authorizer(TTL, Duration.ofMillis(1), queue::add);
   }
 
   private static Supplier<AppCaller> failing(RuntimeException why) {
@@ -90,7 +94,6 @@ class AppAuthorizerTest {
 
   @Test
   void permissionIsReadOnceAndKept() {
-
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
     ticker.advance(TTL.dividedBy(2));
     assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1));
@@ -227,13 +230,7 @@ class AppAuthorizerTest {
 
   @Test
   void refusalIsKeptNoLongerThanAPermission() {
-    authorizer =
-        new AppAuthorizer(
-            this::find,
-            Duration.ofSeconds(2),
-            PATIENCE,
-            ticker,
-            new ExecutorScheduler(Runnable::run));
+    authorizer = authorizer(Duration.ofSeconds(2), PATIENCE, Runnable::run);
     registry = failing(forbidden());
     assertRefused(Kind.FORBIDDEN);
     registry = () -> caller(1);
@@ -263,14 +260,10 @@ class AppAuthorizerTest {
 
   @Test
   void callsThatMissAtOnceShareOneReading() {
-    CountDownLatch answer = registryWaits();
-    authorizer = authorizer(threads);
-    List<Future<AppCaller>> calls = new ArrayList<>();
-    for (int i = 0; i < AppAuthorizer.WAITING_AT_ONCE; i++) {
-      calls.add(threads.submit(() -> authorizer.authorize(wallet(1))));
-    }
+    registryWaits();
+    List<Future<AppCaller>> calls = callAtOnce(AppAuthorizer.WAITING_AT_ONCE, i -> wallet(1));
     await().until(() -> readings.get() == 1);
-    answer.countDown();
+    answer.complete(null);
 
     assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(PATIENCE));
     assertThat(readings).hasValue(1);
@@ -278,19 +271,15 @@ class AppAuthorizerTest {
 
   @Test
   void oneAppThatCallsWhileTheRegistryIsSilentHoldsUpFewThreads() {
-    CountDownLatch answer = registryWaits();
-    authorizer = authorizer(threads);
-    List<Future<AppCaller>> calls = new ArrayList<>();
-    for (int i = 0; i < 2 * AppAuthorizer.WAITING_AT_ONCE; i++) {
-      calls.add(threads.submit(() -> authorizer.authorize(wallet(1))));
-    }
+    registryWaits();
+    List<Future<AppCaller>> calls = callAtOnce(2 * AppAuthorizer.WAITING_AT_ONCE, i -> wallet(1));
     // The registry has not answered yet: these were told so at once.
     await()
         .atMost(PATIENCE.dividedBy(2))
         .until(
             () -> calls.stream().filter(Future::isDone).count() == AppAuthorizer.WAITING_AT_ONCE);
     List<Future<AppCaller>> refused = calls.stream().filter(Future::isDone).toList();
-    answer.countDown();
+    answer.complete(null);
 
     assertThat(refused)
         .allSatisfy(
@@ -309,14 +298,12 @@ class AppAuthorizerTest {
 
   @Test
   void registryThatHangsIsNotWaitedForAnyLonger() {
-    CountDownLatch answer = registryWaits();
-    authorizer =
-        new AppAuthorizer(
-            this::find, TTL, Duration.ofMillis(100), ticker, new ExecutorScheduler(threads));
+    registryWaits();
+    authorizer = authorizer(TTL, Duration.ofMillis(100), threads);
 
     assertRefused(Kind.UNAVAILABLE);
 
-    answer.countDown();
+    answer.complete(null);
     await().untilAsserted(() -> assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1)));
   }
 
@@ -365,22 +352,16 @@ class AppAuthorizerTest {
   void missesThatComeAtOnceAreServedInTurn() {
     AtomicInteger underWay = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
-    CountDownLatch answer = new CountDownLatch(1);
     registry =
         () -> {
           most.accumulateAndGet(underWay.incrementAndGet(), Math::max);
-          awaitLatch(answer);
+          answer.join();
           underWay.decrementAndGet();
           return caller(1);
         };
-    authorizer = authorizer(threads);
-    List<Future<AppCaller>> calls = new ArrayList<>();
-    for (int i = 1; i <= AppAuthorizer.WAITING_AT_ONCE; i++) {
-      Wallet wallet = wallet(i);
-      calls.add(threads.submit(() -> authorizer.authorize(wallet)));
-    }
+    List<Future<AppCaller>> calls = callAtOnce(AppAuthorizer.WAITING_AT_ONCE, Structs::wallet);
     await().until(() -> underWay.get() == AppAuthorizer.LOOKUPS_AT_ONCE);
-    answer.countDown();
+    answer.complete(null);
 
     assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(PATIENCE));
     assertThat(most).hasValueLessThanOrEqualTo(AppAuthorizer.LOOKUPS_AT_ONCE);
@@ -422,6 +403,17 @@ class AppAuthorizerTest {
         .untilAsserted(() -> assertThat(authorizer.authorize(wallet(1))).isEqualTo(caller(1)));
   }
 
+  /** Makes the calls 1 to {@code count}, each on a thread of its own. */
+  private List<Future<AppCaller>> callAtOnce(int count, IntFunction<Wallet> walletOfCall) {
+    authorizer = authorizer(threads);
+    List<Future<AppCaller>> calls = new ArrayList<>();
+    for (int i = 1; i <= count; i++) {
+      Wallet wallet = walletOfCall.apply(i);
+      calls.add(threads.submit(() -> authorizer.authorize(wallet)));
+    }
+    return calls;
+  }
+
   /** Calls with the wallets from 2 to before {@code end}. */
   private void strangersAreRefused(int end) {
     for (int i = 2; i < end; i++) {
@@ -431,22 +423,12 @@ class AppAuthorizerTest {
     }
   }
 
-  /** Has the registry answer only once the latch is counted down. */
-  private CountDownLatch registryWaits() {
-    CountDownLatch answer = new CountDownLatch(1);
+  /** Has the registry answer only once {@link #answer} is complete. */
+  private void registryWaits() {
     registry =
         () -> {
-          awaitLatch(answer);
+          answer.join();
           return caller(1);
         };
-    return answer;
-  }
-
-  private static void awaitLatch(CountDownLatch latch) {
-    try {
-      assertThat(latch.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

@@ -22,7 +22,7 @@ import java.math.BigInteger;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,9 +35,9 @@ class AppDirectoryAnvilTest {
   private static final Wallet APP = wallet(1);
 
   private final Anvil anvil;
-  private final RpcDouble node;
+  @AutoClose private final RpcDouble node;
   private DevChain contracts;
-  private Web3Chain chain;
+  @AutoClose private Web3Chain chain;
   private AppId app;
   private BigInteger instance;
 
@@ -54,10 +54,10 @@ class AppDirectoryAnvilTest {
     instance = register(APP, Hex.decode(Structs.TEE_PUBLIC_KEY));
   }
 
-  @AfterEach
-  void close() {
-    chain.close();
-    node.close();
+  private void useLegacyIf(boolean legacy) {
+    if (legacy) {
+      use(DevChain.deployLegacy(anvil.url()));
+    }
   }
 
   private BigInteger register(Wallet wallet, byte[] key) {
@@ -78,9 +78,7 @@ class AppDirectoryAnvilTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void instanceInGoodOrderMayCallAndTakesTwoRequests(boolean legacy) {
-    if (legacy) {
-      use(DevChain.deployLegacy(anvil.url()));
-    }
+    useLegacyIf(legacy);
     node.forget();
 
     AppCaller caller = chain.find(APP);
@@ -93,9 +91,7 @@ class AppDirectoryAnvilTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void appsThatTheRegistryHasAreToldFromOthersInTwoRequests(boolean legacy) {
-    if (legacy) {
-      use(DevChain.deployLegacy(anvil.url()));
-    }
+    useLegacyIf(legacy);
     AppId none = AppId.of(999_999);
     node.forget();
 
@@ -106,9 +102,7 @@ class AppDirectoryAnvilTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void strangerMayNotCall(boolean legacy) {
-    if (legacy) {
-      use(DevChain.deployLegacy(anvil.url()));
-    }
+    useLegacyIf(legacy);
 
     assertRefused(Kind.UNAUTHORIZED, wallet(2), "not registered");
   }
@@ -187,15 +181,11 @@ class AppDirectoryAnvilTest {
 
   @Test
   void nodeThatGivesAnErrorIsNoRefusal() {
-    node.change(
-        answers -> {
-          for (int i = 0; i < answers.size(); i++) {
-            if (answers.path(i).path("result").isTextual()) {
-              answers.set(i, RpcDouble.error(-32000, "header not found", "").put("id", i + 1));
-            }
-          }
-          return answers;
-        });
+    node.changeEach(
+        (call, proper) ->
+            proper.path("result").isTextual()
+                ? RpcDouble.error(-32000, "header not found", "")
+                : proper);
 
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.find(APP));
   }

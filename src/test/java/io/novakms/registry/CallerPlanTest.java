@@ -8,28 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.registry.Structs.InstanceFields;
-import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Records of a caller that no registry should give. */
-class CallerPlanTest {
-  private final ScriptedRegistry registry = new ScriptedRegistry();
-  private final RpcDouble node = RpcDouble.answering(registry);
-  private final Web3Chain chain = ChainSettings.at(node.url()).open(new ManualTicker());
-
-  @AfterEach
-  void close() {
-    chain.close();
-    node.close();
-  }
-
+class CallerPlanTest extends OnScriptedRegistry {
   private void answerWith(Consumer<InstanceFields> change) {
-    InstanceFields fields = Structs.instance(1, wallet(1));
-    change.accept(fields);
+    InstanceFields fields = Structs.instance(1, wallet(1)).with(change);
     registry.answer(registry.apps.getInstanceByWallet(wallet(1)), fields.encoded());
   }
 

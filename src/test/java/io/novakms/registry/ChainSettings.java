@@ -6,6 +6,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainListener;
+import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.tee.Tee;
 import io.novakms.testing.ManualTicker;
 import io.novakms.transport.RpcHttp;
@@ -14,11 +15,14 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 
 /** Settings of a chain for tests: the defaults, unless a test says otherwise. */
 public final class ChainSettings {
+  static final Duration RESUBMIT_AFTER = Duration.ofSeconds(60);
+
   public final List<URI> urls;
   public Wallet appRegistry = Structs.wallet(901);
   public Wallet kmsRegistry = Structs.wallet(902);
@@ -27,7 +31,6 @@ public final class ChainSettings {
   public Duration maxAge = Duration.ZERO;
   public Duration timeout = Duration.ofSeconds(10);
   public int maxBatch = 5_000;
-  public Duration resubmitAfter = Duration.ofSeconds(60);
 
   private ChainSettings(List<URI> urls) {
     this.urls = urls;
@@ -75,6 +78,16 @@ public final class ChainSettings {
         ChainListener.NONE);
   }
 
+  /** A client of each provider, whose answers may have 1 MiB. */
+  public List<JsonRpc> clients(Executor threads, Ticker ticker) {
+    return JsonRpc.toAll(
+        build(),
+        (url, limit, most) -> new RpcHttp(url, limit, 1 << 20),
+        new ExecutorScheduler(threads),
+        ticker,
+        ChainListener.NONE);
+  }
+
   public KmsConfig.Chain build() {
     return new KmsConfig.Chain(
         urls,
@@ -85,7 +98,7 @@ public final class ChainSettings {
         maxAge,
         timeout,
         maxBatch,
-        resubmitAfter,
+        RESUBMIT_AFTER,
         Duration.ofSeconds(60));
   }
 }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.web3j.utils.Numeric;
@@ -47,19 +48,12 @@ public final class FaultyChain implements AutoCloseable {
   private final RpcDouble node = RpcDouble.answering(call -> answer(registry, call));
   private final AtomicInteger requests = new AtomicInteger();
 
-  /** A way to misbehave. */
-  public record Fault(String name, Script script) {
+  /** A way to misbehave: {@code script} is what the provider makes of a batch, in HTTP. */
+  public record Fault(String name, BiFunction<FaultyChain, ArrayNode, Reply> script) {
     @Override
     public String toString() {
       return name;
     }
-  }
-
-  /** What a faulty provider makes of a batch, in HTTP. */
-  @FunctionalInterface
-  public interface Script {
-    /** The answer to {@code batch}. */
-    Reply answer(FaultyChain chain, ArrayNode batch);
   }
 
   /** An HTTP answer. */
@@ -86,7 +80,7 @@ public final class FaultyChain implements AutoCloseable {
     others.put("eth_getBalance", RpcDouble.result(Numeric.encodeQuantity(BigInteger.TEN.pow(18))));
     others.put("eth_chainId", RpcDouble.result("0x1"));
     others.put("eth_maxPriorityFeePerGas", RpcDouble.result("0x3b9aca00"));
-    others.put("eth_getTransactionReceipt", RpcDouble.result(RpcDouble.JSON.nullNode()));
+    others.put("eth_getTransactionReceipt", RpcDouble.nullResult());
     others.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
   }
 
@@ -100,7 +94,7 @@ public final class FaultyChain implements AutoCloseable {
     requests.set(0);
     node.misbehave(
         (exchange, batch) -> {
-          Reply reply = fault.script.answer(this, (ArrayNode) batch);
+          Reply reply = fault.script.apply(this, (ArrayNode) batch);
           RpcDouble.send(exchange, reply.status, reply.body);
         });
   }
@@ -135,7 +129,7 @@ public final class FaultyChain implements AutoCloseable {
             fault("an old head", (chain, batch) -> chain.lagging(FIRST - 1, batch)),
             fault("a head of long ago", (chain, batch) -> chain.lagging(50, batch)),
             fault("another fork", (chain, batch) -> chain.forked(batch)),
-            fault("no block", FaultyChain::withoutBlocks)));
+            fault("no block", (chain, batch) -> chain.nulled(batch, true))));
   }
 
   /** Faults that insisting gets the better of. */
@@ -153,7 +147,7 @@ public final class FaultyChain implements AutoCloseable {
         everySecond("HTTP 503", (chain, batch) -> new Reply(503, "")),
         everySecond("an old head", (chain, batch) -> chain.lagging(FIRST - 1, batch)),
         everySecond("another fork", (chain, batch) -> chain.forked(batch)),
-        everySecond("nothing but blocks", FaultyChain::nothingButBlocks));
+        everySecond("nothing but blocks", (chain, batch) -> chain.nulled(batch, false)));
   }
 
   private enum Subject {
@@ -195,7 +189,7 @@ public final class FaultyChain implements AutoCloseable {
       return switch (this) {
         case NOTHING -> null;
         case LIMIT -> RpcDouble.error(429, "too many requests", "");
-        case NULL -> RpcDouble.result(RpcDouble.JSON.nullNode());
+        case NULL -> RpcDouble.nullResult();
         case EMPTY -> RpcDouble.result("0x");
         case TEXT -> RpcDouble.result("please upgrade your plan");
         case HALF -> half(proper.path("result").asText());
@@ -211,34 +205,29 @@ public final class FaultyChain implements AutoCloseable {
   private static Fault says(Subject subject, Saying saying) {
     return fault(
         saying + " for " + subject,
-        (chain, batch) -> {
-          ArrayNode answers = RpcDouble.JSON.createArrayNode();
-          for (JsonNode call : batch) {
-            ObjectNode proper = chain.answer(chain.registry, call);
-            ObjectNode reported = subject.isIn(call) ? saying.of(proper) : proper;
-            if (reported != null) {
-              answers.add(reported.set("id", call.path("id")));
-            }
-          }
-          return new Reply(200, answers.toString());
-        });
+        (chain, batch) ->
+            chain.each(batch, (call, proper) -> subject.isIn(call) ? saying.of(proper) : proper));
   }
 
-  private static Fault fault(String name, Script script) {
+  private static Fault fault(String name, BiFunction<FaultyChain, ArrayNode, Reply> script) {
     return new Fault(name, script);
   }
 
-  private static Fault everySecond(String name, Script script) {
+  private static Fault everySecond(String name, BiFunction<FaultyChain, ArrayNode, Reply> script) {
     return fault(
         name + ", every second time",
         (chain, batch) ->
             chain.requests.getAndIncrement() % 2 == 1
-                ? script.answer(chain, batch)
+                ? script.apply(chain, batch)
                 : chain.proper(batch));
   }
 
   private Reply proper(ArrayNode batch) {
     return new Reply(200, node.properAnswer(batch).toString());
+  }
+
+  private Reply each(ArrayNode batch, BiFunction<JsonNode, ObjectNode, ObjectNode> change) {
+    return new Reply(200, node.changed(batch, change).toString());
   }
 
   private Reply atMost(int count, ArrayNode batch) {
@@ -262,31 +251,15 @@ public final class FaultyChain implements AutoCloseable {
 
   private Reply forked(ArrayNode batch) {
     fork.head = registry.head;
-    ArrayNode answers = RpcDouble.JSON.createArrayNode();
-    for (JsonNode call : batch) {
-      answers.add(answer(fork, call).set("id", call.path("id")));
-    }
-    return new Reply(200, answers.toString());
+    return each(batch, (call, proper) -> answer(fork, call));
   }
 
-  private static Reply withoutBlocks(FaultyChain chain, ArrayNode batch) {
-    ArrayNode answers = (ArrayNode) chain.node.properAnswer(batch);
-    for (JsonNode answer : answers) {
-      if (answer.path("result").isObject()) {
-        ((ObjectNode) answer).putNull("result");
-      }
-    }
-    return new Reply(200, answers.toString());
-  }
-
-  private static Reply nothingButBlocks(FaultyChain chain, ArrayNode batch) {
-    ArrayNode answers = (ArrayNode) chain.node.properAnswer(batch);
-    for (JsonNode answer : answers) {
-      if (!answer.path("result").isObject()) {
-        ((ObjectNode) answer).putNull("result");
-      }
-    }
-    return new Reply(200, answers.toString());
+  /** Answers null in place of each block, or in place of all that is no block. */
+  private Reply nulled(ArrayNode batch, boolean blocks) {
+    return each(
+        batch,
+        (call, proper) ->
+            proper.path("result").isObject() == blocks ? proper.putNull("result") : proper);
   }
 
   private static String refusal() {

@@ -16,8 +16,7 @@ import io.novakms.testing.ManualTicker;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -26,31 +25,20 @@ class FaultyProviderTest {
   private static final SecretHash HASH = new SecretHash("ab".repeat(32));
   private static final Duration TTL = Duration.ofSeconds(60);
 
-  private final FaultyChain provider = new FaultyChain(HASH);
+  @AutoClose private final FaultyChain provider = new FaultyChain(HASH);
   private final ManualTicker ticker = new ManualTicker();
   private final Tee tee =
       new KeystoreTee(TeeKeys.generate(CryptoProviders.available()), CryptoProviders.available());
+
+  @AutoClose
   private final Web3Chain chain = provider.open(tee, Clock.systemUTC(), ticker, pause -> {});
+
   private final AppAuthorizer apps =
       new AppAuthorizer(
           chain, TTL, Duration.ofSeconds(30), ticker, new ExecutorScheduler(Runnable::run));
 
-  @AfterEach
-  void close() {
-    chain.close();
-    provider.close();
-  }
-
-  static Stream<Fault> lasting() {
-    return FaultyChain.lasting();
-  }
-
-  static Stream<Fault> passing() {
-    return FaultyChain.passing();
-  }
-
   @ParameterizedTest
-  @MethodSource("passing")
+  @MethodSource("io.novakms.registry.FaultyChain#passing")
   void everythingIsReadThoughNotAtOnce(Fault fault) {
     provider.suffer(fault);
 
@@ -62,7 +50,7 @@ class FaultyProviderTest {
   }
 
   @ParameterizedTest
-  @MethodSource("passing")
+  @MethodSource("io.novakms.registry.FaultyChain#passing")
   void callerIsPermittedThoughNotAtOnce(Fault fault) {
     chain.read();
     provider.suffer(fault);
@@ -71,7 +59,7 @@ class FaultyProviderTest {
   }
 
   @ParameterizedTest
-  @MethodSource("lasting")
+  @MethodSource("io.novakms.registry.FaultyChain#lasting")
   void callerIsNeverRefusedOnAnUnknown(Fault fault) {
     chain.read();
     provider.suffer(fault);
@@ -83,7 +71,7 @@ class FaultyProviderTest {
   }
 
   @ParameterizedTest
-  @MethodSource("lasting")
+  @MethodSource("io.novakms.registry.FaultyChain#lasting")
   void permissionOutlastsWhatIsUnknown(Fault fault) {
     chain.read();
     apps.authorize(FaultyChain.APP);
@@ -106,7 +94,7 @@ class FaultyProviderTest {
   }
 
   @ParameterizedTest
-  @MethodSource("lasting")
+  @MethodSource("io.novakms.registry.FaultyChain#lasting")
   void submissionIsNeverGivenUpOnAnUnknown(Fault fault) {
     provider.suffer(fault);
 
@@ -124,7 +112,7 @@ class FaultyProviderTest {
   }
 
   @ParameterizedTest
-  @MethodSource("passing")
+  @MethodSource("io.novakms.registry.FaultyChain#passing")
   void transactionIsSentThoughNotAtOnce(Fault fault) {
     provider.suffer(fault);
 

@@ -2,49 +2,33 @@ package io.novakms.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.rpc.PinnedReads;
+import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.testing.ManualTicker;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From when on a hash on the chain may be built upon. */
-class HashConfirmationTest {
+class HashConfirmationTest extends OnScriptedRegistry {
   private static final String HASH = "0x" + "ab".repeat(32);
   private static final String OTHER = "0x" + "cd".repeat(32);
 
-  private final ScriptedRegistry registry = new ScriptedRegistry().withPeers(3);
-  private final RpcDouble node = RpcDouble.answering(this::answer);
-  private final ManualTicker ticker = new ManualTicker();
   private String automine = "";
-  private Web3Chain chain = chain(0);
 
-  @AfterEach
-  void close() {
-    chain.close();
-    node.close();
-  }
-
-  private Web3Chain chain(int confirmations) {
-    ChainSettings settings = ChainSettings.at(node.url());
-    settings.confirmations = confirmations;
-    return settings.open(ticker);
-  }
-
-  private ObjectNode answer(JsonNode call) {
-    String method = call.path("method").asText();
-    if (method.endsWith("_getAutomine")) {
-      return method.equals(automine)
-          ? RpcDouble.JSON.createObjectNode().put("result", true)
-          : RpcDouble.error(-32601, "no such method", "");
-    }
-    return registry.apply(call);
+  @BeforeEach
+  void knowOnlyTheAutomineMethodThatATestNames() {
+    registry.withPeers(3);
+    registry.minesOnDemand = true;
+    node.changeEach(
+        (call, proper) -> {
+          String method = call.path("method").asText();
+          boolean isUnknown = method.endsWith("_getAutomine") && !method.equals(automine);
+          return isUnknown ? RpcDouble.error(-32601, "no such method", "") : proper;
+        });
   }
 
   private void setAt(long block, String hash) {
@@ -88,8 +72,7 @@ class HashConfirmationTest {
 
   @Test
   void moreConfirmationsNeedNoFurther() {
-    chain.close();
-    chain = chain(3);
+    reconnect(settings -> settings.confirmations = 3);
     setAt(97, HASH);
 
     assertCounts(HASH);
@@ -98,8 +81,7 @@ class HashConfirmationTest {
 
   @Test
   void oneConfirmationIsTooFewForABootstrap() {
-    chain.close();
-    chain = chain(1);
+    reconnect(settings -> settings.confirmations = 1);
     setAt(99, HASH);
 
     assertAwaited();
@@ -162,17 +144,11 @@ class HashConfirmationTest {
   @Test
   void blocksThatAreMadeAreCountedWhereEarlierStateIsGone() {
     setAt(100, HASH);
-    node.misbehave(
-        (exchange, batch) -> {
-          JsonNode answers = node.properAnswer(batch);
-          for (int i = 0; i < batch.size(); i++) {
-            JsonNode params = batch.path(i).path("params");
-            String early = "0x" + Long.toHexString(registry.head - PinnedReads.DEPTH);
-            if (params.path(1).asText().equals(early)) {
-              ((ObjectNode) answers.path(i)).put("result", "0x");
-            }
-          }
-          RpcDouble.send(exchange, 200, answers.toString());
+    registry.minesOnDemand = false;
+    node.changeEach(
+        (call, proper) -> {
+          String early = Quantity.of(registry.head - PinnedReads.DEPTH);
+          return call.at("/params/1").asText().equals(early) ? RpcDouble.result("0x") : proper;
         });
 
     assertAwaited();

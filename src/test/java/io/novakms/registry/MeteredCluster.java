@@ -1,13 +1,20 @@
 package io.novakms.registry;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.registry.ProviderMeter.Dials;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
+import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTime;
 import io.novakms.wiring.server.ExecutorScheduler;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,7 +42,7 @@ public final class MeteredCluster implements AutoCloseable {
                 TeeKeys.generate(CryptoProviders.available()), CryptoProviders.available()),
             time,
             time,
-            (url, timeout, most) -> new MeteredProvider(dials, registry, time, timeout),
+            (url, timeout, most) -> new Connection(new ProviderMeter(dials, time::nanos)),
             new SkippedPauses(new ExecutorScheduler(Runnable::run), time::advance),
             ChainListener.NONE);
   }
@@ -80,5 +87,32 @@ public final class MeteredCluster implements AutoCloseable {
   @Override
   public void close() {
     chain.close();
+  }
+
+  /** To the provider, in this cluster's time. */
+  private final class Connection implements RpcTransport {
+    private final ProviderMeter meter;
+
+    Connection(ProviderMeter meter) {
+      this.meter = meter;
+    }
+
+    @Override
+    public InputStream post(String json) throws IOException {
+      ArrayNode batch = (ArrayNode) RpcDouble.JSON.readTree(json);
+      Duration needed = meter.needed(batch);
+      if (needed.compareTo(TIMEOUT) > 0) {
+        time.advance(TIMEOUT);
+        throw new InterruptedIOException("timeout");
+      }
+      time.advance(needed);
+      String answers = meter.answer(batch, registry.head, registry).toString();
+      return new ByteArrayInputStream(answers.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void close() {
+      // Nothing is open.
+    }
   }
 }

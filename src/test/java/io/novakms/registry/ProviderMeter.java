@@ -25,65 +25,19 @@ public final class ProviderMeter {
   public static final List<Dials> PROVIDERS =
       List.of(
           new Dials("a node of one's own", ANY, ANY, Refusal.HTTP_413, NONE, NONE, true),
-          new Dials(
-              "15 calls a second, errors inside",
-              15,
-              ANY,
-              Refusal.ERROR_FOR_EACH_CALL,
-              NONE,
-              NONE,
-              true),
-          new Dials("15 calls a second, 429", 15, ANY, Refusal.HTTP_429, NONE, NONE, true),
-          new Dials(
-              "25 calls a second, Retry-After",
-              25,
-              ANY,
-              Refusal.HTTP_429_WITH_RETRY_AFTER,
-              NONE,
-              NONE,
-              true),
-          new Dials(
+          perSecond("15 calls a second, errors inside", 15, Refusal.ERROR_FOR_EACH_CALL),
+          perSecond("15 calls a second, 429", 15, Refusal.HTTP_429),
+          perSecond("25 calls a second, Retry-After", 25, Refusal.HTTP_429_WITH_RETRY_AFTER),
+          perBatch(
               "3 calls in a batch, 500 with errors",
-              ANY,
               3,
-              Refusal.HTTP_500_WITH_AN_ERROR_FOR_EACH_CALL,
-              NONE,
-              NONE,
-              true),
-          new Dials(
-              "10 calls in a batch, 400",
-              ANY,
-              10,
-              Refusal.HTTP_400_WITH_AN_ERROR,
-              NONE,
-              NONE,
-              true),
-          new Dials(
-              "25 calls a second, 503",
-              25,
-              ANY,
-              Refusal.HTTP_503_WITH_RETRY_AFTER,
-              NONE,
-              NONE,
-              true),
-          new Dials(
-              "half a second for each call",
-              ANY,
-              ANY,
-              Refusal.HTTP_413,
-              Duration.ofMillis(500),
-              NONE,
-              true),
+              Refusal.HTTP_500_WITH_AN_ERROR_FOR_EACH_CALL),
+          perBatch("10 calls in a batch, 400", 10, Refusal.HTTP_400_WITH_AN_ERROR),
+          perSecond("25 calls a second, 503", 25, Refusal.HTTP_503_WITH_RETRY_AFTER),
+          slow("half a second for each call", Duration.ofMillis(500), NONE),
           new Dials(
               "15 calls a second, single reads only", 15, ANY, Refusal.HTTP_429, NONE, NONE, false),
-          new Dials(
-              "a replica that lags",
-              ANY,
-              ANY,
-              Refusal.HTTP_413,
-              NONE,
-              Duration.ofMillis(400),
-              true));
+          slow("a replica that lags", NONE, Duration.ofMillis(400)));
 
   /** How it says that something is too much. */
   public enum Refusal {
@@ -137,6 +91,18 @@ public final class ProviderMeter {
   public ProviderMeter(Dials dials, LongSupplier nanos) {
     this.dials = dials;
     this.nanos = nanos;
+  }
+
+  private static Dials perSecond(String name, int calls, Refusal refusal) {
+    return new Dials(name, calls, ANY, refusal, NONE, NONE, true);
+  }
+
+  private static Dials perBatch(String name, int calls, Refusal refusal) {
+    return new Dials(name, ANY, calls, refusal, NONE, NONE, true);
+  }
+
+  private static Dials slow(String name, Duration each, Duration lag) {
+    return new Dials(name, ANY, ANY, Refusal.HTTP_413, each, lag, true);
   }
 
   /** How long it takes for {@code batch}. */

@@ -52,7 +52,7 @@ public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
 
   /** Lists {@code count} good instances, with the wallets 1 to {@code count}. */
   public ScriptedRegistry withPeers(int count) {
-    list(IntStream.rangeClosed(1, count).mapToObj(Structs::wallet).toArray(Wallet[]::new));
+    list(Structs.firstWallets(count).toArray(Wallet[]::new));
     IntStream.rangeClosed(1, count).forEach(i -> instance(Structs.instance(i, wallet(i))));
     return this;
   }

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.web3j.abi.FunctionEncoder;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.Bool;
@@ -47,6 +49,12 @@ public final class Structs {
     public BigInteger status = BigInteger.ZERO;
     public BigInteger registeredAt = BigInteger.valueOf(1_767_225_600L);
 
+    /** These fields, after {@code change}. */
+    public InstanceFields with(Consumer<InstanceFields> change) {
+      change.accept(this);
+      return this;
+    }
+
     /** The struct, as the registry returns it. */
     public String encoded() {
       return struct(
@@ -73,9 +81,7 @@ public final class Structs {
 
   /** The same with the teePubkey {@code key}. */
   public static InstanceFields instance(long id, Wallet wallet, TeePublicKey key) {
-    InstanceFields fields = instance(id, wallet);
-    fields.key = key.spki();
-    return fields;
+    return instance(id, wallet).with(fields -> fields.key = key.spki());
   }
 
   /** The same, as if its attestation was not verified. */
@@ -106,6 +112,11 @@ public final class Structs {
     List<Type<?>> fields = appFields(id, latestVersion, status);
     fields.add(new Address(appWallet.address()));
     return struct(fields.toArray(Type[]::new));
+  }
+
+  /** The wallets 1 to {@code count}. */
+  static List<Wallet> firstWallets(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(Structs::wallet).toList();
   }
 
   public static String wallets(List<Wallet> wallets) {

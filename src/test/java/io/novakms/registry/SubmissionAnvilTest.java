@@ -2,6 +2,7 @@ package io.novakms.registry;
 
 import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.devnet.DevChain.ONE_ETHER;
+import static io.novakms.registry.ChainSettings.RESUBMIT_AFTER;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -9,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.Contract;
@@ -47,7 +49,6 @@ class SubmissionAnvilTest {
   private static final String MASTER_SECRET_HASH_SLOT = "0x2";
 
   private static final Wallet OTHER_NODE = wallet(5);
-  private static final Duration RESUBMIT_AFTER = Duration.ofSeconds(60);
 
   // One for each test: some of them stop it, or stop it mining.
   private final Anvil anvil = Anvil.start();
@@ -75,10 +76,9 @@ class SubmissionAnvilTest {
   }
 
   private Web3Chain open() {
-    ChainSettings settings = ChainSettings.at(node.url(), contracts);
-    settings.timeout = Duration.ofSeconds(5);
-    settings.resubmitAfter = RESUBMIT_AFTER;
-    return settings.open(tee, Clock.systemUTC(), ticker, pause -> {});
+    return ChainSettings.at(node.url(), contracts)
+        .with(Duration.ofSeconds(5))
+        .open(tee, Clock.systemUTC(), ticker, pause -> {});
   }
 
   private BigInteger register(Wallet wallet) {
@@ -90,6 +90,16 @@ class SubmissionAnvilTest {
 
   private void stopMining() {
     contracts.rpc().call("evm_setAutomine", false);
+  }
+
+  /** No transaction reaches the chain from now on: each gets {@code answer}. */
+  private void answerTransactionsWith(ObjectNode answer) {
+    String lie = "[" + answer.put("id", 1) + "]";
+    node.misbehave(
+        (exchange, batch) -> {
+          boolean sending = batch.toString().contains("eth_sendRawTransaction");
+          RpcDouble.send(exchange, 200, sending ? lie : node.properAnswer(batch).toString());
+        });
   }
 
   private List<String> sentTransactions() {
@@ -193,14 +203,7 @@ class SubmissionAnvilTest {
     Submission first = assertSubmitted(State.PENDING);
     ticker.advance(RESUBMIT_AFTER);
     // The replacement gets lost on its way, although the node says that it took it.
-    node.misbehave(
-        (exchange, batch) -> {
-          boolean sending = batch.toString().contains("eth_sendRawTransaction");
-          RpcDouble.send(
-              exchange,
-              200,
-              sending ? "[{\"id\":1,\"result\":\"0x00\"}]" : node.properAnswer(batch).toString());
-        });
+    answerTransactionsWith(RpcDouble.result("0x00"));
     assertThat(assertSubmitted(State.PENDING).transactionHash())
         .isNotEqualTo(first.transactionHash());
     node.behave();
@@ -258,12 +261,13 @@ class SubmissionAnvilTest {
 
   /** Another node's transaction, ahead of all that wait. */
   private void setAsAnotherNode() {
+    Wallet kms = contracts.kmsRegistry().address();
     Map<String, String> transaction =
         Map.of(
             "from",
             OTHER_NODE.address(),
             "to",
-            contracts.kmsRegistry().address().address(),
+            kms.address(),
             "gas",
             "0x30d40",
             "maxPriorityFeePerGas",
@@ -271,8 +275,7 @@ class SubmissionAnvilTest {
             "maxFeePerGas",
             "0x4a817c800",
             "data",
-            new KmsRegistryContract(contracts.kmsRegistry().address())
-                .setMasterSecretHash(OTHER_HASH));
+            new KmsRegistryContract(kms).setMasterSecretHash(OTHER_HASH));
     contracts.rpc().call("eth_sendTransaction", transaction);
   }
 
@@ -421,14 +424,7 @@ class SubmissionAnvilTest {
 
   @Test
   void refusalForAnUnknownReasonIsNotRepeatedAndLeavesNothingPending() {
-    node.misbehave(
-        (exchange, batch) ->
-            RpcDouble.send(
-                exchange,
-                200,
-                batch.toString().contains("eth_sendRawTransaction")
-                    ? "[{\"id\":1,\"error\":{\"code\":-32005,\"message\":\"foreign words\"}}]"
-                    : node.properAnswer(batch).toString()));
+    answerTransactionsWith(RpcDouble.error(-32005, "foreign words", ""));
 
     assertThatExceptionOfType(ChainException.class)
         .isThrownBy(() -> chain.submit(HASH))
@@ -444,13 +440,10 @@ class SubmissionAnvilTest {
   void pendingTransactionThatWouldBeRefusedByNowIsNotReplaced() {
     stopMining();
     Submission sent = assertSubmitted(State.PENDING);
+    String kms = contracts.kmsRegistry().address().address();
     contracts
         .rpc()
-        .call(
-            "anvil_setStorageAt",
-            contracts.kmsRegistry().address().address(),
-            MASTER_SECRET_HASH_SLOT,
-            "0x" + OTHER_HASH.hex());
+        .call("anvil_setStorageAt", kms, MASTER_SECRET_HASH_SLOT, "0x" + OTHER_HASH.hex());
     ticker.advance(RESUBMIT_AFTER);
 
     Submission waiting = assertSubmitted(State.PENDING);

@@ -1,5 +1,6 @@
 package io.novakms.registry;
 
+import static io.novakms.registry.ChainSettings.RESUBMIT_AFTER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -9,26 +10,21 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.ChainListener;
-import io.novakms.registry.rpc.JsonRpc;
-import io.novakms.registry.rpc.KmsRegistryContract;
+import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.registry.tx.HashSubmitter;
 import io.novakms.registry.tx.Submission;
 import io.novakms.registry.tx.Submission.State;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTicker;
-import io.novakms.transport.RpcHttp;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.math.BigInteger;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ForkJoinPool;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,24 +36,17 @@ import org.web3j.utils.Numeric;
 /** The transaction that sets the hash, on chains that anvil does not play. */
 class SubmissionTest {
   private static final SecretHash HASH = new SecretHash("ab".repeat(32));
-  private static final Duration RESUBMIT_AFTER = Duration.ofSeconds(60);
   private static final BigInteger GWEI = BigInteger.TEN.pow(9);
 
   private final Map<String, ObjectNode> answers = new ConcurrentHashMap<>();
-  private final RpcDouble node = RpcDouble.answering(this::answer);
+  @AutoClose private final RpcDouble node = RpcDouble.answering(this::answer);
   private final ManualTicker ticker = new ManualTicker();
   private final Tee tee =
       new KeystoreTee(TeeKeys.generate(CryptoProviders.available()), CryptoProviders.available());
-  private final List<JsonRpc> rpcs =
-      JsonRpc.toAll(
-          ChainSettings.at(node.url()).build(),
-          RpcHttp::new,
-          new SkippedPauses(new ExecutorScheduler(ForkJoinPool.commonPool()), pause -> {}),
-          System::nanoTime,
-          ChainListener.NONE);
-  private final HashSubmitter submitter =
-      new HashSubmitter(
-          rpcs, new KmsRegistryContract(Structs.wallet(902)), tee, RESUBMIT_AFTER, ticker);
+
+  @AutoClose
+  private final Web3Chain chain =
+      ChainSettings.at(node.url()).open(tee, Clock.systemUTC(), ticker, pause -> {});
 
   SubmissionTest() {
     answers.put("eth_call", RpcDouble.result("0x"));
@@ -65,19 +54,13 @@ class SubmissionTest {
     nonce(7);
     answers.put("eth_getBalance", RpcDouble.result(Numeric.encodeQuantity(BigInteger.TEN.pow(18))));
     answers.put("eth_chainId", RpcDouble.result("0x1"));
-    answers.put("eth_getTransactionReceipt", RpcDouble.result(RpcDouble.JSON.nullNode()));
+    answers.put("eth_getTransactionReceipt", RpcDouble.nullResult());
     answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
     ObjectNode block = RpcDouble.JSON.createObjectNode();
     answers.put(
         "eth_getBlockByNumber",
         RpcDouble.result(block.put("baseFeePerGas", Numeric.encodeQuantity(gwei(10)))));
     answers.put("eth_maxPriorityFeePerGas", RpcDouble.result(Numeric.encodeQuantity(gwei(3))));
-  }
-
-  @AfterEach
-  void close() {
-    rpcs.forEach(JsonRpc::close);
-    node.close();
   }
 
   /** What Helios answers: it has no fee history, and no block that is pending. */
@@ -90,9 +73,7 @@ class SubmissionTest {
   }
 
   private void nonce(long next) {
-    answers.put(
-        "eth_getTransactionCount",
-        RpcDouble.result(Numeric.encodeQuantity(BigInteger.valueOf(next))));
+    answers.put("eth_getTransactionCount", RpcDouble.result(Quantity.of(next)));
   }
 
   private static BigInteger gwei(long count) {
@@ -100,7 +81,7 @@ class SubmissionTest {
   }
 
   private void assertPending() {
-    Submission submission = submitter.submit(HASH);
+    Submission submission = chain.submit(HASH);
     assertThat(submission.state()).as(submission.detail()).isEqualTo(State.PENDING);
   }
 
@@ -140,7 +121,7 @@ class SubmissionTest {
     answers.put("eth_getBlockByNumber", RpcDouble.result(RpcDouble.JSON.createObjectNode()));
 
     assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(() -> submitter.submit(HASH))
+        .isThrownBy(() -> chain.submit(HASH))
         .withMessageContaining("EIP-1559");
   }
 
@@ -150,7 +131,7 @@ class SubmissionTest {
     answers.remove(method);
 
     assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(() -> submitter.submit(HASH))
+        .isThrownBy(() -> chain.submit(HASH))
         .withMessageContaining("-32601");
     assertThat(sent()).isEmpty();
   }
@@ -254,7 +235,7 @@ class SubmissionTest {
   void walletThatCantPayIsSaidInWhateverWords(String method) {
     answers.put(method, RpcDouble.error(-32004, "Upfront cost exceeds account balance", ""));
 
-    assertThat(submitter.submit(HASH).state()).isEqualTo(State.UNPAYABLE);
+    assertThat(chain.submit(HASH).state()).isEqualTo(State.UNPAYABLE);
     answers.put("eth_estimateGas", RpcDouble.result("0xc350"));
     answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
     assertPending();
@@ -265,7 +246,7 @@ class SubmissionTest {
   @ValueSource(
       strings = {"eth_getBalance", "eth_estimateGas", "eth_call", "eth_maxPriorityFeePerGas"})
   void whatTheNodeCantSayKeepsNothingFromBeingSent(String method) {
-    answers.put(method, RpcDouble.result(RpcDouble.JSON.nullNode()));
+    answers.put(method, RpcDouble.nullResult());
 
     assertPending();
 
@@ -274,7 +255,7 @@ class SubmissionTest {
 
   @Test
   void nodeThatSaysNothingToATransactionGetsItAgain() {
-    answers.put("eth_sendRawTransaction", RpcDouble.result(RpcDouble.JSON.nullNode()));
+    answers.put("eth_sendRawTransaction", RpcDouble.nullResult());
     assertPending();
     answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
     assertPending();
@@ -295,7 +276,7 @@ class SubmissionTest {
 
     ObjectNode receipt = RpcDouble.JSON.createObjectNode().put("status", "0x1");
     answers.put("eth_getTransactionReceipt", RpcDouble.result(receipt));
-    assertThat(submitter.submit(HASH).state()).isEqualTo(State.MINED);
+    assertThat(chain.submit(HASH).state()).isEqualTo(State.MINED);
     answers.put(
         "eth_getTransactionReceipt", RpcDouble.result(receipt.deepCopy().putNull("status")));
     assertPending();

@@ -1,6 +1,7 @@
 package io.novakms.registry;
 
 import static io.novakms.devnet.DevChain.FIRST_VERSION;
+import static io.novakms.registry.OnScriptedRegistry.wallets;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -11,16 +12,12 @@ import io.novakms.devnet.DevChain;
 import io.novakms.devnet.DevChain.NewInstance;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
-import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
-import java.net.URI;
-import java.util.List;
-import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,27 +28,19 @@ import org.web3j.abi.datatypes.generated.Bytes32;
 @ExtendWith(AnvilExtension.class)
 class Web3ChainAnvilTest {
   private final Anvil anvil;
-  private final RpcDouble node;
+  @AutoClose private final RpcDouble node;
   private DevChain contracts;
-  private Web3Chain chain;
+  @AutoClose private Web3Chain chain;
 
   Web3ChainAnvilTest(Anvil anvil) {
     this.anvil = anvil;
     this.node = RpcDouble.inFrontOf(anvil.url());
-    use(DevChain.deploy(anvil.url()), 0);
+    use(DevChain.deploy(anvil.url()));
   }
 
-  private void use(DevChain deployed, int confirmations) {
+  private void use(DevChain deployed) {
     contracts = deployed;
-    ChainSettings settings = ChainSettings.at(node.url(), contracts);
-    settings.confirmations = confirmations;
-    chain = settings.open(new ManualTicker());
-  }
-
-  @AfterEach
-  void close() {
-    chain.close();
-    node.close();
+    chain = ChainSettings.at(node.url(), contracts).open(new ManualTicker());
   }
 
   private BigInteger register(int number) {
@@ -70,23 +59,17 @@ class Web3ChainAnvilTest {
         IntStream.rangeClosed(1, count).mapToObj(Web3ChainAnvilTest::instance).toList());
   }
 
-  private static List<Wallet> wallets(ChainSnapshot snapshot) {
-    return snapshot.members().stream().map(member -> member.instance().wallet()).toList();
-  }
-
   @ParameterizedTest
   @CsvSource({"1,false", "10,false", "200,false", "1,true", "10,true", "200,true"})
   void requestsDoNotDependOnTheNumberOfPeers(int peers, boolean legacy) {
-    use(legacy ? DevChain.deployLegacy(anvil.url()) : contracts, 0);
+    use(legacy ? DevChain.deployLegacy(anvil.url()) : contracts);
     registerMany(peers);
     node.forget();
 
     ChainSnapshot first = chain.read();
     assertThat(node.requests()).isEqualTo(3);
     assertThat(first.roundTrips()).isEqualTo(3);
-    assertThat(wallets(first))
-        .containsExactlyElementsOf(
-            IntStream.rangeClosed(1, peers).mapToObj(Structs::wallet).toList());
+    assertThat(wallets(first)).containsExactlyElementsOf(Structs.firstWallets(peers));
     assertThat(first.contradicted()).isEmpty();
 
     for (int tick = 0; tick < 3; tick++) {
@@ -169,12 +152,10 @@ class Web3ChainAnvilTest {
 
   @Test
   void emptyRegistryIsRead() {
-    for (Function<URI, DevChain> registry :
-        List.<Function<URI, DevChain>>of(DevChain::deploy, DevChain::deployLegacy)) {
-      use(registry.apply(anvil.url()), 0);
+    assertThat(chain.read().members()).isEmpty();
 
-      assertThat(chain.read().members()).isEmpty();
-    }
+    use(DevChain.deployLegacy(anvil.url()));
+    assertThat(chain.read().members()).isEmpty();
   }
 
   @Test

@@ -3,38 +3,20 @@ package io.novakms.registry;
 import static io.novakms.registry.ScriptedRegistry.KMS;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.Wallet;
 import io.novakms.registry.Structs.InstanceFields;
-import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
-import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readings of an older registry, which has no list of active instances. */
-class Web3ChainLegacyTest {
-  private final ScriptedRegistry registry = new ScriptedRegistry();
-  private final RpcDouble node = RpcDouble.answering(registry);
-  private final ManualTicker ticker = new ManualTicker();
-  private final Web3Chain chain = ChainSettings.at(node.url()).open(ticker);
-
-  @AfterEach
-  void close() {
-    chain.close();
-    node.close();
-  }
-
+class Web3ChainLegacyTest extends OnScriptedRegistry {
   /** One version with {@code count} good instances. */
   private void withPeers(int count) {
     registry.withPeers(count);
@@ -42,8 +24,7 @@ class Web3ChainLegacyTest {
   }
 
   private void change(int peer, Consumer<InstanceFields> change) {
-    InstanceFields fields = Structs.instance(peer, wallet(peer));
-    change.accept(fields);
+    InstanceFields fields = Structs.instance(peer, wallet(peer)).with(change);
     registry.answer(registry.apps.getInstance(BigInteger.valueOf(peer)), fields.encoded());
   }
 
@@ -56,10 +37,6 @@ class Web3ChainLegacyTest {
         });
   }
 
-  private static List<Wallet> wallets(ChainSnapshot snapshot) {
-    return snapshot.members().stream().map(member -> member.instance().wallet()).toList();
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 10, 200})
   void readingTakesThreeRequestsAtMostAndOneWhereNothingChanged(int peers) {
@@ -69,9 +46,7 @@ class Web3ChainLegacyTest {
     registry.head++;
     ChainSnapshot second = chain.read();
 
-    assertThat(wallets(first))
-        .containsExactlyElementsOf(
-            IntStream.rangeClosed(1, peers).mapToObj(Structs::wallet).toList());
+    assertThat(wallets(first)).containsExactlyElementsOf(Structs.firstWallets(peers));
     assertThat(first.roundTrips()).isLessThanOrEqualTo(3);
     assertThat(second.roundTrips()).isEqualTo(1);
     assertThat(second.block().number()).isEqualTo(101);
@@ -184,9 +159,7 @@ class Web3ChainLegacyTest {
     ContractRead second = registry.apps.getInstance(BigInteger.TWO);
     registry.answer(second, "0x");
 
-    assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(chain::read)
-        .withMessageContaining("empty");
+    assertReadFails("empty");
     change(2, fields -> {});
     assertThat(wallets(chain.read())).hasSize(3);
     registry.answer(second, "0x");
@@ -204,9 +177,7 @@ class Web3ChainLegacyTest {
     chain.read();
     registry.answer(registry.apps.getInstancesForVersion(KMS, BigInteger.ONE), "0x");
 
-    assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(chain::read)
-        .withMessageContaining("NOVA_APP_REGISTRY_ADDRESS");
+    assertReadFails("NOVA_APP_REGISTRY_ADDRESS");
   }
 
   @Test
@@ -214,10 +185,7 @@ class Web3ChainLegacyTest {
     withPeers(1);
     registry.revert(registry.apps.getApp(KMS));
 
-    assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(chain::read)
-        .withMessageContaining("KMS_APP_ID")
-        .withMessageContaining("NOVA_APP_REGISTRY_ADDRESS");
+    assertReadFails("KMS_APP_ID", "NOVA_APP_REGISTRY_ADDRESS");
   }
 
   @Test
@@ -226,9 +194,7 @@ class Web3ChainLegacyTest {
     registry.answer(
         registry.apps.getApp(KMS), Structs.olderApp(1, MembershipPlan.MAX_VERSIONS + 1, 0));
 
-    assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(chain::read)
-        .withMessageContaining("1000 versions");
+    assertReadFails("1000 versions");
   }
 
   @Test
@@ -237,11 +203,7 @@ class Web3ChainLegacyTest {
     chain.read();
     registry.withPeers(6);
 
-    ChainSnapshot snapshot = chain.read();
-
-    assertThat(wallets(snapshot)).hasSize(6);
-    assertThat(snapshot.roundTrips()).isLessThanOrEqualTo(3);
-    assertThat(chain.read().roundTrips()).isEqualTo(1);
+    assertSixAreReadAndThenKnown();
   }
 
   @Test
@@ -250,8 +212,11 @@ class Web3ChainLegacyTest {
     chain.read();
     withPeers(6);
 
-    ChainSnapshot snapshot = chain.read();
+    assertSixAreReadAndThenKnown();
+  }
 
+  private void assertSixAreReadAndThenKnown() {
+    ChainSnapshot snapshot = chain.read();
     assertThat(wallets(snapshot)).hasSize(6);
     assertThat(snapshot.roundTrips()).isLessThanOrEqualTo(3);
     assertThat(chain.read().roundTrips()).isEqualTo(1);

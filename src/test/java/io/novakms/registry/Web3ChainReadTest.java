@@ -1,23 +1,22 @@
 package io.novakms.registry;
 
 import static io.novakms.registry.ScriptedRegistry.KMS;
+import static io.novakms.registry.Structs.firstWallets;
 import static io.novakms.registry.Structs.wallet;
+import static io.novakms.registry.rpc.RpcDouble.result;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
-import io.novakms.model.Wallet;
 import io.novakms.registry.Structs.InstanceFields;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,11 +30,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,37 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readings of a newer registry: how many requests they take, and what spoils what. */
-class Web3ChainReadTest {
-  private final ScriptedRegistry registry = new ScriptedRegistry();
-  private final RpcDouble node = RpcDouble.answering(registry);
-  private final ManualTicker ticker = new ManualTicker();
-  private Web3Chain chain;
-
-  @BeforeEach
-  void open() {
-    chain = chain(0);
-  }
-
-  @AfterEach
-  void close() {
-    chain.close();
-    node.close();
-  }
-
-  private Web3Chain chain(int confirmations) {
-    ChainSettings settings = ChainSettings.at(node.url());
-    settings.confirmations = confirmations;
-    return settings.open(ticker);
-  }
-
-  private static List<Wallet> wallets(int from, int to) {
-    return IntStream.rangeClosed(from, to).mapToObj(Structs::wallet).toList();
-  }
-
-  private static List<Wallet> wallets(ChainSnapshot snapshot) {
-    return snapshot.members().stream().map(member -> member.instance().wallet()).toList();
-  }
-
+class Web3ChainReadTest extends OnScriptedRegistry {
   /** The blocks that the calls of {@code batch} ask for. */
   private static Set<String> blocks(JsonNode batch) {
     return StreamSupport.stream(batch.spliterator(), false)
@@ -86,15 +52,6 @@ class Web3ChainReadTest {
         .collect(Collectors.toSet());
   }
 
-  private ChainException assertFails() {
-    try {
-      chain.read();
-    } catch (ChainException e) {
-      return e;
-    }
-    throw new AssertionError("expected a ChainException");
-  }
-
   @ParameterizedTest
   @ValueSource(ints = {1, 10, 200})
   void firstReadingTakesThreeRequestsHoweverManyPeers(int peers) {
@@ -102,7 +59,7 @@ class Web3ChainReadTest {
 
     ChainSnapshot snapshot = chain.read();
 
-    assertThat(wallets(snapshot)).containsExactlyElementsOf(wallets(1, peers));
+    assertThat(wallets(snapshot)).containsExactlyElementsOf(firstWallets(peers));
     assertThat(snapshot.contradicted()).isEmpty();
     assertThat(snapshot.roundTrips()).isEqualTo(3);
     assertThat(node.requests()).isEqualTo(3);
@@ -180,7 +137,7 @@ class Web3ChainReadTest {
 
     ChainSnapshot snapshot = chain.read();
 
-    assertThat(wallets(snapshot)).containsExactlyElementsOf(wallets(1, 11));
+    assertThat(wallets(snapshot)).containsExactlyElementsOf(firstWallets(11));
     assertThat(snapshot.roundTrips()).isEqualTo(2);
   }
 
@@ -189,9 +146,8 @@ class Web3ChainReadTest {
     registry.withPeers(10);
     chain.read();
     registry.withPeers(11);
-    InstanceFields fields = Structs.instance(11, wallet(11));
-    fields.version = BigInteger.TWO;
-    registry.instance(fields);
+    registry.instance(
+        Structs.instance(11, wallet(11)).with(fields -> fields.version = BigInteger.TWO));
     registry.version(2, VersionStatus.DEPRECATED);
 
     ChainSnapshot snapshot = chain.read();
@@ -250,8 +206,7 @@ class Web3ChainReadTest {
   @Test
   void confirmationsPutTheReadingBehindTheHead() {
     registry.withPeers(3);
-    chain.close();
-    chain = chain(6);
+    reconnect(settings -> settings.confirmations = 6);
 
     ChainSnapshot snapshot = chain.read();
 
@@ -266,8 +221,7 @@ class Web3ChainReadTest {
   @Test
   void youngChainIsReadAtItsFirstBlock() {
     registry.head = 3;
-    chain.close();
-    chain = chain(6);
+    reconnect(settings -> settings.confirmations = 6);
 
     assertThat(chain.read().block().number()).isZero();
   }
@@ -276,8 +230,7 @@ class Web3ChainReadTest {
   void answersInAnyOrderGiveTheSameSnapshot() {
     registry.withPeers(20);
     ChainSnapshot inOrder = chain.read();
-    chain.close();
-    chain = chain(0);
+    reconnect(settings -> {});
     node.change(
         answers -> {
           List<JsonNode> shuffled = new ArrayList<>();
@@ -302,24 +255,19 @@ class Web3ChainReadTest {
    * what is said of that.
    */
   static Stream<Named<BadRecord>> unknownRecords() {
+    String good = Structs.instance(5, wallet(5)).encoded();
     return Stream.of(
         bad("another wallet", "another wallet", changed(fields -> fields.wallet = wallet(6))),
         bad("status unknown", "status", changed(fields -> fields.status = BigInteger.TEN)),
         bad("version unknown", "version", changed(fields -> fields.version = BigInteger.TEN)),
-        bad("empty", "empty", (registry, read) -> registry.answer(read, "0x")),
-        bad("not hex", "hex", (registry, read) -> registry.answer(read, "0xzz")),
-        bad("text", "hex", (registry, read) -> registry.answer(read, "try again later")),
-        bad("null", "empty", (registry, read) -> registry.answer(read, nullResult())),
-        bad(
-            "cut off in a word",
-            "early",
-            (registry, read) -> registry.answer(read, good().substring(0, 300))),
-        bad(
-            "cut off between words",
-            "early",
-            (registry, read) -> registry.answer(read, good().substring(0, 2 + 64 * 5))),
-        bad("an error", "-32000", (registry, read) -> registry.answer(read, failure())),
-        bad("a limit", "429", (registry, read) -> registry.answer(read, limited())));
+        bad("empty", "empty", answered(result("0x"))),
+        bad("not hex", "hex", answered(result("0xzz"))),
+        bad("text", "hex", answered(result("try again later"))),
+        bad("null", "empty", answered(RpcDouble.nullResult())),
+        bad("cut off in a word", "early", answered(result(good.substring(0, 300)))),
+        bad("cut off between words", "early", answered(result(good.substring(0, 2 + 64 * 5)))),
+        bad("an error", "-32000", answered(failure())),
+        bad("a limit", "429", answered(limited())));
   }
 
   private static ObjectNode limited() {
@@ -335,17 +283,11 @@ class Web3ChainReadTest {
 
   private static BiConsumer<ScriptedRegistry, ContractRead> changed(
       Consumer<InstanceFields> change) {
-    InstanceFields fields = Structs.instance(5, wallet(5));
-    change.accept(fields);
-    return (registry, read) -> registry.answer(read, fields.encoded());
+    return answered(result(Structs.instance(5, wallet(5)).with(change).encoded()));
   }
 
-  private static String good() {
-    return Structs.instance(5, wallet(5)).encoded();
-  }
-
-  private static ObjectNode nullResult() {
-    return RpcDouble.result(RpcDouble.JSON.nullNode());
+  private static BiConsumer<ScriptedRegistry, ContractRead> answered(ObjectNode answer) {
+    return (registry, read) -> registry.answer(read, answer);
   }
 
   private static ObjectNode failure() {
@@ -403,7 +345,7 @@ class Web3ChainReadTest {
     chain.read();
     registry.withPeers(10);
 
-    assertThat(wallets(chain.read())).containsExactlyElementsOf(wallets(1, 10));
+    assertThat(wallets(chain.read())).containsExactlyElementsOf(firstWallets(10));
   }
 
   @Test
@@ -422,9 +364,8 @@ class Web3ChainReadTest {
   @Test
   void versionThatCannotBeReadHarmsOnlyItsOwn() {
     registry.withPeers(4);
-    InstanceFields fields = Structs.instance(3, wallet(3));
-    fields.version = BigInteger.TWO;
-    registry.instance(fields);
+    registry.instance(
+        Structs.instance(3, wallet(3)).with(fields -> fields.version = BigInteger.TWO));
     registry.answer(registry.apps.getVersion(KMS, BigInteger.TWO), Structs.version(9, 0));
 
     ChainSnapshot snapshot = chain.read();
@@ -438,16 +379,7 @@ class Web3ChainReadTest {
     registry.withPeers(4);
     registry.bundles = false;
     ContractRead read = registry.apps.getInstanceByWallet(wallet(2));
-    node.misbehave(
-        (exchange, batch) -> {
-          JsonNode answers = node.properAnswer(batch);
-          for (int i = batch.size() - 1; i >= 0; i--) {
-            if (batch.path(i).toString().contains(read.data())) {
-              ((ArrayNode) answers).remove(i);
-            }
-          }
-          RpcDouble.send(exchange, 200, answers.toString());
-        });
+    node.changeEach((call, proper) -> call.toString().contains(read.data()) ? null : proper);
 
     ChainSnapshot snapshot = chain.read();
 
@@ -459,25 +391,21 @@ class Web3ChainReadTest {
   void withoutTheHashThereIsNoSnapshot() {
     registry.answer(registry.kms.masterSecretHash(), failure());
 
-    assertThat(assertFails())
-        .hasMessageContaining("KMS_REGISTRY_ADDRESS")
-        .hasMessageNotContaining("other side");
+    assertReadFails("KMS_REGISTRY_ADDRESS");
   }
 
   @Test
   void wrongAddressOfKmsRegistryIsReported() {
     registry.answer(registry.kms.masterSecretHash(), "0x");
 
-    assertThat(assertFails()).hasMessageContaining("KMS_REGISTRY_ADDRESS");
+    assertReadFails("KMS_REGISTRY_ADDRESS");
   }
 
   @Test
   void withoutTheListThereIsNoSnapshot() {
     registry.answer(registry.apps.getActiveInstances(KMS), failure());
 
-    assertThat(assertFails())
-        .hasMessageContaining("NOVA_APP_REGISTRY_ADDRESS")
-        .hasMessageNotContaining("other side");
+    assertReadFails("NOVA_APP_REGISTRY_ADDRESS");
   }
 
   @Test
@@ -485,7 +413,7 @@ class Web3ChainReadTest {
     registry.answer(registry.apps.getActiveInstances(KMS), "0x");
     registry.answer(registry.apps.getApp(KMS), "0x");
 
-    assertThat(assertFails()).hasMessageContaining("NOVA_APP_REGISTRY_ADDRESS");
+    assertReadFails("NOVA_APP_REGISTRY_ADDRESS");
   }
 
   @Test
@@ -494,22 +422,17 @@ class Web3ChainReadTest {
         registry.apps.getActiveInstances(KMS),
         Structs.wallets(Collections.nCopies(MembershipPlan.MAX_INSTANCES + 1, wallet(1))));
 
-    assertThat(assertFails()).hasMessageContaining("10000");
+    assertReadFails("10000");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"latest", "0x64"})
   void withoutTheBlockThereIsNoSnapshot(String missing) {
-    node.misbehave(
-        (exchange, batch) -> {
-          JsonNode answers = node.properAnswer(batch);
-          if (blocks(batch).contains(missing)) {
-            ((ObjectNode) answers.path(0)).putNull("result");
-          }
-          RpcDouble.send(exchange, 200, answers.toString());
-        });
+    node.changeEach(
+        (call, proper) ->
+            call.at("/params/0").asText().equals(missing) ? RpcDouble.nullResult() : proper);
 
-    assertThat(assertFails()).hasMessageContaining("block");
+    assertReadFails("block");
   }
 
   @Test
@@ -521,7 +444,7 @@ class Web3ChainReadTest {
           RpcDouble.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
-    assertThat(assertFails()).hasMessageContaining("reorganised");
+    assertReadFails("reorganised");
   }
 
   @Test
@@ -529,7 +452,7 @@ class Web3ChainReadTest {
     registry.withPeers(3);
     ChainSnapshot before = chain.read();
     node.reply(500, "");
-    assertFails();
+    assertReadFails("HTTP status 500");
     node.behave();
 
     ChainSnapshot after = chain.read();
@@ -541,17 +464,12 @@ class Web3ChainReadTest {
   @Test
   void appIdOfAnySizeIsAskedFor() {
     AppId large = new AppId(BigInteger.TWO.pow(256).subtract(BigInteger.ONE));
-    ChainSettings settings = ChainSettings.at(node.url());
-    settings.kmsAppId = large;
+    reconnect(settings -> settings.kmsAppId = large);
     registry.answer(registry.apps.getActiveInstances(large), Structs.wallets(List.of(wallet(1))));
-    InstanceFields fields = Structs.instance(1, wallet(1));
-    fields.app = large.value();
-    registry.instance(fields);
+    registry.instance(Structs.instance(1, wallet(1)).with(fields -> fields.app = large.value()));
     registry.answer(registry.apps.getVersion(large, BigInteger.ONE), Structs.version(1, 0));
 
-    try (Web3Chain other = settings.open(ticker)) {
-      assertThat(wallets(other.read())).containsExactly(wallet(1));
-    }
+    assertThat(wallets(chain.read())).containsExactly(wallet(1));
   }
 
   @Test
@@ -600,7 +518,7 @@ class Web3ChainReadTest {
 
     ChainSnapshot snapshot = chain.read();
 
-    assertThat(wallets(snapshot)).containsExactlyElementsOf(wallets(1, 2));
+    assertThat(wallets(snapshot)).containsExactlyElementsOf(firstWallets(2));
     assertThat(snapshot.ages()).containsOnlyKeys(wallet(1), wallet(2));
   }
 
@@ -620,16 +538,9 @@ class Web3ChainReadTest {
   @Test
   void providerThatKnowsNoHashesIsReadByHeight() {
     registry.withPeers(3);
-    node.misbehave(
-        (exchange, batch) -> {
-          ArrayNode answers = (ArrayNode) node.properAnswer(batch);
-          for (int i = 0; i < batch.size(); i++) {
-            if (batch.path(i).toString().contains("blockHash")) {
-              answers.set(i, RpcDouble.error(-32602, "invalid type: map", "").put("id", i + 1));
-            }
-          }
-          RpcDouble.send(exchange, 200, answers.toString());
-        });
+    ObjectNode refusal = RpcDouble.error(-32602, "invalid type: map", "");
+    node.changeEach(
+        (call, proper) -> call.toString().contains("blockHash") ? refusal.deepCopy() : proper);
     assertThat(wallets(chain.read())).hasSize(3);
     registry.withPeers(4);
     node.forget();

@@ -9,52 +9,36 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.novakms.model.KmsException;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.ChainSnapshot;
+import io.novakms.registry.OnScriptedRegistry;
 import io.novakms.registry.ScriptedRegistry;
-import io.novakms.registry.Web3Chain;
-import io.novakms.testing.ManualTicker;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Readings through a URL behind which nodes lag, hang, or are reset. */
-class HeadGuardTest {
+class HeadGuardTest extends OnScriptedRegistry {
   private static final Duration MAX_AGE = Duration.ofSeconds(90);
   private static final Duration TICK = Duration.ofSeconds(15);
 
   /** When {@link ScriptedRegistry} makes its block 100. */
   private static final Instant BLOCK_100 = Instant.ofEpochSecond(1_767_225_700L);
 
-  private final ScriptedRegistry registry = new ScriptedRegistry().withPeers(3);
-  private final RpcDouble node = RpcDouble.answering(registry);
-  private final ManualTicker ticker = new ManualTicker();
-  private Web3Chain chain = chain(Duration.ZERO, BLOCK_100);
   private ChainSnapshot first;
 
   @BeforeEach
   void read() {
+    registry.withPeers(3);
     first = chain.read();
   }
 
-  @AfterEach
-  void close() {
-    chain.close();
-    node.close();
-  }
-
-  private Web3Chain chain(Duration maxAge, Instant now) {
+  private void reconnect(Duration maxAge, Instant now) {
     ChainSettings settings = ChainSettings.at(node.url());
     settings.maxAge = maxAge;
-    return settings.open(null, Clock.fixed(now, ZoneOffset.UTC), ticker, ticker::advance);
-  }
-
-  private void assertDoubt(String reported) {
-    assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(chain::read)
-        .withMessageContaining(reported);
+    chain.close();
+    chain = settings.open(null, Clock.fixed(now, ZoneOffset.UTC), ticker, ticker::advance);
   }
 
   private void revokeThirdPeer() {
@@ -83,7 +67,7 @@ class HeadGuardTest {
     revokeThirdPeer();
     lag(1);
 
-    assertDoubt("1 block(s) behind");
+    assertReadFails("1 block(s) behind");
     registry.head = 101;
     registry.list(wallet(1), wallet(2));
 
@@ -94,7 +78,7 @@ class HeadGuardTest {
   void nodeThatLagsFarIsADoubtWhateverItSays() {
     registry.head = 99 - HeadGuard.MAX_REORG_BLOCKS;
 
-    assertDoubt("9 block(s) behind");
+    assertReadFails("9 block(s) behind");
   }
 
   @Test
@@ -112,7 +96,7 @@ class HeadGuardTest {
     lag(0);
     registry.fork = "1";
 
-    assertDoubt("two blocks of height 101");
+    assertReadFails("two blocks of height 101");
   }
 
   @Test
@@ -120,7 +104,7 @@ class HeadGuardTest {
     revokeThirdPeer();
     lag(0);
     registry.fork = "1";
-    assertDoubt("two blocks of height 101");
+    assertReadFails("two blocks of height 101");
     registry.head = 102;
 
     assertThat(chain.read().members()).hasSize(3);
@@ -131,7 +115,7 @@ class HeadGuardTest {
     revokeThirdPeer();
     lag(0);
     registry.fork = "1";
-    assertDoubt("two blocks of height 101");
+    assertReadFails("two blocks of height 101");
     ticker.advance(HeadGuard.PATIENCE);
 
     assertThat(chain.read().members()).hasSize(3);
@@ -167,9 +151,9 @@ class HeadGuardTest {
   void chainThatIsResetCountsAfterAWhile() {
     revokeThirdPeer();
     lag(91);
-    assertDoubt("91 block(s) behind");
+    assertReadFails("91 block(s) behind");
     ticker.advance(HeadGuard.PATIENCE.minusNanos(1));
-    assertDoubt("91 block(s) behind");
+    assertReadFails("91 block(s) behind");
     ticker.advance(Duration.ofNanos(1));
 
     ChainSnapshot reset = chain.read();
@@ -186,7 +170,7 @@ class HeadGuardTest {
 
     for (int tick = 0; tick < 20; tick++) {
       lag(20);
-      assertDoubt("20 block(s) behind");
+      assertReadFails("20 block(s) behind");
       ticker.advance(TICK);
       registry.head = 101;
       registry.list(wallet(1), wallet(2));
@@ -197,10 +181,9 @@ class HeadGuardTest {
 
   @Test
   void chainThatStandsStillIsADoubt() {
-    chain.close();
-    chain = chain(MAX_AGE, BLOCK_100.plus(MAX_AGE).plusSeconds(1));
+    reconnect(MAX_AGE, BLOCK_100.plus(MAX_AGE).plusSeconds(1));
 
-    assertDoubt("CHAIN_MAX_AGE_SECONDS");
+    assertReadFails("CHAIN_MAX_AGE_SECONDS");
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.find(wallet(1)));
     registry.head = 101;
     assertThat(chain.read().block().number()).isEqualTo(101);
@@ -208,8 +191,7 @@ class HeadGuardTest {
 
   @Test
   void ageDoesNotMatterUnlessItIsLimited() {
-    chain.close();
-    chain = chain(Duration.ZERO, BLOCK_100.plus(Duration.ofDays(1_000)));
+    reconnect(Duration.ZERO, BLOCK_100.plus(Duration.ofDays(1_000)));
 
     assertThat(chain.read().members()).hasSize(3);
   }

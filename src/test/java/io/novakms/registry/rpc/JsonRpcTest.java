@@ -2,33 +2,30 @@ package io.novakms.registry.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.net.httpserver.HttpExchange;
+import io.novakms.devnet.FreePorts;
 import io.novakms.model.Ticker;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.rpc.JsonRpc.Batch;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
 import io.novakms.testing.ManualTicker;
-import io.novakms.transport.RpcHttp;
-import io.novakms.wiring.server.ExecutorScheduler;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,34 +39,24 @@ class JsonRpcTest {
   private static final Duration SHORT = Duration.ofMillis(300);
 
   private final RpcDouble node = RpcDouble.answering(call -> echo(call));
-  private final CountDownLatch end = new CountDownLatch(1);
+  private final CompletableFuture<Void> end = new CompletableFuture<>();
   private final ChainSettings settings = ChainSettings.at(node.url());
-  private JsonRpc rpc = client(settings);
+  private JsonRpc rpc = settings.clients(THREADS, System::nanoTime).get(0);
 
   @AfterEach
   void close() {
-    end.countDown();
+    end.complete(null);
     rpc.close();
     node.close();
   }
 
-  private static JsonRpc client(ChainSettings settings) {
-    return client(settings, THREADS, System::nanoTime);
-  }
-
-  private static JsonRpc client(ChainSettings settings, Executor threads, Ticker ticker) {
-    return JsonRpc.toAll(
-            settings.build(),
-            (url, timeout, maxAnswerBytes) -> new RpcHttp(url, timeout, 1 << 20),
-            new ExecutorScheduler(threads),
-            ticker,
-            ChainListener.NONE)
-        .get(0);
-  }
-
   private void use(ChainSettings settings) {
+    use(settings, THREADS, System::nanoTime);
+  }
+
+  private void use(ChainSettings settings, Executor threads, Ticker ticker) {
     rpc.close();
-    rpc = client(settings);
+    rpc = settings.clients(threads, ticker).get(0);
   }
 
   private static ObjectNode echo(JsonNode call) {
@@ -87,17 +74,13 @@ class JsonRpcTest {
   }
 
   private ChainException assertFails() {
-    try {
-      rpc.call(calls(3));
-    } catch (ChainException e) {
-      // The public status repeats it: it names the setting, and not the place.
-      assertThat(e)
-          .hasMessageContaining("the chain (NODE_URL)")
-          .hasMessageNotContaining("127.0.0.1")
-          .hasMessageNotContaining(FOREIGN);
-      return e;
-    }
-    throw new AssertionError("expected a ChainException");
+    ChainException failure = catchThrowableOfType(ChainException.class, () -> rpc.call(calls(3)));
+    // The public status repeats it: it names the setting, and not the place.
+    assertThat(failure)
+        .hasMessageContaining("the chain (NODE_URL)")
+        .hasMessageNotContaining("127.0.0.1")
+        .hasMessageNotContaining(FOREIGN);
+    return failure;
   }
 
   @Test
@@ -146,11 +129,9 @@ class JsonRpcTest {
 
   @Test
   void errorOfOneCallIsItsAnswerAlone() {
-    node.change(
-        answers -> {
-          answers.set(1, RpcDouble.error(-32000, FOREIGN, "0xabcd").put("id", 2));
-          return answers;
-        });
+    node.changeEach(
+        (call, proper) ->
+            call.path("id").asInt() == 2 ? RpcDouble.error(-32000, FOREIGN, "0xabcd") : proper);
 
     List<RpcResponse> answers = rpc.call(calls(3)).answers();
 
@@ -162,13 +143,9 @@ class JsonRpcTest {
 
   @Test
   void dataOfARevertMayBeWrappedOnceMore() {
-    node.change(
-        answers -> {
-          ObjectNode error = RpcDouble.error(3, "execution reverted", "");
-          ((ObjectNode) error.path("error")).putObject("data").put("data", "0x1234");
-          answers.set(0, error.put("id", 1));
-          return answers;
-        });
+    ObjectNode error = RpcDouble.error(3, "execution reverted", "");
+    ((ObjectNode) error.path("error")).putObject("data").put("data", "0x1234");
+    node.changeEach((call, proper) -> error);
 
     assertThat(rpc.call(calls(1)).answers())
         .containsExactly(new Failure(3, "execution reverted", "0x1234"));
@@ -233,9 +210,8 @@ class JsonRpcTest {
 
   @Test
   void hangingNodeIsGivenUpInTime() {
-    settings.timeout = SHORT;
-    use(settings);
-    node.misbehave((exchange, batch) -> await(end));
+    use(settings.with(SHORT));
+    node.misbehave((exchange, batch) -> end.join());
     long start = System.nanoTime();
 
     assertThat(assertFails()).hasMessageContaining("300 ms");
@@ -245,9 +221,8 @@ class JsonRpcTest {
 
   @Test
   void nodeThatAnswersByteByByteIsGivenUpInTime() {
-    settings.timeout = SHORT;
-    use(settings);
-    node.misbehave((exchange, batch) -> drip(exchange));
+    use(settings.with(SHORT));
+    answerWithoutEnd(1, Duration.ofMillis(20));
     long start = System.nanoTime();
 
     assertFails();
@@ -255,41 +230,31 @@ class JsonRpcTest {
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
   }
 
-  private void drip(HttpExchange exchange) throws IOException {
-    exchange.sendResponseHeaders(200, 0);
-    try (OutputStream out = exchange.getResponseBody()) {
-      while (end.getCount() > 0) {
-        out.write(' ');
-        out.flush();
-        await(20);
-      }
-    }
-  }
-
-  @Test
-  void endlessAnswerIsCutOff() {
-    byte[] spaces = new byte[1 << 16];
-    Arrays.fill(spaces, (byte) ' ');
+  private void answerWithoutEnd(int bytesAtOnce, Duration pause) {
+    byte[] spaces = " ".repeat(bytesAtOnce).getBytes(StandardCharsets.US_ASCII);
     node.misbehave(
         (exchange, batch) -> {
           exchange.sendResponseHeaders(200, 0);
           try (OutputStream out = exchange.getResponseBody()) {
-            while (end.getCount() > 0) {
+            while (!end.isDone()) {
               out.write(spaces);
+              out.flush();
+              LockSupport.parkNanos(pause.toNanos());
             }
           }
         });
+  }
+
+  @Test
+  void endlessAnswerIsCutOff() {
+    answerWithoutEnd(1 << 16, Duration.ZERO);
 
     assertThat(assertFails()).hasMessageContaining("more than 1048576 bytes");
   }
 
   @Test
-  void nodeThatIsNotThereIsReported() throws IOException {
-    int free;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      free = socket.getLocalPort();
-    }
-    use(ChainSettings.at(URI.create("http://127.0.0.1:" + free)));
+  void nodeThatIsNotThereIsReported() {
+    use(ChainSettings.at(URI.create("http://127.0.0.1:" + FreePorts.next())));
 
     assertThat(assertFails()).hasMessageContaining("can't be reached");
   }
@@ -326,15 +291,14 @@ class JsonRpcTest {
   }
 
   @Test
-  void moreCallsThanABatchTakesGoOutInParallel() throws InterruptedException {
+  void moreCallsThanABatchTakesGoOutInParallel() {
     settings.maxBatch = 10;
     use(settings);
-    CountDownLatch all = new CountDownLatch(3);
+    Phaser all = new Phaser(3);
     node.misbehave(
         (exchange, batch) -> {
           // None is answered before all have come.
-          all.countDown();
-          await(all);
+          all.arriveAndAwaitAdvance();
           RpcDouble.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
@@ -362,38 +326,34 @@ class JsonRpcTest {
   @Test
   void executorThatIsFullIsReported() {
     settings.maxBatch = 1;
-    JsonRpc busy =
-        client(
-            settings,
-            task -> {
-              throw new RejectedExecutionException();
-            },
-            System::nanoTime);
+    Executor full =
+        task -> {
+          throw new RejectedExecutionException();
+        };
+    use(settings, full, System::nanoTime);
 
-    assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(() -> busy.call(calls(2)))
-        .withMessageContaining("too busy");
-    busy.close();
+    assertTooBusy();
   }
 
   @Test
   void executorThatNeverStartsAnythingIsGivenUpInTime() {
     settings.maxBatch = 1;
-    settings.timeout = SHORT;
-    JsonRpc stuck = client(settings, task -> {}, System::nanoTime);
+    use(settings.with(SHORT), task -> {}, System::nanoTime);
 
+    assertTooBusy();
+  }
+
+  private void assertTooBusy() {
     assertThatExceptionOfType(ChainException.class)
-        .isThrownBy(() -> stuck.call(calls(2)))
+        .isThrownBy(() -> rpc.call(calls(2)))
         .withMessageContaining("too busy");
-    stuck.close();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {200, 413})
   void batchThatIsTooLargeGoesOutInPartsFromThenOn(int status) {
     ManualTicker ticker = new ManualTicker();
-    rpc.close();
-    rpc = client(ChainSettings.at(node.url()), THREADS, ticker);
+    use(settings, THREADS, ticker);
     node.misbehave(
         (exchange, batch) -> {
           boolean tooLarge = batch.size() > 10;
@@ -449,21 +409,5 @@ class JsonRpcTest {
   void noCallsTakeNoRequest() {
     assertThat(rpc.call(List.of()).requests()).isZero();
     assertThat(node.requests()).isZero();
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void await(int millis) {
-    try {
-      end.await(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 }

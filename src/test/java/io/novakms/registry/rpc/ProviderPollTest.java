@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.rpc.ProviderPoll.Reply;
-import io.novakms.transport.RpcHttp;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
@@ -24,30 +23,21 @@ class ProviderPollTest {
   private static final Duration SHORT = Duration.ofMillis(20);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final CountDownLatch end = new CountDownLatch(1);
+  private final CompletableFuture<Void> end = new CompletableFuture<>();
   private final List<Provider> providers = providers();
   private final String hanging = providers.get(0).name();
 
   @AfterEach
   void close() {
-    end.countDown();
+    end.complete(null);
     threads.shutdownNow();
   }
 
   /** No connection is opened before a question. */
   private List<Provider> providers() {
-    ChainSettings settings =
-        ChainSettings.at(
-            Stream.of(1, 2, 3)
-                .map(number -> URI.create("http://provider-" + number + ".example"))
-                .toList());
-    return JsonRpc.toAll(
-            settings.build(),
-            RpcHttp::new,
-            new ExecutorScheduler(threads),
-            System::nanoTime,
-            ChainListener.NONE)
-        .stream()
+    List<URI> urls =
+        Stream.of(1, 2, 3).map(n -> URI.create("http://provider-" + n + ".example")).toList();
+    return ChainSettings.at(urls).clients(threads, System::nanoTime).stream()
         .map(Provider::new)
         .toList();
   }
@@ -58,11 +48,7 @@ class ProviderPollTest {
 
   private String nameUnlessItHangs(Provider provider) {
     if (provider.name().equals(hanging)) {
-      try {
-        end.await();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      end.join();
     }
     return provider.name();
   }

@@ -4,6 +4,7 @@ import static io.novakms.registry.Structs.wallet;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.novakms.model.KmsException;
 import io.novakms.registry.ChainSettings;
@@ -19,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
@@ -38,12 +39,12 @@ class ProviderQuorumTest {
   private final List<RpcDouble> nodes =
       registries.stream().map(registry -> RpcDouble.answering(registry)).toList();
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final CountDownLatch end = new CountDownLatch(1);
+  private final CompletableFuture<Void> end = new CompletableFuture<>();
   private Web3Chain chain = chain(3);
 
   @AfterEach
   void close() {
-    end.countDown();
+    end.complete(null);
     chain.close();
     nodes.forEach(RpcDouble::close);
     threads.shutdownNow();
@@ -67,27 +68,12 @@ class ProviderQuorumTest {
     return "127.0.0.1:" + node.url().getPort();
   }
 
-  private void hang(RpcDouble node) {
-    node.misbehave(
-        (exchange, batch) -> {
-          try {
-            end.await();
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
-  }
-
   private String failure() {
-    try {
-      chain.read();
-    } catch (ChainException e) {
-      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        assertThat(cause.toString()).doesNotContain("s3cret");
-      }
-      return e.getMessage();
+    ChainException failure = catchThrowableOfType(ChainException.class, chain::read);
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      assertThat(cause.toString()).doesNotContain("s3cret");
     }
-    throw new AssertionError("expected a ChainException");
+    return failure.getMessage();
   }
 
   @Test
@@ -125,7 +111,7 @@ class ProviderQuorumTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
   void oneThatHangsHoldsUpNoReading(int hanging) {
-    hang(nodes.get(hanging));
+    nodes.get(hanging).misbehave((exchange, batch) -> end.join());
     long start = System.nanoTime();
 
     assertThat(chain.read().members()).hasSize(3);
@@ -236,18 +222,5 @@ class ProviderQuorumTest {
     }
 
     assertThat(chain.chainId()).isEqualTo(1);
-  }
-
-  @Test
-  void providersOfOneHostAreToldApart() {
-    assertThat(
-            ProviderNames.of(
-                List.of(
-                    URI.create("https://a.example/k1"),
-                    URI.create("https://a.example/k2"),
-                    URI.create("https://a.example:8545/?k=3"))))
-        .containsExactly("a.example", "a.example (2)", "a.example:8545");
-    assertThat(ProviderNames.of(List.of(URI.create("https://a.example/k1"))))
-        .containsExactly(JsonRpc.NAME);
   }
 }

@@ -3,12 +3,11 @@ package io.novakms.registry.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.contracts.Solidity;
 import io.novakms.registry.Structs;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +23,9 @@ class ReadBundleTest {
 
   @Test
   void codeIsWhatTheBuildCompiles() throws IOException {
-    Path artifact =
-        Path.of(System.getProperty("kms.solidity", "target/solidity"), "ReadBundle.json");
-
     assertThat(ReadBundle.CODE)
-        .as("copy the bytecode of %s to ReadBundle.CODE", artifact.getFileName())
-        .isEqualTo(RpcDouble.JSON.readTree(Files.readString(artifact)).path("bytecode").asText());
+        .as("copy the bytecode of ReadBundle.json to ReadBundle.CODE")
+        .isEqualTo(Solidity.compiled("ReadBundle").path("bytecode").asText());
   }
 
   @Test

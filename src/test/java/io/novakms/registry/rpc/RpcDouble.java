@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.StreamSupport;
 
@@ -72,6 +73,10 @@ public final class RpcDouble implements AutoCloseable {
     return JSON.createObjectNode().set("result", value);
   }
 
+  public static ObjectNode nullResult() {
+    return result(JSON.nullNode());
+  }
+
   public static ObjectNode error(int code, String message, String data) {
     ObjectNode answer = JSON.createObjectNode();
     answer.putObject("error").put("code", code).put("message", message).put("data", data);
@@ -109,6 +114,24 @@ public final class RpcDouble implements AutoCloseable {
     misbehaviour =
         (exchange, batch) ->
             send(exchange, 200, change.apply((ArrayNode) node.apply(batch)).toString());
+  }
+
+  /** Answers each call with what {@code change} makes of it and its proper answer; null is none. */
+  public void changeEach(BiFunction<JsonNode, ObjectNode, ObjectNode> change) {
+    misbehaviour = (exchange, batch) -> send(exchange, 200, changed(batch, change).toString());
+  }
+
+  /** What {@link #changeEach} would answer to {@code batch}. */
+  public ArrayNode changed(JsonNode batch, BiFunction<JsonNode, ObjectNode, ObjectNode> change) {
+    JsonNode proper = node.apply(batch);
+    ArrayNode answers = JSON.createArrayNode();
+    for (int i = 0; i < batch.size(); i++) {
+      ObjectNode answer = change.apply(batch.get(i), (ObjectNode) proper.get(i));
+      if (answer != null) {
+        answers.add(answer.set("id", batch.get(i).path("id")));
+      }
+    }
+    return answers;
   }
 
   /** Answers every request alike. */

@@ -19,18 +19,16 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The registry's structs, as web3j encodes them, and as no registry should. */
-class TranslatorsTest {
+class StructDecodingTest {
   private static final BigInteger TOO_LARGE = BigInteger.TWO.pow(256).subtract(BigInteger.ONE);
 
   @Test
   void instanceIsTranslatedFieldByField() {
-    InstanceFields fields = new InstanceFields();
-    fields.status = BigInteger.ONE;
-
-    assertThat(Instance.translate(fields.encoded()))
+    assertThat(Instance.translate(encoded(fields -> fields.status = BigInteger.ONE)))
         .contains(
             new Instance(
                 BigInteger.valueOf(11),
@@ -73,10 +71,7 @@ class TranslatorsTest {
 
   @Test
   void idZeroMeansThatThereIsNoInstance() {
-    InstanceFields fields = new InstanceFields();
-    fields.id = BigInteger.ZERO;
-
-    assertThat(Instance.translate(fields.encoded())).isEmpty();
+    assertThat(Instance.translate(encoded(fields -> fields.id = BigInteger.ZERO))).isEmpty();
   }
 
   @Test
@@ -105,10 +100,12 @@ class TranslatorsTest {
     assertThat(Instance.translate(fields.encoded()).orElseThrow().url()).isEqualTo("a\ufffd");
   }
 
+  private static String encoded(Consumer<InstanceFields> change) {
+    return new InstanceFields().with(change).encoded();
+  }
+
   private static void assertRefused(Consumer<InstanceFields> change) {
-    InstanceFields fields = new InstanceFields();
-    change.accept(fields);
-    String encoded = fields.encoded();
+    String encoded = encoded(change);
 
     assertThatExceptionOfType(UnreadableException.class)
         .isThrownBy(() -> Instance.translate(encoded));
@@ -117,17 +114,10 @@ class TranslatorsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("versionStatuses")
+  @CsvSource({"0,ENROLLED", "1,DEPRECATED", "2,REVOKED"})
   void versionIsTranslated(long status, VersionStatus expected) {
     assertThat(VersionRecord.translate(Structs.version(7, status)))
         .isEqualTo(new VersionRecord(BigInteger.valueOf(7), expected));
-  }
-
-  static Stream<Arguments> versionStatuses() {
-    return Stream.of(
-        Arguments.of(0, VersionStatus.ENROLLED),
-        Arguments.of(1, VersionStatus.DEPRECATED),
-        Arguments.of(2, VersionStatus.REVOKED));
   }
 
   @Test

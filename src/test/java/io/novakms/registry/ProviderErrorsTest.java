@@ -17,7 +17,7 @@ import org.web3j.abi.datatypes.Function;
 import org.web3j.abi.datatypes.Utf8String;
 
 /** What nodes of several kinds say, and what it means. */
-class NodeWordsTest {
+class ProviderErrorsTest {
   @ParameterizedTest
   @CsvSource({
     "already known,ACCEPTED",
