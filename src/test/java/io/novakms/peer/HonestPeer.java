@@ -25,7 +25,6 @@ import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -106,12 +105,12 @@ final class HonestPeer {
    *
    * @throws KmsException where something is not in order
    */
-  Asked receive(UnaryOperator<String> header, byte[] body) {
+  Asked receive(UnaryOperator<String> header, byte[] body) throws IOException {
     Proof proof = callers.authenticate(CallerKind.PEER, header);
     TeePublicKey key =
         Optional.ofNullable(known.get(proof.wallet()))
             .orElseThrow(() -> new KmsException(Kind.FORBIDDEN, "the caller is no peer"));
-    ObjectNode envelope = read(body);
+    ObjectNode envelope = StrictJson.object(new ByteArrayInputStream(body));
     Envelopes.Opened opened = envelopes.open(key, envelope);
     Asked asked = new Asked(proof, key, opened.field(), (ObjectNode) opened.body());
     if (!asked.type().equals("master_secret_request")) {
@@ -154,14 +153,6 @@ final class HonestPeer {
   private MasterSecret holding() {
     return secret.orElseThrow(
         () -> new KmsException(Kind.UNAVAILABLE, "this node has no verified secret"));
-  }
-
-  private static ObjectNode read(byte[] body) {
-    try {
-      return StrictJson.object(new ByteArrayInputStream(body));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   static ObjectNode object() {

@@ -223,7 +223,7 @@ class PeerCacheTest {
   @Test
   void noPeerIsRecognisedBeforeTheFirstRead() {
     assertThat(cache.current().peers()).isEmpty();
-    assertUnavailable();
+    assertUnavailable(2);
   }
 
   @Test
@@ -234,7 +234,7 @@ class PeerCacheTest {
     assertThat(cache.byWallet(wallet(2))).isPresent();
 
     time.advance(Duration.ofNanos(1));
-    assertUnavailable();
+    assertUnavailable(2);
 
     cache.refresh(snapshot(member(2)));
     assertThat(cache.byWallet(wallet(2))).isPresent();
@@ -273,10 +273,6 @@ class PeerCacheTest {
 
     assertThat(peers.peers()).hasSize(1_999);
     assertThat(peers.unusable()).hasSize(200);
-  }
-
-  private void assertUnavailable() {
-    assertRefusedAs(KmsException.Kind.UNAVAILABLE, () -> cache.byWallet(wallet(2)));
   }
 
   private static Member with(int n, String key, String url) {

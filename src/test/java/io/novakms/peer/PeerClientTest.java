@@ -1,10 +1,10 @@
 package io.novakms.peer;
 
+import static io.novakms.peer.PeerFaults.fails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
@@ -37,11 +37,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -61,6 +61,7 @@ class PeerClientTest {
   private final ManualTime time = new ManualTime();
   private final PeerClocks clocks = new PeerClocks(Clock.systemUTC(), time);
   private final PeerClient client = client(PLENTY);
+  @AutoClose private final PeerServer peer = echoing(PeerServer.honest(secret).knowing(tee));
   private final P384KeyPair fresh = SEALING.requestKeys();
 
   @AfterEach
@@ -71,20 +72,16 @@ class PeerClientTest {
 
   @Test
   void honestPeerHandsOverTheSecret() throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee)) {
-      JsonNode answer = get(ask(peer));
+    JsonNode answer = get(ask(peer));
 
-      assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed())).isEqualTo(secret);
-      assertThat(peer.asked()).containsExactly(secretRequest());
-    }
+    assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed())).isEqualTo(secret);
+    assertThat(peer.asked()).containsExactly(secretRequest());
   }
 
   @Test
   void requestBearsTheSyncSignature() throws Exception {
-    try (PeerServer peer = echoing(PeerServer.honest(secret).knowing(tee))) {
-      assertThat(get(client.sync(peer.peer(), delta(), mac, PLENTY)).path("you_said"))
-          .isEqualTo(delta());
-    }
+    assertThat(get(client.sync(peer.peer(), delta(), mac, PLENTY)).path("you_said"))
+        .isEqualTo(delta());
   }
 
   @Test
@@ -99,38 +96,33 @@ class PeerClientTest {
           }
         };
     PeerClient client = client(PLENTY, watched);
-    try (PeerServer peer = echoing(PeerServer.honest(secret).knowing(tee))) {
-      get(client.sync(peer.peer(), delta(), mac, PLENTY));
-      get(client.sync(peer.peer(), delta(), mac, PLENTY));
-      assertThat(sealers).isNotEmpty().doesNotContain(Thread.currentThread());
+    get(client.sync(peer.peer(), delta(), mac, PLENTY));
+    get(client.sync(peer.peer(), delta(), mac, PLENTY));
+    assertThat(sealers).isNotEmpty().doesNotContain(Thread.currentThread());
 
-      get(client.syncFromWorker(peer.peer(), delta(), mac, PLENTY));
-      assertThat(sealers).contains(Thread.currentThread());
-    }
+    get(client.syncFromWorker(peer.peer(), delta(), mac, PLENTY));
+    assertThat(sealers).contains(Thread.currentThread());
   }
 
   @Test
   void requestUnderAnotherSyncKeyIsRefused() {
     Optional<SyncMac> other =
         Optional.of(MasterSecret.of(tee.random(MasterSecret.BYTES)).keys().syncMac());
-    try (PeerServer peer = echoing(PeerServer.honest(secret).knowing(tee))) {
-      for (Optional<SyncMac> wrong : List.of(other, Optional.<SyncMac>empty())) {
-        PeerException failure = fails(client.sync(peer.peer(), delta(), wrong, PLENTY));
+    for (Optional<SyncMac> wrong : List.of(other, Optional.<SyncMac>empty())) {
+      PeerException failure =
+          fails(Fault.REFUSED, client.sync(peer.peer(), delta(), wrong, PLENTY));
 
-        assertThat(failure.fault()).isEqualTo(Fault.REFUSED);
-        assertThat(failure.status()).hasValue(403);
-        assertThat(failure).hasMessage("it answered with HTTP status 403, forbidden");
-      }
-      assertThat(peer.asked()).isEmpty();
+      assertThat(failure.status()).hasValue(403);
+      assertThat(failure).hasMessage("it answered with HTTP status 403, forbidden");
     }
+    assertThat(peer.asked()).isEmpty();
   }
 
   @Test
   void peerThatDoesNotKnowThisNodeRefuses() {
-    try (PeerServer peer = PeerServer.honest(secret)) {
-      PeerException failure = fails(ask(peer));
+    try (PeerServer stranger = PeerServer.honest(secret)) {
+      PeerException failure = fails(Fault.REFUSED, ask(stranger));
 
-      assertThat(failure.fault()).isEqualTo(Fault.REFUSED);
       assertThat(failure.kind()).isEqualTo(KmsException.Kind.UNAVAILABLE);
       assertThat(failure).hasMessage("it answered with HTTP status 403, forbidden");
     }
@@ -138,8 +130,8 @@ class PeerClientTest {
 
   @Test
   void peerWithoutASecretSaysSo() {
-    try (PeerServer peer = PeerServer.withoutSecret().knowing(tee)) {
-      PeerException failure = fails(ask(peer));
+    try (PeerServer empty = PeerServer.withoutSecret().knowing(tee)) {
+      PeerException failure = fails(ask(empty));
 
       assertThat(failure.status()).hasValue(503);
       assertThat(failure).hasMessage("it answered with HTTP status 503, service_unavailable");
@@ -160,32 +152,24 @@ class PeerClientTest {
         "HUGE_UNSIGNED"
       })
   void answerThatIsNotProvenToBeThePeersIsRefused(Lie lie) {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(lie)) {
-      assertThat(fails(ask(peer)).fault()).isEqualTo(Fault.UNTRUSTED);
-      assertThat(peer.asked()).as("what it answered to").hasSize(1);
-    }
+    peer.lying(lie);
+    fails(Fault.UNTRUSTED, ask(peer));
+    assertThat(peer.asked()).as("what it answered to").hasSize(1);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"OLD_ENVELOPE", "OLD_ANSWER"})
   void answerToAnEarlierRequestIsRefused(Lie lie) throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee)) {
-      get(ask(peer));
+    get(ask(peer));
 
-      assertThat(fails(ask(peer.lying(lie))).fault()).isEqualTo(Fault.UNTRUSTED);
-      get(ask(peer.honestAgain()));
-    }
+    fails(Fault.UNTRUSTED, ask(peer.lying(lie)));
+    get(ask(peer.honestAgain()));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"GARBAGE", "DEEP_JSON", "ARRAY_ANSWER", "BROKEN_NONCE"})
   void garbledAnswerIsRefusedAndNotQuoted(Lie lie) {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(lie)) {
-      PeerException failure = fails(ask(peer));
-
-      assertThat(failure.fault()).isEqualTo(Fault.GARBLED);
-      assertThat(failure).hasMessageNotContaining("secret words");
-    }
+    assertThat(fails(Fault.GARBLED, ask(peer.lying(lie)))).hasMessageNotContaining("secret words");
   }
 
   @Test
@@ -197,212 +181,175 @@ class PeerClientTest {
             throw new KmsException(KmsException.Kind.TOO_LARGE, "over 10 MiB");
           }
         };
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee)) {
-      assertThat(fails(ask(client(PLENTY, small), peer, PLENTY)).fault())
-          .isEqualTo(Fault.TOO_LARGE);
-    }
+    fails(Fault.TOO_LARGE, ask(client(PLENTY, small), peer, PLENTY));
   }
 
   @Test
   void hugeAnswerIsCutOff() {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(Lie.HUGE)) {
-      PeerException failure = fails(ask(peer));
+    fails(Fault.TOO_LARGE, ask(peer.lying(Lie.HUGE)));
 
-      assertThat(failure.fault()).isEqualTo(Fault.TOO_LARGE);
-      assertThat(peer.bytesPoured()).isLessThan(20_000_000);
-    }
+    assertThat(peer.bytesPoured()).isLessThan(20_000_000);
   }
 
   @Test
   void silenceEndsWithTheRequestsTime() {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(Lie.SILENCE)) {
-      long start = System.nanoTime();
+    peer.lying(Lie.SILENCE);
+    long start = System.nanoTime();
 
-      assertThat(fails(ask(client(LITTLE), peer, PLENTY)).fault()).isEqualTo(Fault.TIMED_OUT);
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .isBetween(LITTLE, Duration.ofSeconds(15));
-    }
+    fails(Fault.TIMED_OUT, ask(client(LITTLE), peer, PLENTY));
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isBetween(LITTLE, Duration.ofSeconds(15));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"SILENCE", "DRIP"})
   void deadlineEndsEverything(Lie lie) {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(lie)) {
-      long start = System.nanoTime();
-      PeerException failure = fails(ask(client, peer, LITTLE));
+    peer.lying(lie);
+    long start = System.nanoTime();
+    PeerException failure = fails(Fault.TIMED_OUT, ask(client, peer, LITTLE));
 
-      assertThat(failure.fault()).isEqualTo(Fault.TIMED_OUT);
-      assertThat(failure).hasMessageContaining("deadline");
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .isBetween(LITTLE, Duration.ofSeconds(15));
-    }
+    assertThat(failure).hasMessageContaining("deadline");
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isBetween(LITTLE, Duration.ofSeconds(15));
   }
 
   @Test
   void redirectIsARefusal() {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(Lie.REDIRECT)) {
-      PeerException failure = fails(ask(peer));
-
-      assertThat(failure.fault()).isEqualTo(Fault.REFUSED);
-      assertThat(failure.status()).hasValue(307);
-    }
+    assertThat(fails(Fault.REFUSED, ask(peer.lying(Lie.REDIRECT))).status()).hasValue(307);
   }
 
   @Test
   void stackTraceIsNotQuoted() {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(Lie.STACK_TRACE)) {
-      PeerException failure = fails(ask(peer));
+    peer.lying(Lie.STACK_TRACE);
+    PeerException failure = fails(Fault.REFUSED, ask(peer));
 
-      assertThat(failure.fault()).isEqualTo(Fault.REFUSED);
-      assertThat(failure.status()).hasValue(500);
-      assertThat(failure).hasMessage("it answered with HTTP status 500");
-      assertThat(failure).hasNoCause();
-    }
+    assertThat(failure.status()).hasValue(500);
+    assertThat(failure).hasMessage("it answered with HTTP status 500");
+    assertThat(failure).hasNoCause();
   }
 
   @Test
   void perfectLiesAreForTheCallerToFindOut() throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(Lie.WRONG_SECRET)) {
-      JsonNode answer = get(ask(peer));
+    peer.lying(Lie.WRONG_SECRET);
+    JsonNode answer = get(ask(peer));
 
-      assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed()))
-          .isNotEqualTo(secret);
-    }
+    assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed())).isNotEqualTo(secret);
   }
 
   @Test
   void nonceOfTheLastAnswerSavesAFetch() throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee)) {
-      get(ask(peer));
-      get(ask(peer));
-      get(ask(peer));
+    get(ask(peer));
+    get(ask(peer));
+    get(ask(peer));
 
-      assertThat(peer.asked()).hasSize(3);
-      assertThat(peer.noncesFetched()).isEqualTo(1);
-    }
+    assertThat(peer.asked()).hasSize(3);
+    assertThat(peer.noncesFetched()).isEqualTo(1);
   }
 
   @Test
   void keptNonceServesOneRequestOnly() throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee)) {
-      get(ask(peer));
+    get(ask(peer));
 
-      List<CompletableFuture<JsonNode>> both = List.of(ask(peer), ask(peer));
-      for (CompletableFuture<JsonNode> one : both) {
-        get(one);
-      }
-
-      assertThat(peer.noncesFetched()).isEqualTo(2);
+    List<CompletableFuture<JsonNode>> both = List.of(ask(peer), ask(peer));
+    for (CompletableFuture<JsonNode> one : both) {
+      get(one);
     }
+
+    assertThat(peer.noncesFetched()).isEqualTo(2);
   }
 
   @Test
   void refusedKeptNonceIsReplacedByAFreshOneOnce() throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee)) {
-      get(ask(peer));
-      get(ask(peer.lying(Lie.STALE_NEXT_NONCE)));
+    get(ask(peer));
+    get(ask(peer.lying(Lie.STALE_NEXT_NONCE)));
 
-      assertThat(peer.asked()).hasSize(2);
-      assertThat(peer.noncesFetched()).isEqualTo(2);
+    assertThat(peer.asked()).hasSize(2);
+    assertThat(peer.noncesFetched()).isEqualTo(2);
 
-      assertThat(fails(ask(peer.lying(Lie.REFUSAL))).status()).hasValue(403);
-      assertThat(peer.noncesFetched()).as("one more try, and no third").isEqualTo(3);
-    }
+    assertThat(fails(ask(peer.lying(Lie.REFUSAL))).status()).hasValue(403);
+    assertThat(peer.noncesFetched()).as("one more try, and no third").isEqualTo(3);
   }
 
   @Test
   void keptNonceIsNotUsedAfterItsTime() throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee)) {
-      get(ask(peer));
-      time.advance(Duration.ofSeconds(91));
-      get(ask(peer));
+    get(ask(peer));
+    time.advance(Duration.ofSeconds(91));
+    get(ask(peer));
 
-      assertThat(peer.noncesFetched()).isEqualTo(2);
-    }
+    assertThat(peer.noncesFetched()).isEqualTo(2);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"UNSIGNED", "OTHERS_SIGNATURE"})
   void nonceOfAnAnswerThatIsNotProvenIsNotUsed(Lie lie) throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).knowing(tee).lying(lie)) {
-      fails(ask(peer));
-      get(ask(peer.honestAgain()));
+    peer.lying(lie);
+    fails(ask(peer));
+    get(ask(peer.honestAgain()));
 
-      assertThat(peer.noncesFetched()).isEqualTo(2);
-    }
+    assertThat(peer.noncesFetched()).isEqualTo(2);
   }
 
   @Test
   void cancellingEndsTheRequest() {
-    try (RawServer peer = RawServer.answering("")) {
-      Peer silent = SamplePeers.peerAt(peer.url());
+    try (RawServer server = RawServer.answering("")) {
+      Peer silent = SamplePeers.peerAt(server.url());
       CompletableFuture<JsonNode> answer =
           client.sync(silent, secretRequest(), Optional.empty(), PLENTY);
-      await().atMost(PLENTY).until(() -> peer.accepted() == 1);
+      await().atMost(PLENTY).until(() -> server.accepted() == 1);
 
       answer.cancel(true);
 
-      await().atMost(PLENTY).until(() -> peer.abandoned() == 1);
+      await().atMost(PLENTY).until(() -> server.abandoned() == 1);
     }
   }
 
   @Test
   void oneBadPeerDelaysNoOther() throws Exception {
-    try (PeerServer good = PeerServer.honest(secret).knowing(tee);
-        PeerServer silent = PeerServer.honest(secret).knowing(tee).lying(Lie.SILENCE);
+    try (PeerServer silent = PeerServer.honest(secret).knowing(tee).lying(Lie.SILENCE);
         PeerServer huge = PeerServer.honest(secret).knowing(tee).lying(Lie.HUGE)) {
       CompletableFuture<JsonNode> never = ask(silent);
       CompletableFuture<JsonNode> cut = ask(huge);
 
-      get(ask(good));
+      get(ask(peer));
 
       assertThat(never).isNotDone();
-      assertThat(fails(cut).fault()).isEqualTo(Fault.TOO_LARGE);
+      fails(Fault.TOO_LARGE, cut);
       never.cancel(true);
     }
   }
 
   @Test
   void statusSaysWhatThePeerSays() throws Exception {
-    try (PeerServer peer = PeerServer.honest(secret).restarted("epoch-7")) {
-      PeerStatus status = get(client.status(peer.peer()));
-      assertThat(clocks.offsets(Members.peers(peer.peer())))
-          .singleElement()
-          .satisfies(offset -> assertThat(offset.abs()).isLessThan(PLENTY));
+    peer.restarted("epoch-7");
+    PeerStatus status = get(client.status(peer.peer()));
+    assertThat(clocks.offsets(Members.peers(peer.peer())))
+        .singleElement()
+        .satisfies(offset -> assertThat(offset.abs()).isLessThan(PLENTY));
 
-      assertThat(status.wallet()).contains(peer.tee().wallet());
-      assertThat(status.serviceAvailable()).isTrue();
-      assertThat(status.secret()).isEqualTo(SecretState.SEEDED);
-      assertThat(status.hasSecret()).isTrue();
-      assertThat(status.bootEpoch()).contains("epoch-7");
-    }
+    assertThat(status.wallet()).contains(peer.tee().wallet());
+    assertThat(status.serviceAvailable()).isTrue();
+    assertThat(status.secret()).isEqualTo(SecretState.SEEDED);
+    assertThat(status.hasSecret()).isTrue();
+    assertThat(status.bootEpoch()).contains("epoch-7");
   }
 
   @Test
   void statusOfAnotherNodeIsNotThePeers() {
-    try (PeerServer peer = PeerServer.honest(secret)) {
-      Peer other = SamplePeers.peerAt(peer.url());
+    Peer other = SamplePeers.peerAt(peer.url());
 
-      PeerException failure = fails(client.status(other));
-
-      assertThat(failure.fault()).isEqualTo(Fault.UNTRUSTED);
-      assertThat(failure.status()).hasValue(200);
-    }
+    assertThat(fails(Fault.UNTRUSTED, client.status(other)).status()).hasValue(200);
   }
 
   @Test
   void statusFailuresCarryTheHttpStatusWhereThereIsOne() {
-    try (PeerServer broken = PeerServer.honest(secret).lying(Lie.STACK_TRACE);
-        PeerServer gone = PeerServer.honest(secret).lying(Lie.HANG_UP);
-        RawServer garbled = RawServer.answering("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n[]");
+    try (RawServer garbled = RawServer.answering("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n[]");
         RawServer unsigned = RawServer.answering("HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\n{}");
         RawServer huge =
             RawServer.answering("HTTP/1.1 200 OK\r\ncontent-length: 300000\r\n\r\n{}")) {
-      assertThat(fails(client.status(broken.peer())).status()).hasValue(500);
-      assertThat(fails(client.status(gone.peer())).status()).isEmpty();
+      assertThat(fails(client.status(peer.lying(Lie.STACK_TRACE).peer())).status()).hasValue(500);
+      assertThat(fails(client.status(peer.lying(Lie.HANG_UP).peer())).status()).isEmpty();
       for (RawServer server : List.of(garbled, unsigned, huge)) {
-        Peer peer = SamplePeers.peerAt(server.url());
-        assertThat(fails(client.status(peer)).status()).hasValue(200);
+        assertThat(fails(client.status(SamplePeers.peerAt(server.url()))).status()).hasValue(200);
       }
     }
   }
@@ -435,14 +382,13 @@ class PeerClientTest {
   }
 
   private ObjectNode secretRequest() {
-    return JsonNodeFactory.instance
-        .objectNode()
+    return HonestPeer.object()
         .put("type", "master_secret_request")
         .put("ecdh_pubkey", fresh.publicKey().hex());
   }
 
   private static ObjectNode delta() {
-    ObjectNode delta = JsonNodeFactory.instance.objectNode().put("type", "delta");
+    ObjectNode delta = HonestPeer.object().put("type", "delta");
     delta.putObject("data");
     return delta;
   }
@@ -451,7 +397,7 @@ class PeerClientTest {
     return peer.answering(
         "delta",
         request -> {
-          ObjectNode answer = JsonNodeFactory.instance.objectNode().put("status", "ok");
+          ObjectNode answer = HonestPeer.object().put("status", "ok");
           answer.set("you_said", request);
           return answer;
         });
@@ -481,17 +427,5 @@ class PeerClientTest {
 
   private static <T> T get(CompletableFuture<T> future) throws Exception {
     return future.get(60, TimeUnit.SECONDS);
-  }
-
-  private static PeerException fails(CompletableFuture<?> future) {
-    try {
-      future.get(60, TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      assertThat(e.getCause()).isInstanceOf(PeerException.class);
-      return (PeerException) e.getCause();
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
-    throw new AssertionError("it did not fail");
   }
 }

@@ -1,6 +1,5 @@
 package io.novakms.peer;
 
-import static io.novakms.peer.SamplePeers.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.ManualTime;
@@ -19,20 +18,7 @@ class PeerClocksTest {
 
   private final ManualTime time = new ManualTime();
   private final PeerClocks clocks = new PeerClocks(time, time);
-  private final PeerSet members =
-      new PeerCache(
-              () -> Members.wallet(1),
-              Members.KMS,
-              new UrlPolicy(true, true),
-              time,
-              time,
-              Duration.ofMinutes(1))
-          .refresh(
-              Members.snapshot(
-                  1,
-                  Optional.empty(),
-                  Members.member(Members.wallet(2), KEY, "https://a.example"),
-                  Members.member(Members.wallet(3), KEY, "https://b.example")));
+  private final PeerSet members = Members.peers(SamplePeers.peer(2), SamplePeers.peer(3));
 
   @Test
   void offsetIsThisClockLessThePeers() {

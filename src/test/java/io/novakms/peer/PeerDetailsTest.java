@@ -2,8 +2,6 @@ package io.novakms.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.testing.Members;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -69,10 +67,6 @@ class PeerDetailsTest {
   }
 
   private static PeerDetails read(String json) {
-    try {
-      return PeerStatus.of(new ObjectMapper().readTree(json.replace('\'', '"'))).details();
-    } catch (JsonProcessingException e) {
-      throw new AssertionError(e);
-    }
+    return PeerStatusTest.read(json).details();
   }
 }

@@ -1,8 +1,14 @@
 package io.novakms.peer;
 
-import io.novakms.peer.PeerException.Fault;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** Faults of peers, for tests of other rooms, which can't make one. */
+import io.novakms.peer.PeerException.Fault;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Faults of peers, to make them in tests of other rooms, and to wait for them. */
 public final class PeerFaults {
   private PeerFaults() {}
 
@@ -14,5 +20,20 @@ public final class PeerFaults {
   /** The peer answered with this HTTP status. */
   public static PeerException refused(int status) {
     return PeerException.refused(status, "");
+  }
+
+  /** The bare {@link PeerException} that {@code future} has to fail with. */
+  public static PeerException fails(CompletableFuture<?> future) {
+    Throwable thrown =
+        catchThrowableOfType(ExecutionException.class, () -> future.get(60, TimeUnit.SECONDS));
+    assertThat(thrown).as("its failure").isNotNull().cause().isInstanceOf(PeerException.class);
+    return (PeerException) thrown.getCause();
+  }
+
+  /** The same, which has to be of {@code fault}. */
+  public static PeerException fails(Fault fault, CompletableFuture<?> future) {
+    PeerException failure = fails(future);
+    assertThat(failure.fault()).as(failure.getMessage()).isEqualTo(fault);
+    return failure;
   }
 }

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -108,8 +110,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void freshResultIsNotAskedForAgain() {
-    monitor.refresh(peers(peer(2)));
-    running.remove(wallet(2)).complete(UP);
+    probed(peer(2), UP);
 
     time.advance(TTL.minusNanos(1));
     monitor.refresh(peers(peer(2)));
@@ -123,8 +124,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void peerThatTellsNoEpochIsAskedAtEachLook() {
-    monitor.refresh(peers(peer(2)));
-    running.remove(wallet(2)).complete(VAGUE);
+    probed(peer(2), VAGUE);
 
     time.advance(Duration.ofSeconds(1));
     monitor.refresh(peers(peer(2)));
@@ -134,7 +134,6 @@ class PeerHealthMonitorTest {
 
   @Test
   void peerIsProbedOnceAtATime() {
-
     monitor.refresh(peers(peer(2)));
     monitor.refresh(peers(peer(2)));
     time.advance(TTL.multipliedBy(2));
@@ -160,14 +159,7 @@ class PeerHealthMonitorTest {
 
   @Test
   void thousandsOfProbesThatEndAtOnceDoNotExhaustTheStack() {
-    monitor =
-        new PeerHealthMonitor(
-            ScriptedPeers.telling(peer -> CompletableFuture.completedFuture(UP)),
-            new Trampoline(),
-            time,
-            time,
-            TTL,
-            1);
+    monitor = oneAtATime(peer -> UP, new Trampoline());
 
     monitor.refresh(
         peers(IntStream.rangeClosed(2, 20_001).mapToObj(SamplePeers::peer).toArray(Peer[]::new)));
@@ -205,8 +197,7 @@ class PeerHealthMonitorTest {
   @Test
   void resultOfAnOldUrlCountsForNothing() {
     Peer moved = Members.peer(wallet(2), SamplePeers.KEY, "https://elsewhere.example");
-    monitor.refresh(peers(peer(2)));
-    running.remove(wallet(2)).complete(UP);
+    probed(peer(2), UP);
 
     monitor.refresh(peers(moved));
 
@@ -218,8 +209,7 @@ class PeerHealthMonitorTest {
   @Test
   void resultFromBeforeARegistrationCountsForNothing() {
     Peer before = peer(2);
-    monitor.refresh(peers(before));
-    running.remove(wallet(2)).complete(UP);
+    probed(before, UP);
     Peer now = RegisteredAnew.peer(before);
 
     monitor.refresh(peers(now));
@@ -230,20 +220,14 @@ class PeerHealthMonitorTest {
 
   @Test
   void probeThatCannotEvenStartLeavesRoomForOthers() {
-    monitor =
-        new PeerHealthMonitor(
-            ScriptedPeers.telling(
-                peer -> {
-                  if (peer.wallet().equals(wallet(2))) {
-                    throw new IllegalStateException("a fault of this node");
-                  }
-                  return CompletableFuture.completedFuture(UP);
-                }),
-            Runnable::run,
-            time,
-            time,
-            TTL,
-            1);
+    Function<Peer, PeerStatus> faultyForOne =
+        peer -> {
+          if (peer.wallet().equals(wallet(2))) {
+            throw new IllegalStateException("a fault of this node");
+          }
+          return UP;
+        };
+    monitor = oneAtATime(faultyForOne, Runnable::run);
 
     monitor.refresh(peers(peer(2), peer(3)));
 
@@ -254,19 +238,14 @@ class PeerHealthMonitorTest {
   @Test
   void peerIsProbedOnceTheServerHasAThreadAgain() {
     AtomicBoolean full = new AtomicBoolean(true);
-    monitor =
-        new PeerHealthMonitor(
-            ScriptedPeers.telling(peer -> CompletableFuture.completedFuture(UP)),
-            task -> {
-              if (full.get()) {
-                throw new RejectedExecutionException();
-              }
-              task.run();
-            },
-            time,
-            time,
-            TTL,
-            1);
+    Executor server =
+        task -> {
+          if (full.get()) {
+            throw new RejectedExecutionException();
+          }
+          task.run();
+        };
+    monitor = oneAtATime(peer -> UP, server);
     monitor.refresh(peers(peer(2), peer(3)));
     assertThat(monitor.of(wallet(2))).isEmpty();
 
@@ -277,8 +256,20 @@ class PeerHealthMonitorTest {
     assertThat(monitor.of(wallet(3))).isPresent();
   }
 
+  private void probed(Peer peer, PeerStatus answer) {
+    monitor.refresh(peers(peer));
+    running.remove(peer.wallet()).complete(answer);
+  }
+
   private void fail(int peer, PeerException failure) {
     running.remove(wallet(peer)).completeExceptionally(failure);
+  }
+
+  /** A monitor of peers that answer at once. */
+  private PeerHealthMonitor oneAtATime(Function<Peer, PeerStatus> status, Executor executor) {
+    PeerTransport transport =
+        ScriptedPeers.telling(peer -> CompletableFuture.completedFuture(status.apply(peer)));
+    return new PeerHealthMonitor(transport, executor, time, time, TTL, 1);
   }
 
   private PeerHealthMonitor monitor(int parallel) {

@@ -340,7 +340,7 @@ public final class PeerServer implements AutoCloseable {
     if (is(Lie.SILENCE)) {
       awaitClose(Integer.MAX_VALUE);
     } else if (is(Lie.REDIRECT)) {
-      exchange.getResponseHeaders().set("location", "http://127.0.0.1:1/elsewhere");
+      exchange.getResponseHeaders().set("location", url() + "/elsewhere");
       send(exchange, 307, new byte[0]);
     } else if (is(Lie.STACK_TRACE)) {
       send(

@@ -119,7 +119,8 @@ class PeerStatusTest {
     assertThatThrownBy(() -> read(json)).isInstanceOf(IllegalArgumentException.class);
   }
 
-  private static PeerStatus read(String json) {
+  /** The status in {@code json}, which has single quotes for double ones. */
+  static PeerStatus read(String json) {
     try {
       return PeerStatus.of(new ObjectMapper().readTree(json.replace('\'', '"')));
     } catch (JsonProcessingException e) {

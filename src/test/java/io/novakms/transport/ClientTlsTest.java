@@ -7,8 +7,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.devnet.CertificateAuthority;
-import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
+import io.novakms.peer.PeerFaults;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerServer;
 import io.novakms.peer.UrlPolicy;
@@ -26,13 +26,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,16 +46,12 @@ class ClientTlsTest {
   @TempDir static Path directory;
   private static CertificateAuthority authority;
 
+  @AutoClose("shutdownNow")
   private final ExecutorService executor = Executors.newCachedThreadPool();
 
   @BeforeAll
   static void makeAuthority() {
     authority = CertificateAuthority.create(directory.resolve("authority.pem"));
-  }
-
-  @AfterEach
-  void stop() {
-    executor.shutdownNow();
   }
 
   @Test
@@ -200,14 +195,6 @@ class ClientTlsTest {
   }
 
   private static void assertUntrusted(CompletableFuture<?> answer) {
-    assertThatThrownBy(() -> answer.get(60, TimeUnit.SECONDS))
-        .isInstanceOf(ExecutionException.class)
-        .cause()
-        .isInstanceOfSatisfying(
-            PeerException.class,
-            e -> {
-              assertThat(e.fault()).isEqualTo(Fault.UNTRUSTED);
-              assertThat(e).hasMessageContaining("KMS_CA_FILE");
-            });
+    assertThat(PeerFaults.fails(Fault.UNTRUSTED, answer)).hasMessageContaining("KMS_CA_FILE");
   }
 }

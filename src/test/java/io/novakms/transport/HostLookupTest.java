@@ -12,7 +12,7 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -28,12 +28,12 @@ class HostLookupTest {
 
   private final UrlPolicy policy = new UrlPolicy(true, false);
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final CountDownLatch nameServerAnswers = new CountDownLatch(1);
+  private final CompletableFuture<Void> nameServerAnswers = new CompletableFuture<>();
   private final AtomicInteger asked = new AtomicInteger();
 
   @AfterEach
   void stop() {
-    nameServerAnswers.countDown();
+    nameServerAnswers.complete(null);
     threads.shutdownNow();
   }
 
@@ -44,11 +44,9 @@ class HostLookupTest {
 
   @Test
   void onePrivateAddressAmongPublicOnesIsEnoughToRefuse() {
-    assertFault(
-        lookup(addresses("1.1.1.1", "2606:4700::1111", "10.1.2.3"), PLENTY),
-        NODE,
-        Fault.UNTRUSTED,
-        "a private address");
+    HostLookup lookup = lookup(addresses("1.1.1.1", "2606:4700::1111", "10.1.2.3"), PLENTY);
+
+    assertFault(lookup, NODE, Fault.UNTRUSTED, "a private address");
   }
 
   @Test
@@ -66,11 +64,9 @@ class HostLookupTest {
 
   @Test
   void mappedAddressIsTheAddressThatItMeans() {
-    assertFault(
-        lookup(addresses("::ffff:192.168.0.1"), PLENTY),
-        NODE,
-        Fault.UNTRUSTED,
-        "a private address");
+    HostLookup lookup = lookup(addresses("::ffff:192.168.0.1"), PLENTY);
+
+    assertFault(lookup, NODE, Fault.UNTRUSTED, "a private address");
   }
 
   @Test
@@ -138,7 +134,7 @@ class HostLookupTest {
     HostLookup lookup = lookup(this::hang, LITTLE);
     assertFault(lookup, HUNG, Fault.TIMED_OUT, "in time");
 
-    nameServerAnswers.countDown();
+    nameServerAnswers.complete(null);
 
     await()
         .atMost(PLENTY)
@@ -161,11 +157,7 @@ class HostLookupTest {
   }
 
   private List<InetAddress> hang(String host) throws UnknownHostException {
-    try {
-      nameServerAnswers.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    nameServerAnswers.join();
     return addresses("1.1.1.1").resolve(host);
   }
 

@@ -1,11 +1,13 @@
 package io.novakms.transport;
 
+import static io.novakms.peer.PeerFaults.fails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
+import io.novakms.devnet.FreePorts;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
@@ -13,7 +15,6 @@ import io.novakms.peer.UrlPolicy;
 import io.novakms.testing.RawServer;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -38,22 +39,26 @@ class PeerHttpClientTest {
 
   private final ExecutorService executor = Executors.newCachedThreadPool();
   private final PeerHttp http = open(new UrlPolicy(false, true));
+  private volatile RawServer server;
 
   @AfterEach
   void stop() {
+    if (server != null) {
+      server.close();
+    }
     http.close();
     executor.shutdownNow();
   }
 
   @Test
   void answerComesWithStatusHeadersAndBody() throws Exception {
-    try (RawServer server = RawServer.answering(HEAD + "x-a: b\r\ncontent-length: 2\r\n\r\n{}")) {
-      PeerHttp.Answer answer = get(http, server.url(), PLENTY).get(30, TimeUnit.SECONDS);
+    server = RawServer.answering(HEAD + "x-a: b\r\ncontent-length: 2\r\n\r\n{}");
 
-      assertThat(answer.status()).isEqualTo(200);
-      assertThat(answer.head().header("X-A")).contains("b");
-      assertThat(answer.body()).asString().isEqualTo("{}");
-    }
+    PeerHttp.Answer answer = get(PLENTY).get(30, TimeUnit.SECONDS);
+
+    assertThat(answer.status()).isEqualTo(200);
+    assertThat(answer.head().header("X-A")).contains("b");
+    assertThat(answer.body()).asString().isEqualTo("{}");
   }
 
   @Test
@@ -72,105 +77,76 @@ class PeerHttpClientTest {
 
   @Test
   void answerThatAnnouncesMoreThanTheLimitIsNotRead() {
-    try (RawServer server =
-        RawServer.answering(HEAD + "content-length: 104857600\r\n\r\n" + "x".repeat(10))) {
-      PeerException refused = fails(get(http, server.url(), PLENTY));
+    server = RawServer.answering(HEAD + "content-length: 104857600\r\n\r\n" + "x".repeat(10));
 
-      assertThat(refused.fault()).isEqualTo(Fault.TOO_LARGE);
-      assertThat(refused.status()).hasValue(200);
-      awaitAbandoned(server);
-    }
+    PeerException refused = fails(Fault.TOO_LARGE, get(PLENTY));
+
+    assertThat(refused.status()).hasValue(200);
+    awaitAbandoned();
   }
 
   @Test
   void answerThatGrowsOverTheLimitIsCutOff() {
-    RawServer[] self = new RawServer[1];
     String chunk = "400\r\n" + "x".repeat(1024) + "\r\n";
-    try (RawServer server =
+    server =
         RawServer.answering(
             connection -> {
               RawServer.write(connection, HEAD + "transfer-encoding: chunked\r\n\r\n");
-              self[0].writeForEver(connection, chunk);
-            })) {
-      self[0] = server;
-      PeerException refused = fails(get(http, server.url(), PLENTY));
+              server.writeForEver(connection, chunk);
+            });
 
-      assertThat(refused.fault()).isEqualTo(Fault.TOO_LARGE);
-      awaitAbandoned(server);
-      assertThat(server.written())
-          .as("what the sockets' buffers took, not 100 MB")
-          .isLessThan(20_000_000);
-    }
-  }
+    fails(Fault.TOO_LARGE, get(PLENTY));
 
-  @Test
-  void dripEndsWithTheTime() {
-    RawServer[] self = new RawServer[1];
-    try (RawServer server =
-        RawServer.answering(
-            connection -> {
-              RawServer.write(connection, HEAD + "content-length: 1000\r\n\r\n");
-              RawServer.dripForEver(connection, "x");
-            })) {
-      self[0] = server;
-      PeerException late = fails(get(http, server.url(), LITTLE));
-
-      assertThat(late.fault()).isEqualTo(Fault.TIMED_OUT);
-      awaitAbandoned(server);
-    }
-  }
-
-  @Test
-  void drippingHeadersEndWithTheTime() {
-    RawServer[] self = new RawServer[1];
-    try (RawServer server =
-        RawServer.answering(
-            connection -> {
-              RawServer.write(connection, HEAD + "x-long: ");
-              RawServer.dripForEver(connection, "x");
-            })) {
-      self[0] = server;
-      assertThat(fails(get(http, server.url(), LITTLE)).fault()).isEqualTo(Fault.TIMED_OUT);
-      awaitAbandoned(server);
-    }
+    awaitAbandoned();
+    assertThat(server.written())
+        .as("what the sockets' buffers took, not 100 MB")
+        .isLessThan(20_000_000);
   }
 
   @Test
   void endlessHeadersAreCutOff() {
-    RawServer[] self = new RawServer[1];
-    try (RawServer server =
+    server =
         RawServer.answering(
             connection -> {
               RawServer.write(connection, HEAD);
-              self[0].writeForEver(connection, "x-more: " + "x".repeat(1000) + "\r\n");
-            })) {
-      self[0] = server;
-      PeerException failure = fails(get(http, server.url(), PLENTY));
-      assertThat(failure.fault()).isNotEqualTo(Fault.TIMED_OUT);
-      awaitAbandoned(server);
-    }
+              server.writeForEver(connection, "x-more: " + "x".repeat(1000) + "\r\n");
+            });
+
+    PeerException failure = fails(get(PLENTY));
+    assertThat(failure.fault()).isNotEqualTo(Fault.TIMED_OUT);
+    awaitAbandoned();
   }
 
   @Test
   void noAnswerEndsWithTheTime() {
-    try (RawServer server = RawServer.answering("")) {
-      assertThat(fails(get(http, server.url(), LITTLE)).fault()).isEqualTo(Fault.TIMED_OUT);
-      awaitAbandoned(server);
-    }
+    server = RawServer.answering("");
+    long start = System.nanoTime();
+
+    fails(Fault.TIMED_OUT, get(LITTLE));
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .isBetween(LITTLE, Duration.ofSeconds(10));
+    awaitAbandoned();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"content-length: 1000\r\n\r\n", "x-long: "})
+  void drippingBodyOrHeaderEndsWithTheTime(String beginning) {
+    server =
+        RawServer.answering(
+            connection -> {
+              RawServer.write(connection, HEAD + beginning);
+              RawServer.dripForEver(connection, "x");
+            });
+
+    fails(Fault.TIMED_OUT, get(LITTLE));
+    awaitAbandoned();
   }
 
   @Test
   void requestsBeyondThoseThatMayBeUnderWayWaitAndAreAnswered() throws Exception {
-    ExecutorService threads = HostLookup.threads();
-    HostLookup lookup =
-        new HostLookup(
-            new UrlPolicy(false, true),
-            host -> List.of(InetAddress.getLoopbackAddress()),
-            threads,
-            PLENTY);
-    try (RawServer server =
-            RawServer.answering(HEAD + "connection: close\r\ncontent-length: 2\r\n\r\n{}");
-        PeerHttp narrow = open(lookup, threads, 2)) {
+    server = RawServer.answering(HEAD + "connection: close\r\ncontent-length: 2\r\n\r\n{}");
+    try (PeerHttp narrow = open(host -> List.of(InetAddress.getLoopbackAddress()), 2)) {
       List<CompletableFuture<PeerHttp.Answer>> all =
           IntStream.range(0, 50).mapToObj(i -> get(narrow, server.url(), PLENTY)).toList();
 
@@ -181,75 +157,54 @@ class PeerHttpClientTest {
   }
 
   @Test
-  void timeOutComesInTime() {
-    try (RawServer server = RawServer.answering("")) {
-      long start = System.nanoTime();
-      fails(get(http, server.url(), LITTLE));
-
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .isBetween(LITTLE, Duration.ofSeconds(10));
-    }
-  }
-
-  @Test
   void hungTlsHandshakeEndsWithTheTime() {
-    try (RawServer server = RawServer.playing(RawServer::awaitEnd)) {
-      URI https = URI.create("https://127.0.0.1:" + server.port());
+    server = RawServer.playing(RawServer::awaitEnd);
 
-      assertThat(fails(get(http, https, LITTLE)).fault()).isEqualTo(Fault.TIMED_OUT);
-      awaitAbandoned(server);
-    }
+    fails(Fault.TIMED_OUT, getByTls(LITTLE));
+    awaitAbandoned();
   }
 
   @Test
   void resetConnectionIsUnreachable() {
-    try (RawServer server =
+    server =
         RawServer.answering(
             connection -> {
               connection.setSoLinger(true, 0);
               connection.close();
-            })) {
-      assertThat(fails(get(http, server.url(), PLENTY)).fault()).isEqualTo(Fault.UNREACHABLE);
-    }
+            });
+
+    fails(Fault.UNREACHABLE, get(PLENTY));
   }
 
   /** As by a peer that is killed. Its certificate was not looked at. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void tlsHandshakeThatBreaksOffIsUnreachable(boolean isReset) {
-    try (RawServer server =
+    server =
         RawServer.playing(
             connection -> {
               connection.getInputStream().readNBytes(100);
               connection.setSoLinger(isReset, 0);
               connection.close();
-            })) {
-      PeerException failure =
-          fails(get(http, URI.create("https://127.0.0.1:" + server.port()), PLENTY));
+            });
 
-      assertThat(failure.fault()).isEqualTo(Fault.UNREACHABLE);
-      assertThat(failure).hasMessageContaining("broke the connection off");
-    }
+    PeerException failure = fails(Fault.UNREACHABLE, getByTls(PLENTY));
+
+    assertThat(failure).hasMessageContaining("broke the connection off");
   }
 
   @Test
   void bodyThatBreaksOffIsUnreachable() {
-    try (RawServer server =
+    server =
         RawServer.answering(
-            connection -> RawServer.write(connection, HEAD + "content-length: 100\r\n\r\nx"))) {
-      assertThat(fails(get(http, server.url(), PLENTY)).fault()).isEqualTo(Fault.UNREACHABLE);
-    }
+            connection -> RawServer.write(connection, HEAD + "content-length: 100\r\n\r\nx"));
+
+    fails(Fault.UNREACHABLE, get(PLENTY));
   }
 
   @Test
-  void closedPortIsUnreachable() throws Exception {
-    int port;
-    try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = closed.getLocalPort();
-    }
-
-    assertThat(fails(get(http, URI.create("http://127.0.0.1:" + port), PLENTY)).fault())
-        .isEqualTo(Fault.UNREACHABLE);
+  void closedPortIsUnreachable() {
+    fails(Fault.UNREACHABLE, get(http, URI.create("http://127.0.0.1:" + FreePorts.next()), PLENTY));
   }
 
   @ParameterizedTest
@@ -265,66 +220,63 @@ class PeerHttpClientTest {
         "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n",
       })
   void garbageEndsAtOnceAndIsNotQuoted(String garbage) {
-    try (RawServer server = RawServer.answering(garbage)) {
-      PeerException failure = fails(get(http, server.url(), PLENTY));
-      awaitAbandoned(server);
+    server = RawServer.answering(garbage);
 
-      assertThat(failure.fault()).isIn(Fault.GARBLED, Fault.UNREACHABLE);
-      assertThat(failure).hasMessageNotContaining("secret").hasMessageNotContaining("SSH");
-    }
+    PeerException failure = fails(get(PLENTY));
+    awaitAbandoned();
+
+    assertThat(failure.fault()).isIn(Fault.GARBLED, Fault.UNREACHABLE);
+    assertThat(failure).hasMessageNotContaining("secret").hasMessageNotContaining("SSH");
   }
 
   @Test
   void plainHttpWhereTlsIsExpectedIsUnreachable() {
-    try (RawServer server =
-        RawServer.playing(connection -> RawServer.write(connection, "HTTP/1.1 400 Bad\r\n\r\n"))) {
-      URI https = URI.create("https://127.0.0.1:" + server.port());
+    server =
+        RawServer.playing(connection -> RawServer.write(connection, "HTTP/1.1 400 Bad\r\n\r\n"));
 
-      PeerException failure = fails(get(http, https, PLENTY));
+    PeerException failure = fails(Fault.UNREACHABLE, getByTls(PLENTY));
 
-      assertThat(failure.fault()).isEqualTo(Fault.UNREACHABLE);
-      assertThat(failure).hasMessageContaining("TLS");
-    }
+    assertThat(failure).hasMessageContaining("TLS");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {301, 302, 303, 307, 308})
   void redirectIsNotFollowed(int status) throws Exception {
-    try (RawServer target = RawServer.answering(HEAD + "content-length: 2\r\n\r\n{}");
-        RawServer server =
-            RawServer.answering(
-                "HTTP/1.1 "
-                    + status
-                    + " Elsewhere\r\nlocation: "
-                    + target.url()
-                    + "/\r\ncontent-length: 0\r\n\r\n")) {
-      assertThat(get(http, server.url(), PLENTY).get(30, TimeUnit.SECONDS).status())
-          .isEqualTo(status);
+    try (RawServer target = RawServer.answering(HEAD + "content-length: 2\r\n\r\n{}")) {
+      server =
+          RawServer.answering(
+              "HTTP/1.1 "
+                  + status
+                  + " Elsewhere\r\nlocation: "
+                  + target.url()
+                  + "/\r\ncontent-length: 0\r\n\r\n");
+
+      assertThat(get(PLENTY).get(30, TimeUnit.SECONDS).status()).isEqualTo(status);
       assertThat(target.accepted()).isZero();
     }
   }
 
   @Test
   void cancellingClosesTheConnection() {
-    try (RawServer server = RawServer.answering(HEAD + "content-length: 100\r\n\r\nx")) {
-      CompletableFuture<PeerHttp.Answer> answer = get(http, server.url(), PLENTY);
-      await().atMost(PLENTY).until(() -> server.accepted() == 1);
+    server = RawServer.answering(HEAD + "content-length: 100\r\n\r\nx");
 
-      answer.cancel(true);
+    CompletableFuture<PeerHttp.Answer> answer = get(PLENTY);
+    await().atMost(PLENTY).until(() -> server.accepted() == 1);
 
-      assertThat(answer).isCancelled();
-      awaitAbandoned(server);
-    }
+    answer.cancel(true);
+
+    assertThat(answer).isCancelled();
+    awaitAbandoned();
   }
 
   @Test
   void addressThatIsNotPublicIsNeverConnectedTo() {
-    try (RawServer server = RawServer.answering(HEAD + "content-length: 2\r\n\r\n{}");
-        PeerHttp strict = open(new UrlPolicy(false, false))) {
+    server = RawServer.answering(HEAD + "content-length: 2\r\n\r\n{}");
+    try (PeerHttp strict = open(new UrlPolicy(false, false))) {
       for (String host : List.of("127.0.0.1", "localhost", "[::ffff:127.0.0.1]")) {
         URI url = URI.create("http://" + host + ":" + server.port());
 
-        assertThat(fails(get(strict, url, PLENTY)).fault()).isEqualTo(Fault.UNTRUSTED);
+        fails(Fault.UNTRUSTED, get(strict, url, PLENTY));
       }
       assertThat(server.accepted()).isZero();
     }
@@ -334,14 +286,15 @@ class PeerHttpClientTest {
   void requestGivenUpDuringTheLookupIsNeverSent() {
     CountDownLatch lookedUp = new CountDownLatch(1);
     CountDownLatch released = new CountDownLatch(1);
-    try (RawServer server = RawServer.answering(HEAD + "content-length: 2\r\n\r\n{}");
-        PeerHttp slow =
-            open(
-                host -> {
-                  lookedUp.countDown();
-                  await().atMost(PLENTY).until(() -> released.getCount() == 0);
-                  return List.of(InetAddress.getLoopbackAddress());
-                })) {
+    server = RawServer.answering(HEAD + "content-length: 2\r\n\r\n{}");
+    try (PeerHttp slow =
+        open(
+            host -> {
+              lookedUp.countDown();
+              await().atMost(PLENTY).until(() -> released.getCount() == 0);
+              return List.of(InetAddress.getLoopbackAddress());
+            },
+            8)) {
       CompletableFuture<PeerHttp.Answer> answer =
           get(slow, URI.create("http://node.example:" + server.port()), PLENTY);
       await().atMost(PLENTY).until(() -> lookedUp.getCount() == 0);
@@ -355,15 +308,23 @@ class PeerHttpClientTest {
 
   @Test
   void futureEndsThoughTheExecutorIsShutDown() {
-    try (RawServer server = RawServer.answering("")) {
-      CompletableFuture<PeerHttp.Answer> answer = get(http, server.url(), LITTLE);
-      await().atMost(PLENTY).until(() -> server.accepted() == 1);
+    server = RawServer.answering("");
 
-      executor.shutdownNow();
+    CompletableFuture<PeerHttp.Answer> answer = get(LITTLE);
+    await().atMost(PLENTY).until(() -> server.accepted() == 1);
 
-      assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
-          .isInstanceOf(ExecutionException.class);
-    }
+    executor.shutdownNow();
+
+    assertThatThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
+        .isInstanceOf(ExecutionException.class);
+  }
+
+  private CompletableFuture<PeerHttp.Answer> get(Duration time) {
+    return get(http, server.url(), time);
+  }
+
+  private CompletableFuture<PeerHttp.Answer> getByTls(Duration time) {
+    return get(http, URI.create("https://127.0.0.1:" + server.port()), time);
   }
 
   private CompletableFuture<PeerHttp.Answer> get(PeerHttp http, URI url, Duration time) {
@@ -374,13 +335,9 @@ class PeerHttpClientTest {
     return PeerHttpClient.open(settings(), policy, new ExecutorScheduler(executor));
   }
 
-  private PeerHttp open(HostLookup.Resolver resolver) {
+  private PeerHttp open(HostLookup.Resolver resolver, int atOnce) {
     ExecutorService threads = HostLookup.threads();
     HostLookup lookup = new HostLookup(new UrlPolicy(false, true), resolver, threads, PLENTY);
-    return open(lookup, threads, 8);
-  }
-
-  private PeerHttp open(HostLookup lookup, ExecutorService threads, int atOnce) {
     return PeerHttpClient.open(
         Outbound.open(Egress.DIRECT, Optional.empty()),
         settings(),
@@ -394,19 +351,7 @@ class PeerHttpClientTest {
     return new KmsConfig.Peers(PLENTY, true, Optional.empty(), Duration.ofSeconds(5), PLENTY);
   }
 
-  private static PeerException fails(CompletableFuture<?> future) {
-    try {
-      future.get(60, TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      assertThat(e.getCause()).isInstanceOf(PeerException.class);
-      return (PeerException) e.getCause();
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
-    throw new AssertionError("it did not fail");
-  }
-
-  private static void awaitAbandoned(RawServer server) {
+  private void awaitAbandoned() {
     await().atMost(PLENTY).until(() -> server.abandoned() > 0);
   }
 }

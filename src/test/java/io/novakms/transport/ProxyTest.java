@@ -1,5 +1,6 @@
 package io.novakms.transport;
 
+import static io.novakms.peer.PeerFaults.fails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,12 +16,12 @@ import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerServer;
 import io.novakms.peer.UrlPolicy;
+import io.novakms.registry.ChainSettings;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcTransport.UnreachableException;
-import io.novakms.testing.Members;
 import io.novakms.testing.RawServer;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.net.URI;
@@ -34,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -184,10 +184,10 @@ class ProxyTest {
 
   @Test
   void addressesAreJudgedHereEvenIfTheProxyWouldConnect() {
-    PeerException refused =
-        fails(ask(URI.create("https://169.254.169.254/"), proxied(), new UrlPolicy(true, false)));
+    fails(
+        Fault.UNTRUSTED,
+        ask(URI.create("https://169.254.169.254/"), proxied(), new UrlPolicy(true, false)));
 
-    assertThat(refused.fault()).isEqualTo(Fault.UNTRUSTED);
     assertThat(proxy.asked()).isEmpty();
   }
 
@@ -215,18 +215,7 @@ class ProxyTest {
   @Test
   void chainThatIsNotReachedNamesTheCauseAndTheProxyButNotTheProvider() {
     URI url = URI.create("https://rpc.example.org/secret-key");
-    KmsConfig.Chain chain =
-        new KmsConfig.Chain(
-            List.of(url),
-            Members.wallet(1),
-            Members.wallet(2),
-            Members.KMS,
-            0,
-            Duration.ZERO,
-            PLENTY,
-            10,
-            PLENTY,
-            PLENTY);
+    KmsConfig.Chain chain = ChainSettings.at(url).with(PLENTY).build();
     try (JsonRpc rpc =
         JsonRpc.toAll(
                 chain,
@@ -290,22 +279,6 @@ class ProxyTest {
   }
 
   private static void assertUnreachable(CompletableFuture<?> answer, String... words) {
-    PeerException failure = fails(answer);
-    assertThat(failure.fault()).isEqualTo(Fault.UNREACHABLE);
-    assertThat(failure.getMessage()).contains(words);
-  }
-
-  private static PeerException fails(CompletableFuture<?> answer) {
-    try {
-      answer.get(60, TimeUnit.SECONDS);
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof PeerException known) {
-        return known;
-      }
-      throw new AssertionError(e.getCause());
-    } catch (Exception e) {
-      throw new AssertionError(e);
-    }
-    throw new AssertionError("it did not fail");
+    assertThat(fails(Fault.UNREACHABLE, answer).getMessage()).contains(words);
   }
 }
