@@ -1,8 +1,7 @@
 package io.novakms.handover;
 
+import io.novakms.crypto.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Locale;
 
 /** Who proves what it runs in a handover of the master secret (protocol, section 7). */
@@ -30,11 +29,6 @@ public enum HandoverRole {
    * @param signature {@code x-kms-signature} of the request, as sent
    */
   public byte[] nonce(String signature) {
-    try {
-      return MessageDigest.getInstance("SHA-256")
-          .digest((purpose + signature).getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    return Sha256.of((purpose + signature).getBytes(StandardCharsets.UTF_8));
   }
 }

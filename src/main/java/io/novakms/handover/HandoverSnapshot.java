@@ -29,13 +29,9 @@ public record HandoverSnapshot(
         .or(
             () ->
                 reported.map(
-                    image ->
+                    claimed ->
                         "not proven yet; it says that it runs "
-                            + (isSame(image) ? "the same image" : image.toString())));
-  }
-
-  private boolean isSame(Measurement other) {
-    return image.filter(other::equals).isPresent();
+                            + (reported.equals(image) ? "the same image" : claimed.toString())));
   }
 
   /** What a member proved when the master secret last went from or to it; empty where never. */

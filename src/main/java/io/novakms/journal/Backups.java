@@ -115,7 +115,7 @@ public final class Backups {
    */
   public Written write(MasterSecret secret, Duration time) throws InterruptedException {
     Disk directory = directory();
-    return alone(time, awaited -> write(directory, secret, awaited));
+    return oneAtATime(time, awaited -> write(directory, secret, awaited));
   }
 
   /**
@@ -138,7 +138,7 @@ public final class Backups {
           "a backup is named as it was when it was written: backup-*.backup, without a directory");
     }
     Disk directory = directory();
-    return alone(time, awaited -> restore(directory, secret, name, awaited));
+    return oneAtATime(time, awaited -> restore(directory, secret, name, awaited));
   }
 
   private Disk directory() {
@@ -247,7 +247,7 @@ public final class Backups {
     T run(Runnable requireAwaited) throws IOException;
   }
 
-  private <T> T alone(Duration time, Work<T> work) throws InterruptedException {
+  private <T> T oneAtATime(Duration time, Work<T> work) throws InterruptedException {
     if (!underWay.compareAndSet(false, true)) {
       throw new KmsException(Kind.UNAVAILABLE, "another backup is under way: wait for it");
     }

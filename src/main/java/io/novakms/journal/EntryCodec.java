@@ -89,7 +89,8 @@ final class EntryCodec {
     return VectorClock.of(counters);
   }
 
-  private static byte[] take(ByteBuffer buffer, int length) {
+  /** The next {@code length} bytes; refuses a length that {@code buffer} does not have. */
+  static byte[] take(ByteBuffer buffer, int length) {
     if (length < 0 || length > buffer.remaining()) {
       throw new IllegalArgumentException("a record that is too short");
     }

@@ -37,29 +37,25 @@ final class InheritedJournals {
 
   private final JournalSetup setup;
   private final Succession succession;
-  private final List<Left> all = new ArrayList<>();
+  private final List<Inherited> all = new ArrayList<>();
 
   /** One of them, and what is to become of it. */
-  private static final class Left {
+  private static final class Inherited {
     final SegmentFiles files;
     final SegmentHistory history;
     boolean isRead;
     int absences;
 
-    Left(SegmentFiles files, SegmentHistory history) {
+    Inherited(SegmentFiles files, SegmentHistory history) {
       this.files = files;
       this.history = history;
     }
   }
 
-  private InheritedJournals(JournalSetup setup, Succession succession) {
+  /** None is read, and all stay where they are. */
+  InheritedJournals(JournalSetup setup, Succession succession) {
     this.setup = setup;
     this.succession = succession;
-  }
-
-  /** None is read, and all stay where they are. */
-  static InheritedJournals none(JournalSetup setup, Succession succession) {
-    return new InheritedJournals(setup, succession);
   }
 
   /**
@@ -106,7 +102,7 @@ final class InheritedJournals {
   private void find(SegmentFiles own) throws IOException {
     for (SegmentFiles files : own.ofOtherWallets()) {
       try {
-        all.add(new Left(files, SegmentHistory.ofRemains(files)));
+        all.add(new Inherited(files, SegmentHistory.ofRemains(files)));
       } catch (IOException e) {
         requireMember(files.wallet(), e);
       }
@@ -126,7 +122,7 @@ final class InheritedJournals {
     if (later.stream().anyMatch(this::isOld)) {
       later.add(SegmentHistory.of(own));
     }
-    for (Left left : all) {
+    for (Inherited left : all) {
       SegmentHistory mine = left.history;
       boolean isSuperseded =
           isOld(mine)
@@ -137,7 +133,7 @@ final class InheritedJournals {
     }
   }
 
-  private void deliver(Left left, Consumer<Change> records) throws IOException {
+  private void deliver(Inherited left, Consumer<Change> records) throws IOException {
     Wallet wallet = left.files.wallet();
     try {
       long count = left.history.deliver(records);
@@ -175,7 +171,7 @@ final class InheritedJournals {
    * @param held what this node holds
    */
   void tidy(RecordsUnderSecret held) {
-    for (Left left : List.copyOf(all)) {
+    for (Inherited left : List.copyOf(all)) {
       boolean isGone = !succession.isMember().test(left.files.wallet());
       left.absences = isGone ? left.absences + 1 : 0;
       if (left.absences >= GONE) {
@@ -184,7 +180,7 @@ final class InheritedJournals {
     }
   }
 
-  private void end(Left left, RecordsUnderSecret held) {
+  private void end(Inherited left, RecordsUnderSecret held) {
     Wallet wallet = left.files.wallet();
     try {
       SegmentHistory now = SegmentHistory.ofRemains(left.files);

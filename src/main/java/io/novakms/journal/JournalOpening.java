@@ -98,7 +98,7 @@ final class JournalOpening {
       Scheduler scheduler) {
     inherited =
         isAfresh
-            ? InheritedJournals.none(setup, succession)
+            ? new InheritedJournals(setup, succession)
             : InheritedJournals.read(
                 setup,
                 new SegmentFiles(setup, self, secret),

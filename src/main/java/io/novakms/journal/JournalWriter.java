@@ -94,14 +94,14 @@ final class JournalWriter {
     change(() -> queue.table().release(number));
   }
 
-  /** Ends the journal's word. */
+  /** Fails what waits, and all that comes. */
   void fail(Throwable cause) {
     List<Pending> lost = new ArrayList<>();
     change(() -> lost.addAll(queue.fail(cause)));
-    loses(lost);
+    failAll(lost);
   }
 
-  private void loses(List<Pending> frames) {
+  private void failAll(List<Pending> frames) {
     frames.forEach(frame -> frame.durable().completeExceptionally(queue.failure()));
   }
 
@@ -184,7 +184,7 @@ final class JournalWriter {
       // Whatever went wrong, what is on the disk now is unknown.
       fail(e);
       change(() -> writing = false);
-      loses(batch);
+      failAll(batch);
       return;
     }
     Instant now = setup.clock().instant();

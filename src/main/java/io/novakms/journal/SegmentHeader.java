@@ -59,9 +59,9 @@ record SegmentHeader(
     }
     long number = buffer.getLong();
     long bytes = buffer.getLong();
-    Wallet wallet = Wallet.of(take(buffer, Wallet.BYTES));
-    byte[] secret = take(buffer, SecretHash.BYTES);
-    byte[] salt = take(buffer, JournalKey.SALT_BYTES);
+    Wallet wallet = Wallet.of(EntryCodec.take(buffer, Wallet.BYTES));
+    byte[] secret = EntryCodec.take(buffer, SecretHash.BYTES);
+    byte[] salt = EntryCodec.take(buffer, JournalKey.SALT_BYTES);
     if (number < 0 || bytes < 0 || Arrays.equals(secret, new byte[SecretHash.BYTES])) {
       return Optional.empty();
     }
@@ -76,12 +76,6 @@ record SegmentHeader(
         && buffer.getInt(CRC_AT) == crc(encoded)
         && buffer.getLong() == MAGIC
         && buffer.getShort() > FORMAT;
-  }
-
-  private static byte[] take(ByteBuffer buffer, int length) {
-    byte[] bytes = new byte[length];
-    buffer.get(bytes);
-    return bytes;
   }
 
   private static int crc(byte[] encoded) {

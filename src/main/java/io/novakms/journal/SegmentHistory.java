@@ -174,21 +174,22 @@ final class SegmentHistory {
     byte[] plaintext = codec.open(frame);
     switch (frame.kind()) {
       case RELEASED -> released = Math.max(released, ByteBuffer.wrap(plaintext).getLong());
-      case LIFE -> incarnations(segment, codec.decode(frame, plaintext, IncarnationMark::decode));
-      default -> met(codec.decode(frame, plaintext, EntryCodec::decode).record().updatedAtMs());
+      case LIFE -> noteMark(segment, codec.decode(frame, plaintext, IncarnationMark::decode));
+      default ->
+          noteTime(codec.decode(frame, plaintext, EntryCodec::decode).record().updatedAtMs());
     }
   }
 
   /** Segments are read from the last one to the first, and the last word counts. */
-  private void incarnations(Segment segment, IncarnationMark mark) {
-    met(mark.atMs());
+  private void noteMark(Segment segment, IncarnationMark mark) {
+    noteTime(mark.atMs());
     if (segment.number() >= incarnationSegment) {
       incarnationSegment = segment.number();
       incarnation = mark;
     }
   }
 
-  private void met(long atMs) {
+  private void noteTime(long atMs) {
     latestMs = Math.max(latestMs, atMs);
   }
 }

@@ -184,7 +184,7 @@ final class WriteQueue {
     return lost;
   }
 
-  /** Why the journal's word ended; null where it did not. May be called without the lock. */
+  /** Why the journal failed; null where it did not. May be called without the lock. */
   JournalException failure() {
     return failure;
   }

@@ -209,11 +209,7 @@ public final class Heartbeat {
     }
 
     void start() {
-      task = scheduler.start(this::run);
-    }
-
-    private void run() {
-      LogContext.tick(number).run(this::tick);
+      task = scheduler.start(() -> LogContext.tick(number).run(this::tick));
     }
 
     private void tick() {

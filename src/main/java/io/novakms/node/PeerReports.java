@@ -41,11 +41,6 @@ record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
         .count();
   }
 
-  /** All of them, those included whose record is unknown. */
-  Set<Wallet> wallets() {
-    return members.wallets();
-  }
-
   private boolean any(Predicate<PeerStatus> what) {
     return members.peers().stream().anyMatch(peer -> reports(peer, what));
   }

@@ -170,7 +170,7 @@ public final class StaleData {
   private Optional<NotReady> afterAbsence(VerifiedSecret secret, PeerSet members) {
     String since = "out of the registry since " + since();
     PeerReports others = reported(members);
-    if (members.isAlone() || parts.catchUp().isLost(others.wallets())) {
+    if (members.isAlone() || parts.catchUp().isLost(members.wallets())) {
       return keep(since + ", and keeps what it has: no other member has any data");
     }
     if (!others.areAsked()) {

@@ -23,10 +23,18 @@ import java.util.function.Predicate;
  * that it made to itself. Members that can't be asked at all, since their record is unknown, are
  * outside this search: see {@link SecretBootstrap} and {@link SecondHolder}.
  */
-public final class HolderSearch implements SecretBootstrap.Search, SecondHolder.Search {
+public final class HolderSearch implements SecretBootstrap.Search {
   /** A secret that is fetched or recovered has the chain's hash; others may have another one. */
   private static final Set<SecretState> OF_THE_CHAIN =
       EnumSet.of(SecretState.SYNCED, SecretState.RECOVERED);
+
+  /**
+   * What a search found.
+   *
+   * @param holder a peer that has the secret
+   * @param answered whether any peer answered
+   */
+  record Found(Optional<Peer> holder, boolean answered) {}
 
   private final PeerTransport transport;
   private final Scheduler scheduler;
@@ -52,14 +60,12 @@ public final class HolderSearch implements SecretBootstrap.Search, SecondHolder.
   }
 
   /** The first peer that says that it has the secret whose hash the chain shows. */
-  @Override
-  public SecondHolder.Found secondAmong(PeerSet peers) throws InterruptedException {
+  Found secondAmong(PeerSet peers) throws InterruptedException {
     return search(
         peers, reported -> reported.servesPeers() || OF_THE_CHAIN.contains(reported.secret()));
   }
 
-  private SecondHolder.Found search(PeerSet peers, Predicate<PeerStatus> holds)
-      throws InterruptedException {
+  private Found search(PeerSet peers, Predicate<PeerStatus> holds) throws InterruptedException {
     CompletableFuture<Optional<Peer>> found = new CompletableFuture<>();
     AtomicBoolean answered = new AtomicBoolean();
     List<CompletableFuture<PeerStatus>> calls =
@@ -76,7 +82,7 @@ public final class HolderSearch implements SecretBootstrap.Search, SecondHolder.
     } finally {
       calls.forEach(call -> call.cancel(true));
     }
-    return new SecondHolder.Found(holder, answered.get());
+    return new Found(holder, answered.get());
   }
 
   private CompletableFuture<PeerStatus> ask(

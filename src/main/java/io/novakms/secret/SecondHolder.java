@@ -4,8 +4,8 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
-import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
+import io.novakms.secret.HolderSearch.Found;
 import io.novakms.secret.SecretStatus.Origin;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
@@ -22,23 +22,8 @@ import java.util.function.Supplier;
 public final class SecondHolder {
   private static final System.Logger LOG = LogContext.logger("io.novakms.secret");
 
-  /** Finds another member that has the secret. */
-  @FunctionalInterface
-  public interface Search {
-    /** Asks all {@code peers} that can be reached, within a bounded time. */
-    Found secondAmong(PeerSet peers) throws InterruptedException;
-  }
-
-  /**
-   * What a search found.
-   *
-   * @param holder a peer that has the secret
-   * @param answered whether any peer answered
-   */
-  record Found(Optional<Peer> holder, boolean answered) {}
-
   private final Supplier<SecretStatus> status;
-  private final Search search;
+  private final HolderSearch search;
   private SecretHash settled;
 
   /**
@@ -47,7 +32,7 @@ public final class SecondHolder {
    * @param status where this node's secret came from
    * @param search asks the other members
    */
-  public SecondHolder(Supplier<SecretStatus> status, Search search) {
+  public SecondHolder(Supplier<SecretStatus> status, HolderSearch search) {
     this.status = status;
     this.search = search;
   }

@@ -30,8 +30,6 @@ public final class SecretBootstrap {
   /** How long the node waits for another one that holds a secret before it warns. */
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private static final int SECRET_BYTES = 32;
-
   /** Finds out whether another node holds a secret, so that this one must not make its own. */
   @FunctionalInterface
   public interface Search {
@@ -105,7 +103,7 @@ public final class SecretBootstrap {
         return waitingFor(other.get());
       }
       awaited = null;
-      holder.propose(this::former, () -> MasterSecret.of(tee.random(SECRET_BYTES)));
+      holder.propose(this::former, () -> MasterSecret.of(tee.random(MasterSecret.BYTES)));
     }
     return submit(holder.secret().orElseThrow());
   }

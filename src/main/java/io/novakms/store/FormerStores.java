@@ -34,8 +34,6 @@ final class FormerStores {
    */
   record Former(SecretHash secret, List<Entry> entries, long bytes, long sinceMs) {}
 
-  FormerStores() {}
-
   /** Sets {@code former} aside; returns how many bytes had to be given up for that. */
   synchronized long add(Former former) {
     stores.addLast(former);

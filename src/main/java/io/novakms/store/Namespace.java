@@ -67,7 +67,7 @@ final class Namespace {
   }
 
   Optional<DataRecord> get(String key, long nowMs) {
-    return Optional.ofNullable(entries.get(key)).map(e -> e.record).filter(r -> r.isLive(nowMs));
+    return record(key).filter(r -> r.isLive(nowMs));
   }
 
   List<String> keys(long nowMs) {

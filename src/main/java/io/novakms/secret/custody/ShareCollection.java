@@ -4,7 +4,6 @@ import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -40,8 +39,10 @@ final class ShareCollection {
    */
   synchronized List<SecretShare> add(TeePublicKey giver, CustodyFile file, SecretShare share) {
     expire();
-    remove(giver);
-    byGiver.put(giver, new Given(file.digest(), share, ticker.nanos()));
+    Given before = byGiver.put(giver, new Given(file.digest(), share, ticker.nanos()));
+    if (before != null) {
+      before.share().destroy();
+    }
     return of(file.digest());
   }
 
@@ -79,14 +80,7 @@ final class ShareCollection {
   }
 
   private void forget(Predicate<Given> which) {
-    List<TeePublicKey> givers = new ArrayList<>(byGiver.keySet());
-    givers.stream().filter(giver -> which.test(byGiver.get(giver))).forEach(this::remove);
-  }
-
-  private void remove(TeePublicKey giver) {
-    Given before = byGiver.remove(giver);
-    if (before != null) {
-      before.share().destroy();
-    }
+    byGiver.values().stream().filter(which).forEach(given -> given.share().destroy());
+    byGiver.values().removeIf(which);
   }
 }
