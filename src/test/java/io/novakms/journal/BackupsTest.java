@@ -1,15 +1,15 @@
 package io.novakms.journal;
 
+import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.Backups.Restored;
 import io.novakms.journal.Backups.Written;
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
+import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
 import io.novakms.testing.ManualTime;
@@ -95,32 +95,25 @@ class BackupsTest {
 
   @Test
   void eachByteFlippedIsRefusedAndMergesNothing() throws Exception {
-    node.put("key", "value");
-    node.put("other", "value");
-    Written written = node.backup();
-    byte[] bytes = disk.content(written.file()).clone();
+    String file = backupOfTwoRecords();
+    byte[] bytes = disk.content(file).clone();
 
     for (int at = 0; at < bytes.length; at++) {
       byte[] flipped = bytes.clone();
       flipped[at] ^= (byte) (1 << at % 8);
-      disk.content(written.file(), flipped);
-      assertRefusedWhole(written.file());
+      assertRefusedWhole(file, flipped);
     }
   }
 
   @Test
   void eachTruncationAndAnyExtensionIsRefusedAndMergesNothing() throws Exception {
-    node.put("key", "value");
-    node.put("other", "value");
-    Written written = node.backup();
-    byte[] bytes = disk.content(written.file()).clone();
+    String file = backupOfTwoRecords();
+    byte[] bytes = disk.content(file).clone();
 
     for (int length = 0; length < bytes.length; length++) {
-      disk.content(written.file(), Arrays.copyOf(bytes, length));
-      assertRefusedWhole(written.file());
+      assertRefusedWhole(file, Arrays.copyOf(bytes, length));
     }
-    disk.content(written.file(), Arrays.copyOf(bytes, bytes.length + 8));
-    assertRefusedWhole(written.file());
+    assertRefusedWhole(file, Arrays.copyOf(bytes, bytes.length + 8));
   }
 
   /** As a mail program, an editor or a transfer as text leaves it. */
@@ -142,19 +135,24 @@ class BackupsTest {
             ("\u00ef\u00bb\u00bf" + text).getBytes(StandardCharsets.ISO_8859_1),
             (text + "\n").getBytes(StandardCharsets.ISO_8859_1),
             text.replace("\n", "\r\n").getBytes(StandardCharsets.ISO_8859_1))) {
-      disk.content(written.file(), saved);
-      assertRefusedWhole(written.file());
+      assertRefusedWhole(written.file(), saved);
     }
     disk.content(written.file(), bytes);
     assertThat(new Node(Fixtures.wallet(2), Fixtures.SECRET).restore(" '" + written.file() + "'\r"))
         .isEqualTo(new Restored(100, 100));
   }
 
-  private void assertRefusedWhole(String file) {
+  private String backupOfTwoRecords() throws InterruptedException {
+    node.put("key", "value");
+    node.put("other", "value");
+    return node.backup().file();
+  }
+
+  private void assertRefusedWhole(String file, byte[] content) {
+    disk.content(file, content);
     Node other = new Node(Fixtures.wallet(2), Fixtures.SECRET);
-    KmsException refused = catchThrowableOfType(KmsException.class, () -> other.restore(file));
-    assertThat(refused.kind()).isEqualTo(Kind.BAD_REQUEST);
-    assertThat(refused).hasMessageContainingAll("nothing was merged", file);
+    assertRefusedAs(Kind.BAD_REQUEST, () -> other.restore(file))
+        .hasMessageContainingAll("nothing was merged", file);
     assertThat(other.store.totals().records()).isZero();
   }
 
@@ -162,12 +160,10 @@ class BackupsTest {
   void backupOfAnotherSecretIsRefused() throws Exception {
     node.put("key", "value");
     String file = node.backup().file();
-    Node other = new Node(Fixtures.WALLET, Fixtures.secret(2));
+    Node other = new Node(Fixtures.WALLET, TestSecrets.secret(2));
 
-    KmsException refused = catchThrowableOfType(KmsException.class, () -> other.restore(file));
-
-    assertThat(refused.kind()).isEqualTo(Kind.BAD_REQUEST);
-    assertThat(refused).hasMessageContaining("another master secret");
+    assertRefusedAs(Kind.BAD_REQUEST, () -> other.restore(file))
+        .hasMessageContaining("another master secret");
   }
 
   @ParameterizedTest
@@ -186,16 +182,13 @@ class BackupsTest {
       })
   void nameThatCouldLeaveTheDirectoryIsRefused(String name) {
     long before = disk.operations();
-    KmsException refused = catchThrowableOfType(KmsException.class, () -> node.restore(name));
-    assertThat(refused.kind()).isEqualTo(Kind.BAD_REQUEST);
+    assertRefusedAs(Kind.BAD_REQUEST, () -> node.restore(name));
     assertThat(disk.operations()).isEqualTo(before);
   }
 
   @Test
   void missingBackupIsNotFound() {
-    KmsException refused =
-        catchThrowableOfType(KmsException.class, () -> node.restore("backup-1.backup"));
-    assertThat(refused.kind()).isEqualTo(Kind.NOT_FOUND);
+    assertRefusedAs(Kind.NOT_FOUND, () -> node.restore("backup-1.backup"));
   }
 
   @Test
@@ -203,9 +196,7 @@ class BackupsTest {
     node.put("key", "value");
     disk.failsAt(2, new Random(1));
 
-    KmsException refused = catchThrowableOfType(KmsException.class, node::backup);
-
-    assertThat(refused.kind()).isEqualTo(Kind.UNAVAILABLE);
+    assertRefusedAs(Kind.UNAVAILABLE, node::backup);
     assertThat(disk.list()).isEmpty();
     assertThat(node.backup().records()).isEqualTo(1);
   }

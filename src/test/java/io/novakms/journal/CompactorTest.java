@@ -2,7 +2,6 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.model.AppId;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +15,14 @@ class CompactorTest {
   private final SimulatedDisk disk = new SimulatedDisk();
   private final QueuedExecutor executor = new QueuedExecutor(new Random(1));
   private final List<DataRecord> held = new ArrayList<>();
+  private final CurrentRecords current = new HeldRecords(this::isHeld, 400);
   private int asked;
   private Journal journal;
 
   /** The first record is held, and of the others the last one. */
   @BeforeEach
   void write() {
-    journal =
-        Journal.open(
-            Fixtures.setup(disk, executor, 1), Fixtures.WALLET, Fixtures.SECRET, change -> {});
+    journal = Fixtures.open(disk, executor, 1);
     held.add(append("first", 1));
     DataRecord last = null;
     for (int i = 2; i <= RECORDS; i++) {
@@ -35,9 +33,9 @@ class CompactorTest {
 
   @Test
   void oldestSegmentGoesAndWhatCountsInItIsKept() {
-    String oldest = segments().get(0);
+    String oldest = disk.segments().get(0);
     clean(1000);
-    assertThat(segments()).doesNotContain(oldest);
+    assertThat(disk.segments()).doesNotContain(oldest);
     assertThat(journal.status().releasedSegments()).isPositive();
     assertThat(journal.status().problem()).isEmpty();
     List<DataRecord> loaded = reopen();
@@ -47,29 +45,27 @@ class CompactorTest {
 
   @Test
   void callLooksAtNoMoreThanItMay() {
-    journal.maintain(current(), 0);
+    journal.maintain(current, 0);
     assertThat(asked).isZero();
-    journal.maintain(current(), 1);
+    journal.maintain(current, 1);
     assertThat(asked).isEqualTo(1);
   }
 
   @Test
   void segmentStaysUntilItsReleaseIsOnTheDisk() {
-    String oldest = segments().get(0);
+    String oldest = disk.segments().get(0);
     for (int i = 0; i < 20; i++) {
-      journal.maintain(current(), 1000);
+      journal.maintain(current, 1000);
     }
-    assertThat(segments()).contains(oldest);
+    assertThat(disk.segments()).contains(oldest);
   }
 
   @Test
   void damagedSegmentStaysAndIsReported() {
-    String oldest = segments().get(0);
-    byte[] bytes = disk.content(oldest).clone();
-    bytes[SegmentHeader.BYTES + 30] ^= 1;
-    disk.content(oldest, bytes);
+    String oldest = disk.segments().get(0);
+    disk.flip(oldest, SegmentHeader.BYTES + 30);
     clean(1000);
-    assertThat(segments()).contains(oldest);
+    assertThat(disk.segments()).contains(oldest);
     assertThat(journal.status().problem().orElseThrow()).contains(oldest);
     assertThat(journal.append(Fixtures.APP, Fixtures.value("key", 99, "text"))).isNotNull();
   }
@@ -77,17 +73,17 @@ class CompactorTest {
   @Test
   void directoryThatCannotBeSyncedEndsTheJournal() {
     for (int i = 0; i < 3; i++) {
-      journal.maintain(current(), 1000);
+      journal.maintain(current, 1000);
     }
     executor.runAll();
     disk.failsAt(2, new Random(1));
-    journal.maintain(current(), 1000);
+    journal.maintain(current, 1000);
     assertThat(journal.status().state()).isEqualTo(JournalStatus.State.FAILED);
   }
 
   private void clean(long bytes) {
     for (int i = 0; i < 40; i++) {
-      journal.maintain(current(), bytes);
+      journal.maintain(current, bytes);
       executor.runAll();
     }
   }
@@ -103,32 +99,12 @@ class CompactorTest {
     journal.close();
     executor.runAll();
     List<DataRecord> loaded = new ArrayList<>();
-    Journal.open(
-        Fixtures.setup(disk, executor, 2),
-        Fixtures.WALLET,
-        Fixtures.SECRET,
-        change -> loaded.add(change.record()));
+    Fixtures.open(Fixtures.setup(disk, executor, 2), loaded::add);
     return loaded;
   }
 
-  private List<String> segments() {
-    return disk.list().stream().filter(name -> name.endsWith(".segment")).sorted().toList();
-  }
-
-  private CurrentRecords current() {
-    return new CurrentRecords() {
-      @Override
-      public void ifCurrent(AppId app, DataRecord record, Runnable copy) {
-        asked++;
-        if (held.contains(record)) {
-          copy.run();
-        }
-      }
-
-      @Override
-      public long journalBytes() {
-        return 400;
-      }
-    };
+  private boolean isHeld(DataRecord record) {
+    asked++;
+    return held.contains(record);
   }
 }

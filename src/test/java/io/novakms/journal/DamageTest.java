@@ -1,9 +1,9 @@
 package io.novakms.journal;
 
+import static io.novakms.journal.Fixtures.endOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.journal.JournalException.Problem;
-import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Whatever happens to the bytes of a journal: it gives back what was written, or a reason. */
 class DamageTest {
   private static final int RECORDS = 12;
-  private static final IncarnationMark LIFE =
+  private static final IncarnationMark MARK =
       new IncarnationMark(7, true, Map.of(Fixtures.wallet(2), 5L), 9);
 
   private final SimulatedDisk disk = new SimulatedDisk();
@@ -29,10 +29,9 @@ class DamageTest {
   void writeJournal() {
     journal = open(disk, new ArrayList<>());
     append(RECORDS / 2);
-    journal.close();
-    executor.runAll();
+    seal();
     journal = open(disk, new ArrayList<>());
-    journal.append(LIFE);
+    journal.append(MARK);
     executor.runAll();
     append(RECORDS / 2);
   }
@@ -41,7 +40,7 @@ class DamageTest {
   void eachByteFlippedAfterAnOrderlyCloseLosesNothingUnnoticed() {
     seal();
     int refused = 0;
-    for (String name : segments()) {
+    for (String name : disk.segments()) {
       byte[] bytes = disk.content(name);
       for (int i = 0; i < bytes.length; i++) {
         refused += refusesOrGives(with(name, flipped(bytes, i)), RECORDS);
@@ -52,7 +51,7 @@ class DamageTest {
 
   @Test
   void eachByteFlippedWithoutACloseLosesOnlyTheLastBatch() {
-    for (String name : segments()) {
+    for (String name : disk.segments()) {
       byte[] bytes = disk.content(name);
       for (int i = 0; i < bytes.length; i++) {
         refusesOrGives(with(name, flipped(bytes, i)), RECORDS - 1);
@@ -62,45 +61,27 @@ class DamageTest {
 
   @Test
   void truncatedAtAnyLengthIsRefused() {
-    for (String name : segments()) {
-      byte[] bytes = disk.content(name);
-      for (int length = 0; length < bytes.length; length++) {
-        assertRefused(with(name, Arrays.copyOf(bytes, length)));
-      }
-    }
+    disk.segments().forEach(this::assertEachTruncationIsRefused);
   }
 
   @Test
   void truncatedAtAnyLengthAfterAnOrderlyCloseIsRefused() {
     seal();
-    List<String> names = segments();
+    List<String> names = disk.segments();
     byte[] unused = disk.content(names.get(names.size() - 1));
-    assertThat(
-            Arrays.equals(
-                unused,
-                SegmentHeader.BYTES,
-                unused.length,
-                new byte[unused.length],
-                SegmentHeader.BYTES,
-                unused.length))
-        .isTrue();
-    for (String name : names.subList(0, names.size() - 1)) {
-      byte[] bytes = disk.content(name);
-      for (int length = 0; length < bytes.length; length++) {
-        assertRefused(with(name, Arrays.copyOf(bytes, length)));
-      }
-    }
+    assertThat(Arrays.copyOfRange(unused, SegmentHeader.BYTES, unused.length)).containsOnly(0);
+    names.subList(0, names.size() - 1).forEach(this::assertEachTruncationIsRefused);
   }
 
   @Test
   void missingFileIsNoticed() throws Exception {
-    for (String name : segments()) {
+    for (String name : disk.segments()) {
       SimulatedDisk damaged = disk.copy();
       damaged.delete(name);
       refusesOrGives(damaged, RECORDS);
     }
     SimulatedDisk withoutLast = disk.copy();
-    withoutLast.delete(segments().get(lastWritten()));
+    withoutLast.delete(disk.segments().get(lastWritten()));
     assertRefused(withoutLast);
   }
 
@@ -109,7 +90,7 @@ class DamageTest {
     seal();
     journal = open(disk, new ArrayList<>());
     append(1);
-    String name = segments().get(lastWritten());
+    String name = disk.segments().get(lastWritten());
     disk.delete(name);
     disk.processEnds();
     assertRefused(disk);
@@ -117,7 +98,7 @@ class DamageTest {
 
   @Test
   void emptiedSectorBeforeTheLastBatchIsRefused() {
-    String name = segments().get(lastWritten());
+    String name = disk.segments().get(lastWritten());
     byte[] bytes = disk.content(name).clone();
     Arrays.fill(bytes, SegmentHeader.BYTES, SegmentHeader.BYTES + 64, (byte) 0);
     assertRefused(with(name, bytes));
@@ -125,7 +106,7 @@ class DamageTest {
 
   @Test
   void segmentsThatChangedPlacesAreRefused() {
-    List<String> names = segments();
+    List<String> names = disk.segments();
     SimulatedDisk damaged = with(names.get(0), disk.content(names.get(1)));
     damaged.content(names.get(1), disk.content(names.get(0)));
     assertRefused(damaged);
@@ -133,7 +114,7 @@ class DamageTest {
 
   @Test
   void refusalChangesNothing() {
-    String name = segments().get(0);
+    String name = disk.segments().get(0);
     SimulatedDisk damaged = with(name, flipped(disk.content(name), SegmentHeader.BYTES + 20));
     long before = damaged.operations();
     assertRefused(damaged);
@@ -142,7 +123,7 @@ class DamageTest {
 
   @Test
   void tornTailIsCutAndReported() {
-    String name = segments().get(lastWritten());
+    String name = disk.segments().get(lastWritten());
     byte[] bytes = disk.content(name).clone();
     int end = endOf(bytes);
     Arrays.fill(bytes, end - 10, end, (byte) 0);
@@ -163,7 +144,7 @@ class DamageTest {
       assertThat(loaded.size()).isGreaterThanOrEqualTo(least);
       assertThat(loaded).isEqualTo(written.subList(0, loaded.size()));
       assertThat(opened.status().tornBytes() > 0 || loaded.size() == RECORDS).isTrue();
-      assertThat(opened.formerIncarnation()).contains(LIFE);
+      assertThat(opened.formerIncarnation()).contains(MARK);
       executor.runAll();
       return 0;
     } catch (JournalException e) {
@@ -176,6 +157,13 @@ class DamageTest {
 
   private void assertRefused(SimulatedDisk damaged) {
     assertThat(refusesOrGives(damaged, RECORDS)).isEqualTo(1);
+  }
+
+  private void assertEachTruncationIsRefused(String name) {
+    byte[] bytes = disk.content(name);
+    for (int length = 0; length < bytes.length; length++) {
+      assertRefused(with(name, Arrays.copyOf(bytes, length)));
+    }
   }
 
   private SimulatedDisk with(String name, byte[] bytes) {
@@ -192,7 +180,7 @@ class DamageTest {
 
   /** The index of the last segment that holds anything. */
   private int lastWritten() {
-    List<String> names = segments();
+    List<String> names = disk.segments();
     int last = names.size() - 1;
     while (endOf(disk.content(names.get(last))) == SegmentHeader.BYTES) {
       last--;
@@ -200,22 +188,8 @@ class DamageTest {
     return last;
   }
 
-  private static int endOf(byte[] bytes) {
-    int end = bytes.length;
-    while (bytes[end - 1] == 0) {
-      end--;
-    }
-    return end;
-  }
-
-  private List<String> segments() {
-    return disk.list().stream().filter(name -> name.endsWith(".segment")).sorted().toList();
-  }
-
   private Journal open(Disk any, List<DataRecord> loaded) {
-    JournalSetup setup = Fixtures.setup(any, executor, written.size());
-    return Journal.open(
-        setup, Fixtures.WALLET, Fixtures.SECRET, (Change change) -> loaded.add(change.record()));
+    return Fixtures.open(Fixtures.setup(any, executor, written.size()), loaded::add);
   }
 
   private void append(int records) {

@@ -6,6 +6,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
+import io.novakms.secret.TestSecrets;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -126,7 +127,9 @@ class InheritedJournalsTest {
     writes("deleted", "old").close();
     List<String> old = disk.list();
     // As a release did that read no journal of another wallet.
-    rename(old, "hidden-");
+    for (String name : old) {
+      disk.rename(name, "hidden-" + name);
+    }
     JournaledNode later = newNode(Fixtures.NOW_MS + LONG_AFTER);
     later.open();
     later.putDurably("key", "value");
@@ -182,11 +185,8 @@ class InheritedJournalsTest {
   }
 
   private String damaged() {
-    String name =
-        disk.list().stream().filter(one -> one.endsWith(".segment")).sorted().toList().get(0);
-    byte[] bytes = disk.content(name);
-    bytes[200] ^= 1;
-    disk.content(name, bytes);
+    String name = disk.segments().get(0);
+    disk.flip(name, 200);
     return name;
   }
 
@@ -206,14 +206,14 @@ class InheritedJournalsTest {
   @Test
   void journalUnderAnotherSecretWaitsForIt() {
     JournaledNode former = newNode(Fixtures.NOW_MS);
-    former.open(Fixtures.secret(2));
+    former.open(TestSecrets.secret(2));
     former.putDurably("key", "value");
     former.close();
 
     JournaledNode node = opened();
     pass(node, UNTIL_GONE);
     assertThat(node.value("key")).isEmpty();
-    node.open(Fixtures.secret(2));
+    node.open(TestSecrets.secret(2));
     assertThat(node.value("key")).contains("value");
   }
 
@@ -227,12 +227,6 @@ class InheritedJournalsTest {
 
     assertThat(opened().value("key")).isEmpty();
     assertThat(disk.list()).anyMatch(name -> name.startsWith("former-"));
-  }
-
-  private void rename(List<String> names, String prefix) throws IOException {
-    for (String name : names) {
-      disk.rename(name, prefix + name);
-    }
   }
 
   /** A node with a new wallet, which wrote something. */

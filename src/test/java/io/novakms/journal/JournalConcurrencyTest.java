@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -55,12 +56,7 @@ class JournalConcurrencyTest {
     Store store = new Store();
     ExecutorService disk = Executors.newFixedThreadPool(2);
     ExecutorService writers = Executors.newFixedThreadPool(WRITERS + 1);
-    Journal journal =
-        Journal.open(
-            Fixtures.setup(new FileDisk(directory), disk, 1, SEGMENT_BYTES),
-            Fixtures.WALLET,
-            Fixtures.SECRET,
-            change -> {});
+    Journal journal = open(new FileDisk(directory), disk, 1, new HashMap<>());
     AtomicBoolean done = new AtomicBoolean();
     List<Future<?>> written = new ArrayList<>();
     for (int writer = 0; writer < WRITERS; writer++) {
@@ -86,20 +82,17 @@ class JournalConcurrencyTest {
     journal.close().get(30, TimeUnit.SECONDS);
 
     Map<String, DataRecord> loaded = new HashMap<>();
-    Journal again =
-        Journal.open(
-            Fixtures.setup(new FileDisk(directory), disk, 2, SEGMENT_BYTES),
-            Fixtures.WALLET,
-            Fixtures.SECRET,
-            change ->
-                loaded.merge(
-                    change.record().key(),
-                    change.record(),
-                    (one, other) -> one.updatedAtMs() > other.updatedAtMs() ? one : other));
+    Journal again = open(new FileDisk(directory), disk, 2, loaded);
     assertThat(loaded).isEqualTo(store.held);
     again.close().get(30, TimeUnit.SECONDS);
     writers.shutdown();
     disk.shutdown();
+  }
+
+  /** Opens a journal with segments for many writers; {@code latest} gets what it has. */
+  static Journal open(Disk disk, Executor executor, long seed, Map<String, DataRecord> latest) {
+    return Fixtures.open(
+        Fixtures.setup(disk, executor, seed, SEGMENT_BYTES), Fixtures.latestInto(latest));
   }
 
   private static void write(Journal journal, Store store, String writer) {

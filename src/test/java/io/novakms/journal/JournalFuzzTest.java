@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,11 +31,7 @@ class JournalFuzzTest {
   }
 
   private static Journal open(Disk disk, Executor executor, List<DataRecord> found) {
-    return Journal.open(
-        Fixtures.setup(disk, executor, 3),
-        Fixtures.WALLET,
-        Fixtures.SECRET,
-        (Change change) -> found.add(change.record()));
+    return Fixtures.open(Fixtures.setup(disk, executor, 3), found::add);
   }
 
   @FuzzTest

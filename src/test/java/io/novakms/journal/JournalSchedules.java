@@ -26,7 +26,7 @@ public final class JournalSchedules implements Schedules {
 
   private void powerFails() throws Exception {
     SimulatedDisk disk = new SimulatedDisk();
-    Journal journal = open(disk);
+    Journal journal = Fixtures.open(disk, THREADS, 1);
     Map<String, Long> acknowledged = new HashMap<>();
     Scene first = () -> write(journal, "a", acknowledged);
     Scene second = () -> write(journal, "b", acknowledged);
@@ -37,7 +37,7 @@ public final class JournalSchedules implements Schedules {
 
   private void diskFails() throws Exception {
     SimulatedDisk disk = new SimulatedDisk();
-    Journal journal = open(disk);
+    Journal journal = Fixtures.open(disk, THREADS, 1);
     disk.failsAt(2, new Random(1));
     Map<String, Long> acknowledged = new HashMap<>();
     Together.run(
@@ -56,7 +56,7 @@ public final class JournalSchedules implements Schedules {
 
   private void close() throws Exception {
     SimulatedDisk disk = new SimulatedDisk();
-    Journal journal = open(disk);
+    Journal journal = Fixtures.open(disk, THREADS, 1);
     Map<String, Long> acknowledged = new HashMap<>();
     Together.run(
         () -> write(journal, "a", acknowledged),
@@ -88,22 +88,11 @@ public final class JournalSchedules implements Schedules {
   private static void requireThere(SimulatedDisk disk, Map<String, Long> acknowledged)
       throws IOException {
     Map<String, Long> there = new HashMap<>();
-    Journal.open(
+    Fixtures.open(
         Fixtures.setup(disk, task -> {}, 2),
-        Fixtures.WALLET,
-        Fixtures.SECRET,
-        change ->
-            there.merge(
-                change.record().key(),
-                change.record().version().counter(Fixtures.WALLET),
-                Math::max));
+        record -> there.merge(record.key(), record.version().counter(Fixtures.WALLET), Math::max));
     acknowledged.forEach(
         (key, counter) ->
             require(there.getOrDefault(key, 0L) >= counter, key + " was acknowledged and is lost"));
-  }
-
-  private static Journal open(SimulatedDisk disk) {
-    return Journal.open(
-        Fixtures.setup(disk, THREADS, 1), Fixtures.WALLET, Fixtures.SECRET, change -> {});
   }
 }

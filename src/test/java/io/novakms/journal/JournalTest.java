@@ -6,20 +6,23 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.JournalStatus.State;
-import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 /** What a journal promises while its disk does what it should, and when it does not. */
 class JournalTest {
+  private static final CurrentRecords EVERYTHING = new HeldRecords(any -> true, Long.MAX_VALUE / 4);
+
   private final SimulatedDisk disk = new SimulatedDisk();
   private final QueuedExecutor executor = new QueuedExecutor(new Random(1));
   private final List<DataRecord> loaded = new ArrayList<>();
@@ -87,7 +90,7 @@ class JournalTest {
     long operations = disk.operations();
     assertThat(refusal(journal).problem()).isEqualTo(Problem.FAILED);
     assertThat(refusal(journal).kind()).isEqualTo(KmsException.Kind.UNAVAILABLE);
-    journal.maintain(new Everything(), Long.MAX_VALUE);
+    journal.maintain(EVERYTHING, Long.MAX_VALUE);
     CompletableFuture<Void> closed = close(journal);
     assertThat(closed).isCompletedExceptionally();
     assertThat(disk.operations()).isEqualTo(operations);
@@ -115,7 +118,7 @@ class JournalTest {
     assertThat(journal.status().state()).isEqualTo(State.FULL);
     disk.capacity(Long.MAX_VALUE);
     assertThat(refusal(journal).problem()).isEqualTo(Problem.FULL);
-    journal.maintain(new Everything(), 0);
+    journal.maintain(EVERYTHING, 0);
     executor.runAll();
     CompletableFuture<Void> after = journal.append(Fixtures.APP, next("after"));
     executor.runAll();
@@ -128,7 +131,7 @@ class JournalTest {
     disk.capacity(5 * Fixtures.SEGMENT_BYTES);
     Journal journal = open();
     DataRecord[] held = {null};
-    CurrentRecords onlyTheLast = new OneRecord(held);
+    CurrentRecords onlyTheLast = new HeldRecords(record -> record.equals(held[0]), 200);
     for (int i = 0; i < 300; i++) {
       DataRecord record = next("key");
       try {
@@ -188,22 +191,16 @@ class JournalTest {
   void whatWaitsIsBoundedHoweverManySegmentsThereAre() {
     List<Runnable> held = new ArrayList<>();
     boolean[] hold = {false};
-    Journal journal =
-        Journal.open(
-            Fixtures.setup(
-                disk,
-                task -> {
-                  // The first task writes; all others make segments.
-                  if (hold[0] && held.isEmpty()) {
-                    held.add(task);
-                  } else {
-                    task.run();
-                  }
-                },
-                1),
-            Fixtures.WALLET,
-            Fixtures.SECRET,
-            change -> {});
+    Executor holding =
+        task -> {
+          // The first task writes; all others make segments.
+          if (hold[0] && held.isEmpty()) {
+            held.add(task);
+          } else {
+            task.run();
+          }
+        };
+    Journal journal = Fixtures.open(disk, holding, 1);
     hold[0] = true;
     JournalException busy = null;
     for (int i = 0; busy == null && i < 100; i++) {
@@ -244,17 +241,14 @@ class JournalTest {
   @Test
   void journalIsSealedAfterItsExecutorWasShutDown() {
     boolean[] shut = {false};
-    JournalSetup setup =
-        Fixtures.setup(
-            disk,
-            task -> {
-              if (shut[0]) {
-                throw new RejectedExecutionException();
-              }
-              executor.execute(task);
-            },
-            1);
-    Journal journal = Journal.open(setup, Fixtures.WALLET, Fixtures.SECRET, change -> {});
+    Executor ending =
+        task -> {
+          if (shut[0]) {
+            throw new RejectedExecutionException();
+          }
+          executor.execute(task);
+        };
+    Journal journal = Fixtures.open(disk, ending, 1);
     executor.runAll();
     shut[0] = true;
     assertThat(journal.append(Fixtures.APP, next("key"))).isCompleted();
@@ -270,7 +264,7 @@ class JournalTest {
     otherNode.append(Fixtures.APP, next("other node's"));
     close(otherNode);
     assertThat(loaded).isEmpty();
-    Journal otherSecret = open(Fixtures.WALLET, Fixtures.secret(2));
+    Journal otherSecret = open(Fixtures.WALLET, TestSecrets.secret(2));
     assertThat(loaded).isEmpty();
     assertThat(otherSecret.status().others()).isNotEmpty();
     close(otherSecret);
@@ -291,45 +285,19 @@ class JournalTest {
 
   @Test
   void restartsDoNotFillTheDirectory() {
-    DataRecord[] held = {next("key")};
+    DataRecord held = next("key");
     for (int i = 0; i < 40; i++) {
       loaded.clear();
       Journal journal = open();
-      journal.append(Fixtures.APP, held[0]);
+      journal.append(Fixtures.APP, held);
       executor.runAll();
       for (int step = 0; step < 5; step++) {
-        journal.maintain(new OneRecord(held), 4096);
+        journal.maintain(new HeldRecords(held::equals, 200), 4096);
         executor.runAll();
       }
       close(journal);
     }
     assertThat(disk.list().size()).isLessThan(20);
-  }
-
-  private record OneRecord(DataRecord[] held) implements CurrentRecords {
-    @Override
-    public void ifCurrent(AppId app, DataRecord record, Runnable copy) {
-      if (record.equals(held[0])) {
-        copy.run();
-      }
-    }
-
-    @Override
-    public long journalBytes() {
-      return 200;
-    }
-  }
-
-  private static final class Everything implements CurrentRecords {
-    @Override
-    public void ifCurrent(AppId app, DataRecord record, Runnable copy) {
-      copy.run();
-    }
-
-    @Override
-    public long journalBytes() {
-      return Long.MAX_VALUE / 4;
-    }
   }
 
   private JournalException refusal(Journal journal) {

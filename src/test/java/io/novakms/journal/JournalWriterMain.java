@@ -11,7 +11,6 @@ import java.util.concurrent.Executors;
  * acknowledged: its key and its number.
  */
 final class JournalWriterMain {
-  static final int SEGMENT_BYTES = 16_384;
   static final int WRITERS = 4;
   private static final int KEYS = 20;
 
@@ -26,11 +25,8 @@ final class JournalWriterMain {
     ExecutorService disk = Executors.newFixedThreadPool(2);
     JournalConcurrencyTest.Store store = new JournalConcurrencyTest.Store();
     Journal journal =
-        Journal.open(
-            Fixtures.setup(new FileDisk(Path.of(args[0])), disk, System.nanoTime(), SEGMENT_BYTES),
-            Fixtures.WALLET,
-            Fixtures.SECRET,
-            change -> store.held.merge(change.record().key(), change.record(), KillTest::later));
+        JournalConcurrencyTest.open(
+            new FileDisk(Path.of(args[0])), disk, System.nanoTime(), store.held);
     long first = Long.parseLong(args[1]);
     for (int writer = 0; writer < WRITERS; writer++) {
       String name = "writer-" + writer;

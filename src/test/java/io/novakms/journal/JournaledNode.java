@@ -38,12 +38,11 @@ final class JournaledNode {
   private static final AppId APP = Fixtures.APP;
   private static final StoreLimits LIMITS = new StoreLimits(1 << 20, 1 << 24, RETENTION);
 
-  private final SimulatedDisk disk;
   final Threads threads = new Threads();
   final AtomicInteger opened = new AtomicInteger();
   final DurableLog log = DurableLog.closed(threads);
   final DataStore store;
-  final RecordedLives incarnations;
+  final RecordingKeeper incarnations;
   final NodeJournal journal;
 
   /** The other members. */
@@ -56,10 +55,9 @@ final class JournaledNode {
 
   /** One with {@code wallet}, which begins {@code incarnation}, where it is {@code nowMs}. */
   JournaledNode(SimulatedDisk disk, Wallet wallet, long incarnation, long nowMs) {
-    this.disk = disk;
     Clock clock = Clock.fixed(Instant.ofEpochMilli(nowMs), ZoneOffset.UTC);
     this.store = new DataStore(() -> wallet, LIMITS, clock, clock, new Random(3), log);
-    this.incarnations = new RecordedLives(incarnation);
+    this.incarnations = new RecordingKeeper(incarnation);
     this.members = incarnations.members;
     Random salts = new Random(disk.operations());
     this.journal =
@@ -135,18 +133,14 @@ final class JournaledNode {
     return journal.status().orElseThrow();
   }
 
-  List<String> segments() {
-    return disk.list().stream().filter(name -> name.endsWith(".segment")).sorted().toList();
-  }
-
   /** Begins an incarnation of its own, and remembers what the journal said of the former one. */
-  static final class RecordedLives implements IncarnationKeeper {
+  static final class RecordingKeeper implements IncarnationKeeper {
     private final long incarnation;
     final List<String> begun = new ArrayList<>();
     final Set<Wallet> members = new HashSet<>();
     Optional<IncarnationMark> former = Optional.empty();
 
-    RecordedLives(long incarnation) {
+    RecordingKeeper(long incarnation) {
       this.incarnation = incarnation;
     }
 

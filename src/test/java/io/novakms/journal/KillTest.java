@@ -16,20 +16,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A process that is killed while it writes to a journal on the real disk. */
 class KillTest {
-  private static final int LIVES = Integer.getInteger("kms.journal.kills", 4);
+  private static final int KILLS = Integer.getInteger("kms.journal.kills", 4);
   private static final int MOST_LINES = 600;
 
   @TempDir Path directory;
-
-  static DataRecord later(DataRecord one, DataRecord other) {
-    return one.updatedAtMs() > other.updatedAtMs() ? one : other;
-  }
 
   @Test
   void everythingThatAKilledProcessAcknowledgedIsThere() throws Exception {
     Random random = new Random();
     Map<String, Long> acknowledged = new HashMap<>();
-    for (int incarnation = 0; incarnation < LIVES; incarnation++) {
+    for (int incarnation = 0; incarnation < KILLS; incarnation++) {
       long highest = acknowledged.values().stream().mapToLong(Long::longValue).max().orElse(0);
       writeUntilKilled(highest + 1000, random.nextInt(MOST_LINES), acknowledged);
       assertAllThere(acknowledged);
@@ -80,12 +76,7 @@ class KillTest {
   private void assertAllThere(Map<String, Long> acknowledged) throws Exception {
     Map<String, DataRecord> loaded = new HashMap<>();
     Journal journal =
-        Journal.open(
-            Fixtures.setup(
-                new FileDisk(directory), Runnable::run, 1, JournalWriterMain.SEGMENT_BYTES),
-            Fixtures.WALLET,
-            Fixtures.SECRET,
-            change -> loaded.merge(change.record().key(), change.record(), KillTest::later));
+        JournalConcurrencyTest.open(new FileDisk(directory), Runnable::run, 1, loaded);
     assertThat(acknowledged).isNotEmpty();
     acknowledged.forEach(
         (key, number) -> {

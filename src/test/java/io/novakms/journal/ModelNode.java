@@ -60,7 +60,7 @@ final class ModelNode implements CurrentRecords {
     JournalSetup setup = Fixtures.setup(disk, executor, random.nextLong());
     journal =
         Journal.open(setup, Fixtures.WALLET, Fixtures.SECRET, change -> merge(loaded, change));
-    checkLife();
+    checkIncarnation();
     Set<String> keys = new HashSet<>(owed.keySet());
     keys.addAll(loaded.keySet());
     keys.forEach(key -> check(key, loaded.get(key)));
@@ -79,7 +79,7 @@ final class ModelNode implements CurrentRecords {
    * What the journal says of the former incarnation: the last mark that was durable, or a later
    * one.
    */
-  private void checkLife() {
+  private void checkIncarnation() {
     int last = marks.size() - 1;
     while (last >= 0 && !isDurable(marks.get(last).durable)) {
       last--;
@@ -90,7 +90,7 @@ final class ModelNode implements CurrentRecords {
       allowed.add(null);
     }
     IncarnationMark found = journal.formerIncarnation().orElse(null);
-    assertThat(allowed).as("what may be found of the life").contains(found);
+    assertThat(allowed).as("what may be found of the incarnation").contains(found);
     marks.clear();
     if (found != null) {
       marks.add(new Told(found, CompletableFuture.completedFuture(null)));
@@ -116,10 +116,7 @@ final class ModelNode implements CurrentRecords {
 
   private static void merge(Map<String, DataRecord> loaded, Change change) {
     assertThat(change.app()).isEqualTo(Fixtures.APP);
-    loaded.merge(
-        change.record().key(),
-        change.record(),
-        (one, other) -> one.updatedAtMs() > other.updatedAtMs() ? one : other);
+    loaded.merge(change.record().key(), change.record(), Fixtures::later);
   }
 
   private void check(String key, DataRecord found) {

@@ -13,6 +13,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
+import io.novakms.secret.TestSecrets;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class NodeJournalTest {
   private static final AppId APP = Fixtures.APP;
   private static final Wallet PEER = JournaledNode.PEER;
-  private static final MasterSecret OTHER_SECRET = Fixtures.secret(2);
+  private static final MasterSecret OTHER_SECRET = TestSecrets.secret(2);
 
   private SimulatedDisk disk = new SimulatedDisk();
   private long born = 1;
@@ -199,10 +200,9 @@ class NodeJournalTest {
     node.open();
     node.putDurably("key", "value");
     node.close();
-    String name = node.segments().get(0);
-    byte[] bytes = disk.content(name);
-    bytes[200] ^= 1;
-    disk.content(name, bytes);
+    String name = disk.segments().get(0);
+    disk.flip(name, 200);
+    byte[] bytes = disk.content(name).clone();
 
     node = newNode();
     NotReady notReady = node.missing().orElseThrow();
@@ -354,7 +354,7 @@ class NodeJournalTest {
     restart();
     assertThat(node.value("key")).isEmpty();
     assertThat(node.value("other")).contains("later");
-    assertThat(node.segments()).anyMatch(name -> name.startsWith("former-"));
+    assertThat(disk.segments()).anyMatch(name -> name.startsWith("former-"));
 
     node.close();
     restoreFormer();
@@ -387,7 +387,7 @@ class NodeJournalTest {
 
   /** What an operator does who wants what was set aside back. */
   private void restoreFormer() throws IOException {
-    List<String> all = node.segments();
+    List<String> all = disk.segments();
     for (String name : all) {
       if (name.startsWith("journal-")) {
         disk.delete(name);
@@ -414,10 +414,8 @@ class NodeJournalTest {
   void laterStartKnowsOfATailThatWasCutBeforeAPowerFailure() {
     node.open();
     node.putDurably("key", "value");
-    String name = node.segments().get(0);
-    byte[] bytes = disk.content(name);
-    bytes[endOf(bytes) - 1] ^= 1;
-    disk.content(name, bytes);
+    String name = disk.segments().get(0);
+    disk.flip(name, Fixtures.endOf(disk.content(name)) - 1);
     SimulatedDisk damaged = disk.copy();
 
     boolean hasOpened = false;
@@ -446,14 +444,6 @@ class NodeJournalTest {
     } catch (SimulatedDisk.PowerFailure e) {
       return false;
     }
-  }
-
-  private static int endOf(byte[] bytes) {
-    int end = bytes.length;
-    while (bytes[end - 1] == 0) {
-      end--;
-    }
-    return end;
   }
 
   @Test
@@ -512,9 +502,7 @@ class NodeJournalTest {
   }
 
   private void journalHasTwoConcurrentRecords() {
-    Journal journal =
-        Journal.open(
-            Fixtures.setup(disk, node.threads.disk, 1), Fixtures.WALLET, Fixtures.SECRET, r -> {});
+    Journal journal = Fixtures.open(disk, node.threads.disk, 1);
     journal.append(APP, record("key", "mine", Fixtures.WALLET, 5));
     journal.append(APP, record("key", "theirs", PEER, 7));
     journal.close();

@@ -26,7 +26,7 @@ final class ReleasedJournal implements CurrentRecords {
   static final String BACKUP = "backup-20270115-080000-000-ccee1b3c.backup";
 
   /** The incarnations of the three processes that wrote the closed journal. */
-  static final List<IncarnationMark> LIVES =
+  static final List<IncarnationMark> INCARNATIONS =
       List.of(
           new IncarnationMark(Fixtures.NOW_MS, false, Map.of(), Fixtures.NOW_MS),
           new IncarnationMark(
@@ -50,8 +50,8 @@ final class ReleasedJournal implements CurrentRecords {
   static ReleasedJournal closed(Path directory, Path scratch) throws IOException {
     ReleasedJournal writer = new ReleasedJournal();
     writer.crash(scratch, directory);
-    for (int incarnation = 1; incarnation < LIVES.size(); incarnation++) {
-      writer.start(directory, LIVES.get(incarnation), incarnation);
+    for (int incarnation = 1; incarnation < INCARNATIONS.size(); incarnation++) {
+      writer.start(directory, INCARNATIONS.get(incarnation), incarnation);
       writer.put(Fixtures.APP, "life", "of process " + incarnation, 0);
       writer.journal.close();
     }
@@ -84,7 +84,7 @@ final class ReleasedJournal implements CurrentRecords {
   }
 
   private void crash(Path scratch, Path directory) throws IOException {
-    start(scratch, LIVES.get(0), 0);
+    start(scratch, INCARNATIONS.get(0), 0);
     fill();
     for (int i = 0; i < 60; i++) {
       journal.maintain(this, 2_000);
@@ -108,10 +108,7 @@ final class ReleasedJournal implements CurrentRecords {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.sorted((one, other) -> other.compareTo(one)).toList()) {
         byte[] bytes = Files.readAllBytes(file);
-        int end = bytes.length;
-        while (bytes[end - 1] == 0) {
-          end--;
-        }
+        int end = Fixtures.endOf(bytes);
         if (end > SegmentHeader.BYTES) {
           Arrays.fill(bytes, end - 20, end, (byte) 0);
           Files.write(file, bytes);
@@ -122,12 +119,7 @@ final class ReleasedJournal implements CurrentRecords {
   }
 
   private void start(Path directory, IncarnationMark incarnation, long seed) throws IOException {
-    journal =
-        Journal.open(
-            Fixtures.setup(new FileDisk(directory), Runnable::run, seed),
-            Fixtures.WALLET,
-            Fixtures.SECRET,
-            change -> {});
+    journal = Fixtures.open(new FileDisk(directory), Runnable::run, seed);
     journal.append(incarnation);
   }
 

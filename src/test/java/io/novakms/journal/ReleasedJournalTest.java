@@ -96,17 +96,13 @@ class ReleasedJournalTest {
             Fixtures.WALLET,
             Fixtures.SECRET,
             all::add);
-    all.forEach(change -> found.merge(place(change), change.record(), ReleasedJournalTest::later));
+    all.forEach(change -> found.merge(place(change), change.record(), Fixtures::later));
     assertThat(Long.signum(journal.status().tornBytes())).isEqualTo(torn);
     assertThat(journal.isWhole()).isEqualTo(torn == 0);
-    int last = torn == 0 ? ReleasedJournal.LIVES.size() - 1 : 0;
-    assertThat(journal.formerIncarnation()).contains(ReleasedJournal.LIVES.get(last));
+    int last = torn == 0 ? ReleasedJournal.INCARNATIONS.size() - 1 : 0;
+    assertThat(journal.formerIncarnation()).contains(ReleasedJournal.INCARNATIONS.get(last));
     assertThat(journal.close()).isCompleted();
     return found;
-  }
-
-  private static DataRecord later(DataRecord one, DataRecord other) {
-    return one.updatedAtMs() > other.updatedAtMs() ? one : other;
   }
 
   private static Map<String, DataRecord> records(ReleasedJournal written) {

@@ -160,6 +160,18 @@ final class SimulatedDisk implements Disk {
     inode.durable.bytes = bytes.clone();
   }
 
+  /** Flips the lowest bit of a byte of a file, on the disk. */
+  synchronized void flip(String name, int index) {
+    byte[] bytes = content(name).clone();
+    bytes[index] ^= 1;
+    content(name, bytes);
+  }
+
+  /** The names of all segments, sorted. */
+  List<String> segments() {
+    return list().stream().filter(name -> name.endsWith(".segment")).toList();
+  }
+
   /** A disk with the same content. */
   synchronized SimulatedDisk copy() {
     SimulatedDisk copy = new SimulatedDisk();

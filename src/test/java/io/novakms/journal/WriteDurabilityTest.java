@@ -29,12 +29,7 @@ class WriteDurabilityTest {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Scheduler scheduler = new ExecutorScheduler(threads);
   private final QueuedExecutor disk = new QueuedExecutor(new Random(1));
-  private final Journal journal =
-      Journal.open(
-          Fixtures.setup(new SimulatedDisk(), disk, 1),
-          Fixtures.WALLET,
-          Fixtures.SECRET,
-          change -> {});
+  private final Journal journal = Fixtures.open(new SimulatedDisk(), disk, 1);
   private final DurableLog log = DurableLog.closed(scheduler);
   private final ReplicatedWrites writes =
       new ReplicatedWrites(
