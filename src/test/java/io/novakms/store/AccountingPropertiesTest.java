@@ -1,6 +1,5 @@
 package io.novakms.store;
 
-import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
@@ -9,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.KmsException;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
@@ -32,8 +30,7 @@ class AccountingPropertiesTest {
   void countsEqualARecount(@ForAll @Size(max = 80) List<@From("calls") Call> calls) {
     SettableClock time = new SettableClock(NOW);
     Duration brief = Duration.ofMillis(30);
-    DataStore store =
-        new DataStore(A, new StoreLimits(MAX, Long.MAX_VALUE, brief), time, new SecureRandom());
+    DataStore store = Samples.store(new StoreLimits(MAX, Long.MAX_VALUE, brief), time);
     for (Call call : calls) {
       play(call, store, time);
       StoreStats recount = recount(store, time.millis());

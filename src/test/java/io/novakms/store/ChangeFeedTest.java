@@ -1,6 +1,5 @@
 package io.novakms.store;
 
-import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.C;
@@ -16,14 +15,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ChangeFeedTest {
   private final SettableClock time = new SettableClock(NOW);
-  private final DataStore store = new DataStore(A, Samples.ROOMY, time, new SecureRandom());
+  private final DataStore store = Samples.store(Samples.ROOMY, time);
   private final ChangeFeed feed = store.feed();
 
   @Test
@@ -196,8 +194,7 @@ class ChangeFeedTest {
 
   @Test
   void restartIsAnotherEpoch() {
-    assertThat(new DataStore(A, Samples.ROOMY, time, new SecureRandom()).feed().epoch())
-        .isNotEqualTo(feed.epoch());
+    assertThat(Samples.store(Samples.ROOMY, time).feed().epoch()).isNotEqualTo(feed.epoch());
     assertThat(feed.epoch()).isEqualTo(feed.epoch());
   }
 

@@ -13,7 +13,6 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.store.VectorClock.Order;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,8 +46,7 @@ class ConcurrencyTest {
 
   @Test
   void everyAnsweredWriteToOneKeyIsInItsCausalHistory() throws Exception {
-    DataStore store =
-        Samples.sole(new DataStore(A, Samples.ROOMY, Clock.systemUTC(), new SecureRandom()));
+    DataStore store = Samples.soleStore(Clock.systemUTC());
     List<List<DataRecord>> answered = atOnce(WRITERS, writer -> () -> writeAndMerge(store, writer));
 
     DataRecord last = Samples.contents(store).get(APP + "/k");
@@ -83,8 +81,7 @@ class ConcurrencyTest {
 
   @Test
   void feedMissesNoChangeUnderConcurrentWriters() throws Exception {
-    DataStore store =
-        Samples.sole(new DataStore(A, Samples.ROOMY, Clock.systemUTC(), new SecureRandom()));
+    DataStore store = Samples.soleStore(Clock.systemUTC());
     CountDownLatch writing = new CountDownLatch(WRITERS);
     Future<Map<String, DataRecord>> reader = threads.submit(() -> follow(store.feed(), writing));
     atOnce(
@@ -137,11 +134,7 @@ class ConcurrencyTest {
   @Test
   void quotaIsNotExceededByConcurrentWriters() throws Exception {
     DataStore store =
-        new DataStore(
-            A,
-            Samples.limits(50 * (100 + RecordCost.BASE_BYTES)),
-            Clock.systemUTC(),
-            new SecureRandom());
+        Samples.store(Samples.limits(50 * (100 + RecordCost.BASE_BYTES)), Clock.systemUTC());
     List<Integer> stored =
         atOnce(
             WRITERS,
@@ -163,8 +156,7 @@ class ConcurrencyTest {
 
   @Test
   void readersAlwaysSeeAValueThatIsOnlyReplaced() throws Exception {
-    DataStore store =
-        Samples.sole(new DataStore(A, Samples.ROOMY, Clock.systemUTC(), new SecureRandom()));
+    DataStore store = Samples.soleStore(Clock.systemUTC());
     store.put(APP, "k", bytes("v"), 0);
     List<Long> misses =
         atOnce(
@@ -185,7 +177,7 @@ class ConcurrencyTest {
   @Test
   void collectionAndWritersGetAlong() throws Exception {
     SettableClock time = new SettableClock(Samples.NOW);
-    DataStore store = Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+    DataStore store = Samples.soleStore(time);
     atOnce(
         WRITERS,
         writer ->

@@ -118,12 +118,38 @@ class DataRecordTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {16, 28, PIECE, PIECE + 1, PIECE + 15, 2 * PIECE + 16})
+  void versionOfAValueIsItsEndInWhateverPiecesItIsHeld(int length) {
+    byte[] stored = new byte[length];
+    for (int i = 0; i < 16; i++) {
+      stored[length - 16 + i] = (byte) i;
+    }
+
+    assertThat(valueVersion(stored, 5)).isEqualTo("000102030405060708090a0b0c0d0e0f");
+  }
+
+  @Test
+  void versionOfAValueStaysWhateverItsTime() {
+    byte[] stored = new byte[40];
+    Arrays.fill(stored, (byte) 7);
+
+    assertThat(valueVersion(stored, 5)).isEqualTo(valueVersion(stored, 9));
+    stored[39]++;
+    assertThat(valueVersion(stored, 5)).isNotEqualTo("07".repeat(16));
+  }
+
+  private static String valueVersion(byte[] stored, long atMs) {
+    return new DataRecord("key", stored, VectorClock.EMPTY, atMs, 0).valueVersion();
+  }
+
   @Test
   void tombstoneHasNoBytes() {
     DataRecord tombstone = DataRecord.tombstone("key", SEEN, 5);
     assertThat(tombstone.isTombstone()).isTrue();
     assertThat(tombstone.ciphertext()).isNull();
     assertThat(tombstone.ciphertextBytes()).isZero();
+    assertThat(tombstone.valueVersion()).isEmpty();
     assertThat(tombstone.chargedBytes()).isEqualTo(RecordCost.BASE_BYTES + 3);
     assertThat(tombstone.isLive(5)).isFalse();
   }

@@ -14,7 +14,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -25,8 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DataStoreTest {
   private final SettableClock time = new SettableClock(NOW);
-  private final DataStore store =
-      Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+  private final DataStore store = Samples.soleStore(time);
 
   @Test
   void writtenValueIsRead() {

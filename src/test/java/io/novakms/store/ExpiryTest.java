@@ -21,8 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ExpiryTest {
   private final SettableClock time = new SettableClock(NOW);
-  private final DataStore store =
-      Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+  private final DataStore store = Samples.soleStore(time);
 
   @Test
   void expiredValueIsGoneAtOnce() {
@@ -252,7 +251,7 @@ class ExpiryTest {
 
   @Test
   void oldDeletionIsPassedOnWhileNothingIsKnownOfTheMembers() {
-    DataStore fresh = new DataStore(A, Samples.ROOMY, time, new SecureRandom());
+    DataStore fresh = Samples.store(Samples.ROOMY, time);
     fresh.collect();
     fresh.collect();
     DataRecord old = new DataRecord("k", null, clock(B, 1), NOW - 2 * DAY_MS, 0);

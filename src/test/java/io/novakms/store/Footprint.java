@@ -1,6 +1,5 @@
 package io.novakms.store;
 
-import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.NOW;
 
@@ -9,7 +8,6 @@ import io.novakms.testing.SettableClock;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.ref.Reference;
-import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -57,7 +55,7 @@ final class Footprint {
 
   /** A store of {@code count} records of {@code kind}. */
   static DataStore fill(Kind kind, int count) {
-    DataStore store = new DataStore(A, Samples.ROOMY, new SettableClock(NOW), new SecureRandom());
+    DataStore store = Samples.store(Samples.ROOMY, new SettableClock(NOW));
     for (int i = 0; i < count; i++) {
       if (kind == Kind.MERGED || kind == Kind.DELETED) {
         store.merge(APP, received(i, i), Samples.wallet(2));
@@ -121,12 +119,9 @@ final class Footprint {
 
   /** As it comes from a parser: nothing in it is shared with anything. */
   static DataRecord received(int i, int counter) {
-    Map<Wallet, Long> version = new HashMap<>();
-    for (int node = 1; node <= 3; node++) {
-      version.put(Samples.wallet(node), NOW + counter);
-    }
+    VectorClock version = Samples.clockOf(3, node -> NOW + counter);
     byte[] ciphertext = new byte[CIPHERTEXT_BYTES];
-    return new DataRecord(key(i), ciphertext, VectorClock.of(version), NOW, 1_000_000L + i);
+    return new DataRecord(key(i), ciphertext, version, NOW, 1_000_000L + i);
   }
 
   /** A record whose clock names nodes that no other record names. */

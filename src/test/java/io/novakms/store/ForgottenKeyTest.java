@@ -11,14 +11,12 @@ import static io.novakms.store.Samples.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
 
 /** A key that was forgotten and is written again wins over what peers remember of it. */
 class ForgottenKeyTest {
   private final SettableClock time = new SettableClock(NOW);
-  private final DataStore store =
-      Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+  private final DataStore store = Samples.soleStore(time);
 
   @Test
   void newWriteWinsOverTheForgottenTombstone() {
@@ -69,7 +67,7 @@ class ForgottenKeyTest {
       remembered = store.put(APP, "k", bytes("zz" + i), 0);
     }
     time.advance(1001);
-    DataStore restarted = Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+    DataStore restarted = Samples.soleStore(time);
     assertWins(restarted.put(APP, "k", bytes("aa"), 0), remembered);
   }
 
@@ -78,7 +76,7 @@ class ForgottenKeyTest {
     DataRecord other = store.put(APP, "other", bytes("v"), 0);
     DataRecord remembered = store.put(APP, "k", bytes("old"), 0);
     time.set(NOW - DAY_MS);
-    DataStore restarted = Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+    DataStore restarted = Samples.soleStore(time);
     restarted.merge(APP, other, B);
     assertWins(restarted.put(APP, "k", bytes("new"), 0), remembered);
   }

@@ -1,11 +1,9 @@
 package io.novakms.store;
 
-import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.NOW;
 
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.time.Duration;
 
 /** Fills a store to its limit with values that are a little longer than half a region of G1. */
@@ -18,11 +16,7 @@ final class LongValues {
   public static void main(String[] arguments) {
     long most = Long.parseLong(arguments[0]);
     DataStore store =
-        new DataStore(
-            A,
-            new StoreLimits(most, most, Duration.ofDays(1)),
-            new SettableClock(NOW),
-            new SecureRandom());
+        Samples.store(new StoreLimits(most, most, Duration.ofDays(1)), new SettableClock(NOW));
     int count = 0;
     try {
       while (true) {

@@ -7,7 +7,6 @@ import io.novakms.Vectors;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -38,7 +37,7 @@ class MergeVectorsTest {
   @MethodSource("vectors")
   void storeFollowsTheVector(JsonNode vector) {
     StoreLimits limits = new StoreLimits(0, Long.MAX_VALUE, Duration.ofDays(1));
-    DataStore store = new DataStore(Samples.A, limits, new SettableClock(0), new SecureRandom());
+    DataStore store = Samples.store(limits, new SettableClock(0));
     if (!vector.get("existing").isNull()) {
       store.merge(Samples.APP, record(vector.get("existing")), Samples.B);
     }

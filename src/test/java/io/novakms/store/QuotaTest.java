@@ -1,6 +1,5 @@
 package io.novakms.store;
 
-import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
@@ -15,8 +14,9 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QuotaTest {
   private static final int BASE = RecordCost.BASE_BYTES;
@@ -25,26 +25,16 @@ class QuotaTest {
   private static final long MAX = 100 + BASE;
 
   private final SettableClock time = new SettableClock(NOW);
-  private final DataStore two =
-      new DataStore(A, Samples.limits(MAX + BASE), time, new SecureRandom());
-  private final DataStore store = new DataStore(A, Samples.limits(MAX), time, new SecureRandom());
+  private final DataStore two = Samples.store(Samples.limits(MAX + BASE), time);
+  private final DataStore store = Samples.store(Samples.limits(MAX), time);
 
-  @Test
-  void lastByteMayBeUsed() {
-    store.put(APP, "key", new byte[97], 0);
-    assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(MAX);
-  }
-
-  @Test
-  void oneByteMoreIsRefused() {
-    assertFull(() -> store.put(APP, "key", new byte[98], 0));
+  @ParameterizedTest
+  @CsvSource({"key, 97", "é✓, 95"})
+  void lastByteMayBeUsedWithTheKeyCountedInUtf8AndOneMoreIsRefused(String key, int room) {
+    assertFull(() -> store.put(APP, key, new byte[room + 1], 0));
     assertThat(StoreStats.of(store)).isEqualTo(StoreStats.EMPTY);
-  }
 
-  @Test
-  void keyCountsByItsUtf8Bytes() {
-    assertFull(() -> store.put(APP, "é✓", new byte[96], 0));
-    store.put(APP, "é✓", new byte[95], 0);
+    store.put(APP, key, new byte[room], 0);
     assertThat(StoreStats.of(store, APP).bytes()).isEqualTo(MAX);
   }
 
@@ -88,7 +78,7 @@ class QuotaTest {
   @Test
   void usualQuotaHoldsNoMoreTombstonesThanItsMemoryDoes() {
     long quota = 10_485_760;
-    DataStore usual = new DataStore(A, Samples.limits(quota), time, new SecureRandom());
+    DataStore usual = Samples.store(Samples.limits(quota), time);
     int deleted = 0;
     boolean full = false;
     while (!full) {
@@ -115,12 +105,7 @@ class QuotaTest {
 
   @Test
   void clockThatNamesManyNodesCounts() {
-    Object[] entries = new Object[2 * VectorClock.MAX_ENTRIES];
-    for (int i = 0; i < VectorClock.MAX_ENTRIES; i++) {
-      entries[2 * i] = Samples.wallet(i + 1);
-      entries[2 * i + 1] = NOW;
-    }
-    store.merge(APP, value("k", "v", clock(entries), NOW), B);
+    store.merge(APP, value("k", "v", Samples.clockOf(VectorClock.MAX_ENTRIES, i -> NOW), NOW), B);
     int beyond = VectorClock.MAX_ENTRIES - RecordCost.FREE_NODES;
     assertThat(StoreStats.of(store, APP).bytes())
         .isEqualTo(2 + BASE + beyond * RecordCost.NODE_BYTES);

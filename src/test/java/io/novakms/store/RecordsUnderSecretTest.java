@@ -1,11 +1,11 @@
 package io.novakms.store;
 
-import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
 import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
+import static io.novakms.store.Samples.hash;
 import static io.novakms.store.Samples.value;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,10 +17,8 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.store.StoreTotals.Fullness;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -39,8 +37,7 @@ class RecordsUnderSecretTest {
   private static final int WRITERS = 4;
 
   private final SettableClock time = new SettableClock(NOW);
-  private final DataStore store =
-      Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+  private final DataStore store = Samples.soleStore(time);
 
   @Test
   void sameSecretKeepsEverything() {
@@ -272,7 +269,7 @@ class RecordsUnderSecretTest {
 
   private DataStore store(long maxStoreBytes) {
     StoreLimits limits = new StoreLimits(1 << 20, maxStoreBytes, Duration.ofDays(1));
-    return Samples.sole(new DataStore(A, limits, time, new SecureRandom()));
+    return Samples.sole(Samples.store(limits, time));
   }
 
   private void assertIsEmpty() {
@@ -288,11 +285,5 @@ class RecordsUnderSecretTest {
 
   private static void assertUnavailable(Runnable what) {
     assertRefusedAs(Kind.UNAVAILABLE, what::run);
-  }
-
-  private static SecretHash hash(int fill) {
-    byte[] bytes = new byte[SecretHash.BYTES];
-    Arrays.fill(bytes, (byte) fill);
-    return SecretHash.of(bytes);
   }
 }

@@ -1,13 +1,18 @@
 package io.novakms.store;
 
 import io.novakms.model.AppId;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 
 /** Shared words of this room's tests. */
 final class Samples {
@@ -31,6 +36,12 @@ final class Samples {
     return new Wallet(String.format("0x%040x", number));
   }
 
+  static SecretHash hash(int fill) {
+    byte[] bytes = new byte[SecretHash.BYTES];
+    Arrays.fill(bytes, (byte) fill);
+    return SecretHash.of(bytes);
+  }
+
   static byte[] bytes(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
@@ -39,6 +50,15 @@ final class Samples {
     Map<Wallet, Long> entries = new HashMap<>();
     for (int i = 0; i < walletsAndCounters.length; i += 2) {
       entries.put((Wallet) walletsAndCounters[i], ((Number) walletsAndCounters[i + 1]).longValue());
+    }
+    return VectorClock.of(entries);
+  }
+
+  /** A clock of the wallets from 1 to {@code nodes}, each with the counter for its number. */
+  static VectorClock clockOf(int nodes, IntToLongFunction counter) {
+    Map<Wallet, Long> entries = new HashMap<>();
+    for (int i = 1; i <= nodes; i++) {
+      entries.put(wallet(i), counter.applyAsLong(i));
     }
     return VectorClock.of(entries);
   }
@@ -54,6 +74,16 @@ final class Samples {
 
   static BatchLimit records(int records) {
     return new BatchLimit(records, Long.MAX_VALUE, record -> 0);
+  }
+
+  /** An empty store of node A, which knows nothing of other members yet. */
+  static DataStore store(StoreLimits limits, Clock clock) {
+    return new DataStore(A, limits, clock, new SecureRandom());
+  }
+
+  /** The same with room for everything, of a sole member. */
+  static DataStore soleStore(Clock clock) {
+    return sole(store(ROOMY, clock));
   }
 
   /** {@code store} as that of a sole member, which waits for no other. */

@@ -4,15 +4,14 @@ import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
+import static io.novakms.store.Samples.hash;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -36,7 +35,7 @@ class StoreDigestTest {
   private static final SecretHash OTHER = hash(2);
 
   private final SettableClock clock = new SettableClock(NOW);
-  private final DataStore store = store();
+  private final DataStore store = Samples.soleStore(clock);
   private final StoreDigest digest = digest(store);
 
   /** The sums are kept up with each change: they are those of what is in the buckets. */
@@ -44,7 +43,7 @@ class StoreDigestTest {
   void sumsAreThoseOfTheRecordsWhateverHappened(@ForAll long seed) {
     Random random = new Random(seed);
     SettableClock time = new SettableClock(NOW);
-    DataStore one = Samples.sole(new DataStore(A, Samples.ROOMY, time, new SecureRandom()));
+    DataStore one = Samples.soleStore(time);
     if (random.nextBoolean()) {
       digest(one);
     }
@@ -73,7 +72,7 @@ class StoreDigestTest {
     for (int i = 0; i < 100; i++) {
       records.add(new DataRecord("k" + i, new byte[] {1, 2}, Samples.clock(B, i + 1), NOW, 0));
     }
-    DataStore other = store();
+    DataStore other = Samples.soleStore(clock);
     records.forEach(record -> store.merge(APP, record, B));
     Collections.shuffle(records, new Random(1));
     records.forEach(record -> other.merge(APP, record, A));
@@ -95,11 +94,11 @@ class StoreDigestTest {
             DataRecord.tombstone("k", Samples.clock(B, 5), NOW));
     store.merge(APP, base, B);
     for (DataRecord other : others) {
-      DataStore second = store();
+      DataStore second = Samples.soleStore(clock);
       second.merge(APP, other, B);
       assertThat(total(digest(second))).as(other.toString()).isNotEqualTo(total(digest));
     }
-    DataStore ofAnotherApp = store();
+    DataStore ofAnotherApp = Samples.soleStore(clock);
     ofAnotherApp.merge(AppId.of(50), base, B);
     assertThat(total(digest(ofAnotherApp))).isNotEqualTo(total(digest));
   }
@@ -147,10 +146,6 @@ class StoreDigestTest {
     throw new AssertionError("no bucket has records");
   }
 
-  private DataStore store() {
-    return Samples.sole(new DataStore(A, Samples.ROOMY, clock, new SecureRandom()));
-  }
-
   private static StoreDigest digest(DataStore store) {
     return digest(store, ONE);
   }
@@ -178,11 +173,5 @@ class StoreDigestTest {
         .containsExactlyInAnyOrderElementsOf(
             Samples.changes(store).stream().map(Change::record).toList());
     return held.stream().mapToLong(Digested::hash).sum();
-  }
-
-  private static SecretHash hash(int fill) {
-    byte[] bytes = new byte[SecretHash.BYTES];
-    Arrays.fill(bytes, (byte) fill);
-    return SecretHash.of(bytes);
   }
 }

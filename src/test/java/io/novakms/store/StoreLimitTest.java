@@ -1,6 +1,5 @@
 package io.novakms.store;
 
-import static io.novakms.store.Samples.A;
 import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.NOW;
@@ -11,7 +10,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.testing.SettableClock;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -42,9 +40,7 @@ class StoreLimitTest {
 
   @Test
   void whatTakesNoMoreRoomIsAcceptedWhereAllIsFull() {
-    DataStore store = store(10L * EACH, 2L * EACH);
-    put(store, 1);
-    put(store, 2);
+    DataStore store = filledByTwoApps();
     store.put(AppId.of(1), "k", new byte[99], 0);
     DataRecord newer = new DataRecord("k", new byte[99], clock(B, NOW + 1), NOW + 1, 0);
     assertThat(store.merge(AppId.of(2), newer, B).isMerged()).isTrue();
@@ -56,9 +52,7 @@ class StoreLimitTest {
 
   @Test
   void tombstonesOfUnknownKeysHaveTheSameLimit() {
-    DataStore store = store(10L * EACH, 2L * EACH);
-    put(store, 1);
-    put(store, 2);
+    DataStore store = filledByTwoApps();
     full(() -> store.merge(APP, DataRecord.tombstone("x", clock(B, NOW), NOW), B));
   }
 
@@ -105,9 +99,7 @@ class StoreLimitTest {
 
   @Test
   void whatIsForgottenMakesRoom() {
-    DataStore store = store(10L * EACH, 2L * EACH);
-    put(store, 1);
-    put(store, 2);
+    DataStore store = filledByTwoApps();
     store.delete(AppId.of(1), "k");
     store.delete(AppId.of(2), "k");
     time.advance(2 * Samples.DAY_MS);
@@ -156,9 +148,16 @@ class StoreLimitTest {
     return stored;
   }
 
+  private DataStore filledByTwoApps() {
+    DataStore store = store(10L * EACH, 2L * EACH);
+    put(store, 1);
+    put(store, 2);
+    return store;
+  }
+
   private DataStore store(long maxAppBytes, long maxStoreBytes) {
     StoreLimits limits = new StoreLimits(maxAppBytes, maxStoreBytes, Duration.ofDays(1));
-    return Samples.sole(new DataStore(A, limits, time, new SecureRandom()));
+    return Samples.sole(Samples.store(limits, time));
   }
 
   private static DataRecord put(DataStore store, int app) {

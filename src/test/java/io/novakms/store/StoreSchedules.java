@@ -6,6 +6,7 @@ import static io.novakms.store.Samples.APP;
 import static io.novakms.store.Samples.B;
 import static io.novakms.store.Samples.bytes;
 import static io.novakms.store.Samples.clock;
+import static io.novakms.store.Samples.hash;
 import static io.novakms.store.Samples.records;
 import static io.novakms.store.Samples.value;
 
@@ -159,12 +160,6 @@ public final class StoreSchedules implements Schedules {
     } catch (KmsException e) {
       // As it has to be.
     }
-  }
-
-  private static SecretHash hash(int number) {
-    byte[] bytes = new byte[SecretHash.BYTES];
-    bytes[0] = (byte) number;
-    return SecretHash.of(bytes);
   }
 
   private static DataStore store(StoreLimits limits) {

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.novakms.model.Wallet;
 import io.novakms.store.VectorClock.Order;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,8 +83,7 @@ class VectorClockTest {
 
   @Test
   void entriesAreBounded() {
-    Map<Wallet, Long> entries = entries(VectorClock.MAX_ENTRIES);
-    VectorClock full = VectorClock.of(entries);
+    VectorClock full = Samples.clockOf(VectorClock.MAX_ENTRIES, i -> 1);
     assertThat(full.size()).isEqualTo(VectorClock.MAX_ENTRIES);
     assertThat(full.raised(A, 5).counter(A)).isEqualTo(5);
 
@@ -98,11 +96,7 @@ class VectorClockTest {
 
   @Test
   void smallestCountersGoFirst() {
-    Map<Wallet, Long> entries = new LinkedHashMap<>();
-    for (int i = 1; i <= 100; i++) {
-      entries.put(Samples.wallet(i), (long) i);
-    }
-    VectorClock cut = VectorClock.of(entries);
+    VectorClock cut = Samples.clockOf(100, i -> i);
 
     assertThat(cut.size()).isEqualTo(VectorClock.MAX_ENTRIES);
     assertThat(cut.counter(Samples.wallet(100 - VectorClock.MAX_ENTRIES))).isZero();
@@ -125,11 +119,7 @@ class VectorClockTest {
   }
 
   private static VectorClock many(List<Long> counters) {
-    Map<Wallet, Long> entries = new LinkedHashMap<>();
-    for (int i = 0; i < counters.size(); i++) {
-      entries.put(Samples.wallet(i + 1), counters.get(i));
-    }
-    return VectorClock.of(entries);
+    return Samples.clockOf(counters.size(), i -> counters.get(i - 1));
   }
 
   @Test
@@ -143,13 +133,5 @@ class VectorClockTest {
   @Test
   void clocksThatDifferAreNotEqual() {
     assertThat(clock(A, 1)).isNotEqualTo(clock(A, 2)).isNotEqualTo(clock(B, 1));
-  }
-
-  private static Map<Wallet, Long> entries(int count) {
-    Map<Wallet, Long> entries = new HashMap<>();
-    for (int i = 1; i <= count; i++) {
-      entries.put(Samples.wallet(i), 1L);
-    }
-    return entries;
   }
 }
