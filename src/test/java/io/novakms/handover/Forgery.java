@@ -69,34 +69,24 @@ public enum Forgery {
     HandoverRole other =
         terms.side() == HandoverRole.REQUEST ? HandoverRole.ANSWER : HandoverRole.REQUEST;
     byte[] nonce = terms.side().nonce(terms.signature());
+    Wallet wallet = terms.wallet();
+    TeePublicKey key = terms.key();
+    EnclaveImage another = EnclaveImage.named("another");
     return switch (this) {
       case NOTHING -> Optional.empty();
       case NO_BASE64 -> Optional.of("no Base64");
-      case OTHER_IMAGE ->
-          document(authority, EnclaveImage.named("another"), terms.wallet(), nonce, terms.key());
+      case OTHER_IMAGE -> document(authority, another, wallet, nonce, key);
       case SIGNED_BY_ANOTHER ->
-          document(
-              authority,
-              EnclaveImage.named("another").signedBy("another"),
-              terms.wallet(),
-              nonce,
-              terms.key());
-      case DEBUG_MODE ->
-          document(authority, EnclaveImage.DEBUG, terms.wallet(), nonce, terms.key());
+          document(authority, another.signedBy("another"), wallet, nonce, key);
+      case DEBUG_MODE -> document(authority, EnclaveImage.DEBUG, wallet, nonce, key);
       case OTHER_REQUEST ->
-          document(
-              authority,
-              image,
-              terms.wallet(),
-              terms.side().nonce("0x" + "00".repeat(65)),
-              terms.key());
-      case OTHER_SIDE ->
-          document(authority, image, terms.wallet(), other.nonce(terms.signature()), terms.key());
-      case OTHER_WALLET -> document(authority, image, Members.wallet(99), nonce, terms.key());
-      case AUXILIARY_API -> document(authority, image, terms.wallet(), nonce, ENCLAVES_KEY);
-      case NO_KEY -> Optional.of(withoutKey(authority, image, terms.wallet(), nonce));
-      case EXPIRED -> document(FORMER, image, terms.wallet(), nonce, terms.key());
-      case OTHER_ROOT -> document(STRANGER, image, terms.wallet(), nonce, terms.key());
+          document(authority, image, wallet, terms.side().nonce("0x" + "00".repeat(65)), key);
+      case OTHER_SIDE -> document(authority, image, wallet, other.nonce(terms.signature()), key);
+      case OTHER_WALLET -> document(authority, image, Members.wallet(99), nonce, key);
+      case AUXILIARY_API -> document(authority, image, wallet, nonce, ENCLAVES_KEY);
+      case NO_KEY -> Optional.of(withoutKey(authority, image, wallet, nonce));
+      case EXPIRED -> document(FORMER, image, wallet, nonce, key);
+      case OTHER_ROOT -> document(STRANGER, image, wallet, nonce, key);
     };
   }
 

@@ -77,7 +77,7 @@ class HandoverTest {
   @Test
   void sameImageGetsTheSecretWithAProofOfTheGiver() {
     Giver giver = new Giver("require", AUTHORITY);
-    Handovers taker = handovers("require", AUTHORITY, CALLER, IMAGE);
+    Handovers taker = taker("require", IMAGE);
 
     ObjectNode answer = giver.answer(taker.prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey()));
 
@@ -92,8 +92,7 @@ class HandoverTest {
   @Test
   void proofIsGoodForOneRequestOnly() {
     Giver giver = new Giver("require", AUTHORITY);
-    Handovers taker = handovers("require", AUTHORITY, CALLER, IMAGE);
-    Optional<String> proof = taker.prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
+    Optional<String> proof = proof();
     assertGiven(giver.answer(proof));
 
     assertThatThrownBy(() -> giver.answer("0x" + "5b".repeat(65), proof))
@@ -103,12 +102,7 @@ class HandoverTest {
   @Test
   void anyFlippedBitMakesAProofWorthless() {
     Giver giver = new Giver("require", AUTHORITY);
-    byte[] proof =
-        Base64.getDecoder()
-            .decode(
-                handovers("require", AUTHORITY, CALLER, IMAGE)
-                    .prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey())
-                    .orElseThrow());
+    byte[] proof = Base64.getDecoder().decode(proof().orElseThrow());
     for (int i = 0; i < proof.length; i += 7) {
       byte[] altered = proof.clone();
       altered[i] ^= (byte) (1 << i % 8);
@@ -122,7 +116,7 @@ class HandoverTest {
 
   @Test
   void nextImageIsAllowedByItsSignerOrByItsMeasurement() {
-    Handovers taker = handovers("observe", AUTHORITY, CALLER, NEXT);
+    Handovers taker = taker("observe", NEXT);
     Optional<String> proof = taker.prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
 
     assertThatThrownBy(() -> new Giver("require", AUTHORITY).answer(proof))
@@ -137,9 +131,7 @@ class HandoverTest {
   @Test
   void nodeWhoseOwnTeeSaysNothingAllowsNobodyAndSaysToTryAgain() {
     Giver giver = new Giver("require", AUTHORITY);
-    Optional<String> proof =
-        handovers("require", AUTHORITY, CALLER, IMAGE)
-            .prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
+    Optional<String> proof = proof();
     giver.tee.fails = true;
 
     assertThatThrownBy(() -> giver.answer(proof))
@@ -166,7 +158,7 @@ class HandoverTest {
   @Test
   void nodeThatItsOwnSignerDidNotSignSaysWhatThatMeans() {
     try (LogLines log = new LogLines("io.novakms.handover")) {
-      handovers("require", AUTHORITY, CALLER, IMAGE).learnOwnImage();
+      taker("require", IMAGE).learnOwnImage();
 
       assertThat(log.lines()).anyMatch(line -> line.contains("not signed with the certificate"));
     }
@@ -202,10 +194,14 @@ class HandoverTest {
         Map.of(MasterSecretRequest.TYPE, new MasterSecretHandler(SEALING, handovers)));
   }
 
-  private static Handovers handovers(
-      String mode, AttestationAuthority trusted, Wallet wallet, EnclaveImage image) {
+  /** That of a node of the giver's image. */
+  private Optional<String> proof() {
+    return taker("require", IMAGE).prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
+  }
+
+  private static Handovers taker(String mode, EnclaveImage image) {
     return TestHandovers.of(
-        mode, trusted, new TestEnclave(wallet, Forgery.freshKey(), AUTHORITY, image));
+        mode, AUTHORITY, new TestEnclave(CALLER, Forgery.freshKey(), AUTHORITY, image));
   }
 
   /** A node that serves, and runs {@link #IMAGE}. */

@@ -2,9 +2,6 @@ package io.novakms.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.peer.PeerCache;
-import io.novakms.peer.PeerSet;
-import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.testing.Members;
 import io.novakms.testing.UtcClock;
@@ -154,7 +151,7 @@ class ClockSkewMonitorTest {
     Duration shown = passed.minus(providerLag);
     long number = 1_000_000 + Math.floorDiv(shown.toSeconds(), blockEvery.toSeconds());
     Instant made = START.plusSeconds((number - 1_000_000) * blockEvery.toSeconds());
-    return monitor.check(new ChainBlock(number, "0x" + "0".repeat(64), made), noPeers());
+    return monitor.check(new ChainBlock(number, "0x" + "0".repeat(64), made), Members.peers());
   }
 
   private ClockSkewMonitor monitor(int confirmations) {
@@ -172,16 +169,5 @@ class ClockSkewMonitorTest {
         confirmations,
         members ->
             peersAreWrongBy.stream().flatMap(wrong -> Stream.of(fault.minus(wrong))).toList());
-  }
-
-  private static PeerSet noPeers() {
-    return new PeerCache(
-            () -> Members.wallet(1),
-            Members.KMS,
-            new UrlPolicy(true, true),
-            () -> 0,
-            Clock.systemUTC(),
-            MAX)
-        .refresh(Members.snapshot(1, Optional.empty()));
   }
 }

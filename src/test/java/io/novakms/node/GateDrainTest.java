@@ -1,11 +1,12 @@
 package io.novakms.node;
 
+import static io.novakms.node.Gates.assertClosed;
+import static io.novakms.node.Gates.assertOpen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
-import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
@@ -25,10 +26,9 @@ class GateDrainTest {
 
   @Test
   void drainedGateAdmitsNoRequestAndSaysSo() {
-    open();
-    gate.drain();
+    openAndDrain();
 
-    assertClosed(Reason.DRAINED);
+    assertClosed(gate, Reason.DRAINED);
     assertThatThrownBy(gate::enter)
         .isInstanceOf(KmsException.class)
         .hasMessageContaining("drained");
@@ -47,19 +47,17 @@ class GateDrainTest {
 
   @Test
   void tickVerifiesAndDoesNotOpen() {
-    open();
-    gate.drain();
+    openAndDrain();
     time.advance(LEASE.minusSeconds(1));
     assertThat(control.open(secret, leaseEnd())).isFalse();
     time.advance(LEASE.minusSeconds(1));
 
-    assertClosed(Reason.DRAINED);
+    assertClosed(gate, Reason.DRAINED);
   }
 
   @Test
   void otherNodesAreLetInWhileTicksVerify() {
-    open();
-    gate.drain();
+    openAndDrain();
 
     assertThat(gate.enterAsPeer().secret()).isSameAs(secret);
 
@@ -78,8 +76,7 @@ class GateDrainTest {
 
   @Test
   void resumedGateIsOpenAtOnceWhereTicksVerifiedEverything() {
-    open();
-    gate.drain();
+    openAndDrain();
     time.advance(Duration.ofSeconds(9));
     gate.resume();
 
@@ -90,14 +87,13 @@ class GateDrainTest {
 
   @Test
   void resumedGateStaysClosedUntilATickVerifiesWhereTheLeaseRanOut() {
-    open();
-    gate.drain();
+    openAndDrain();
     time.advance(LEASE);
     gate.resume();
-    assertClosed(Reason.LEASE_EXPIRED);
+    assertClosed(gate, Reason.LEASE_EXPIRED);
 
     open();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen(gate);
   }
 
   @Test
@@ -112,69 +108,65 @@ class GateDrainTest {
 
   @Test
   void drainingTwiceIsAsOnce() {
-    open();
-    gate.drain();
+    openAndDrain();
     Unavailable first = (Unavailable) gate.state();
     time.advance(Duration.ofSeconds(9));
     gate.drain();
     assertThat(gate.state()).isEqualTo(first);
 
     gate.resume();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen(gate);
   }
 
   @Test
   void whatHasToBeMendedIsTheReasonThatIsShown() {
     control.close(Reason.NOT_REGISTERED, "the registry does not list it");
     gate.drain();
-    assertClosed(Reason.NOT_REGISTERED);
+    assertClosed(gate, Reason.NOT_REGISTERED);
     assertThat(((Unavailable) gate.state()).detail()).contains("does not list", "drained");
 
     open();
-    assertClosed(Reason.DRAINED);
+    assertClosed(gate, Reason.DRAINED);
 
     control.close(Reason.TEE_KEY_MISMATCH, "");
-    assertClosed(Reason.TEE_KEY_MISMATCH);
+    assertClosed(gate, Reason.TEE_KEY_MISMATCH);
     gate.resume();
-    assertClosed(Reason.TEE_KEY_MISMATCH);
+    assertClosed(gate, Reason.TEE_KEY_MISMATCH);
     assertThat(((Unavailable) gate.state()).detail()).doesNotContain("drained");
   }
 
   @Test
   void doubtOfADrainedGateIsShownWhenItsLeaseRunsOut() {
-    open();
-    gate.drain();
+    openAndDrain();
     control.doubt(Reason.CHAIN_UNREACHABLE, "refused");
-    assertClosed(Reason.DRAINED);
+    assertClosed(gate, Reason.DRAINED);
 
     time.advance(LEASE);
-    assertClosed(Reason.CHAIN_UNREACHABLE);
+    assertClosed(gate, Reason.CHAIN_UNREACHABLE);
   }
 
   @Test
   void lostControlCanNotOpenADrainedGateEither() {
-    open();
-    gate.drain();
+    openAndDrain();
     gate.takeControl();
     control.close(Reason.NOT_REGISTERED, "");
-    assertClosed(Reason.DRAINED);
+    assertClosed(gate, Reason.DRAINED);
 
     gate.resume();
     time.advance(LEASE);
     control.open(secret, leaseEnd());
-    assertClosed(Reason.LEASE_EXPIRED);
+    assertClosed(gate, Reason.LEASE_EXPIRED);
   }
 
   @Test
   void stoppedGateStaysSoWhateverTheOperatorDoes() {
-    open();
-    gate.drain();
+    openAndDrain();
     gate.stop();
-    assertClosed(Reason.STOPPING);
+    assertClosed(gate, Reason.STOPPING);
     gate.resume();
-    assertClosed(Reason.STOPPING);
+    assertClosed(gate, Reason.STOPPING);
     gate.drain();
-    assertClosed(Reason.STOPPING);
+    assertClosed(gate, Reason.STOPPING);
     assertThat(((Unavailable) gate.state()).detail()).doesNotContain("drained");
     assertThatThrownBy(gate::enterAsPeer).isInstanceOf(KmsException.class);
   }
@@ -209,18 +201,16 @@ class GateDrainTest {
     assertThat(gate.quiet()).isCompleted();
   }
 
+  private void openAndDrain() {
+    open();
+    gate.drain();
+  }
+
   private void open() {
     control.open(secret, leaseEnd());
   }
 
   private long leaseEnd() {
     return time.nanos() + LEASE.toNanos();
-  }
-
-  private void assertClosed(Reason reason) {
-    assertThat(gate.state())
-        .isInstanceOfSatisfying(
-            Unavailable.class, closed -> assertThat(closed.reason()).isEqualTo(reason));
-    assertThatThrownBy(gate::serving).isInstanceOf(KmsException.class);
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.node;
 
+import static io.novakms.node.Gates.assertClosed;
+import static io.novakms.node.Gates.assertOpen;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,7 +17,6 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.UtcClock;
 import java.time.Duration;
 import java.time.Instant;
-import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,23 +26,24 @@ class GateTest {
 
   private final ManualTime time = new ManualTime();
   private final Gate gate = new Gate(time, time, Duration.ZERO);
+  private final Gate.Control control = gate.takeControl();
   private final VerifiedSecret secret = TestSecrets.verified(1);
 
   @Test
   void gateIsClosedUntilTheFirstTickSaysOtherwise() {
-    assertClosed(Reason.STARTING);
+    assertClosed(gate, Reason.STARTING);
   }
 
   @Test
   void openGateHandsOutTheVerifiedSecret() {
-    open(gate.takeControl());
+    open(control);
 
     assertThat(gate.serving().secret()).isSameAs(secret);
   }
 
   @Test
   void closedGateHandsOutNothingAndNamesItsReason() {
-    gate.takeControl().close(Reason.NOT_REGISTERED, "wallet 0x00");
+    control.close(Reason.NOT_REGISTERED, "wallet 0x00");
 
     assertRefusedAs(KmsException.Kind.UNAVAILABLE, gate::serving)
         .hasMessageContaining("not_registered")
@@ -50,13 +52,13 @@ class GateTest {
 
   @Test
   void gateClosesWhenLeaseRunsOut() {
-    open(gate.takeControl());
+    open(control);
 
     time.advance(LEASE.minusNanos(1));
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen(gate);
     time.advance(Duration.ofNanos(1));
 
-    assertClosed(Reason.LEASE_EXPIRED);
+    assertClosed(gate, Reason.LEASE_EXPIRED);
   }
 
   @ParameterizedTest
@@ -64,30 +66,30 @@ class GateTest {
   void gateClosesWhereTheClockIsSetBetweenTwoTicks(long seconds) {
     SkewedClock clock = new SkewedClock(time);
     Gate watched = new Gate(clock, time, Duration.ZERO);
-    Gate.Control control = watched.takeControl();
-    control.open(secret, time.nanos() + LEASE.toNanos());
+    Gate.Control ticks = watched.takeControl();
+    open(ticks);
     clock.offset(Duration.ofSeconds(seconds / Math.abs(seconds)));
     time.advance(Duration.ofSeconds(20));
-    assertThat(watched.state()).isInstanceOf(Serving.class);
+    assertOpen(watched);
 
     clock.offset(Duration.ofSeconds(seconds));
     assertThatThrownBy(watched::enter).hasMessageContaining(Reason.CLOCK_SKEW.code());
     clock.offset(Duration.ZERO);
     assertThatThrownBy(watched::enter).hasMessageContaining(Reason.CLOCK_SKEW.code());
 
-    control.open(secret, time.nanos() + LEASE.toNanos());
-    assertThat(watched.state()).isInstanceOf(Serving.class);
+    open(ticks);
+    assertOpen(watched);
   }
 
   @Test
   void pauseOfAThreadBetweenItsReadingsIsNoStepOfTheClock() {
     PausingClock clock = new PausingClock();
     Gate watched = new Gate(clock, time, Duration.ZERO);
-    watched.takeControl().open(secret, time.nanos() + LEASE.toNanos());
+    open(watched.takeControl());
 
     clock.pause = Duration.ofSeconds(20);
 
-    assertThat(watched.state()).isInstanceOf(Serving.class);
+    assertOpen(watched);
     assertThat(clock.pause).isZero();
   }
 
@@ -106,7 +108,7 @@ class GateTest {
 
   @Test
   void leaseThatRanOutBetweenTwoLooksHasNothingLeftAndNoLess() {
-    open(gate.takeControl());
+    open(control);
     Serving seen = gate.serving();
 
     assertThat(gate.leaseLeft(seen)).isEqualTo(LEASE);
@@ -116,7 +118,6 @@ class GateTest {
 
   @Test
   void renewedLeaseCountsFromTheLaterTickAndKeepsTheTimeOfOpening() {
-    Gate.Control control = gate.takeControl();
     open(control);
     Serving first = gate.serving();
     time.advance(LEASE.minusSeconds(1));
@@ -128,31 +129,28 @@ class GateTest {
 
   @Test
   void doubtLeavesTheGateOpenForTheRestOfItsLeaseAndThenNamesTheCause() {
-    Gate.Control control = gate.takeControl();
     open(control);
     time.advance(LEASE.minusSeconds(1));
     control.doubt(Reason.CHAIN_UNREACHABLE, "refused");
 
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen(gate);
     time.advance(Duration.ofSeconds(1));
 
-    assertClosed(Reason.CHAIN_UNREACHABLE);
+    assertClosed(gate, Reason.CHAIN_UNREACHABLE);
   }
 
   @Test
   void renewalEndsTheDoubt() {
-    Gate.Control control = gate.takeControl();
     open(control);
     control.doubt(Reason.CHAIN_UNREACHABLE, "refused");
     open(control);
     time.advance(LEASE);
 
-    assertClosed(Reason.LEASE_EXPIRED);
+    assertClosed(gate, Reason.LEASE_EXPIRED);
   }
 
   @Test
   void openingsAndClosingsAreCountedByReason() {
-    Gate.Control control = gate.takeControl();
     control.close(Reason.NOT_REGISTERED, "first");
     control.close(Reason.NOT_REGISTERED, "the same again");
     control.close(Reason.CHAIN_UNREACHABLE, "another reason");
@@ -174,18 +172,17 @@ class GateTest {
 
   @Test
   void doubtAboutAClosedGateKeepsItClosed() {
-    gate.takeControl().doubt(Reason.CHAIN_UNREACHABLE, "refused");
+    control.doubt(Reason.CHAIN_UNREACHABLE, "refused");
 
-    assertClosed(Reason.CHAIN_UNREACHABLE);
+    assertClosed(gate, Reason.CHAIN_UNREACHABLE);
   }
 
   @Test
   void certaintyClosesAtOnce() {
-    Gate.Control control = gate.takeControl();
     open(control);
     control.close(Reason.TEE_KEY_MISMATCH, "");
 
-    assertClosed(Reason.TEE_KEY_MISMATCH);
+    assertClosed(gate, Reason.TEE_KEY_MISMATCH);
   }
 
   @Test
@@ -193,7 +190,7 @@ class GateTest {
     Gate.Control lost = gate.takeControl();
     Gate.Control current = gate.takeControl();
     open(lost);
-    assertClosed(Reason.STARTING);
+    assertClosed(gate, Reason.STARTING);
 
     open(current);
     lost.close(Reason.NOT_REGISTERED, "");
@@ -204,18 +201,16 @@ class GateTest {
 
   @Test
   void stoppedGateNeverOpensAgain() {
-    Gate.Control control = gate.takeControl();
     open(control);
     gate.stop();
     open(control);
     open(gate.takeControl());
 
-    assertClosed(Reason.STOPPING);
+    assertClosed(gate, Reason.STOPPING);
   }
 
   @Test
   void sameReasonSeenAgainKeepsItsBeginning() {
-    Gate.Control control = gate.takeControl();
     control.close(Reason.SECRET_UNAVAILABLE, "one");
     Unavailable first = (Unavailable) gate.state();
     time.advance(Duration.ofSeconds(9));
@@ -228,13 +223,5 @@ class GateTest {
 
   private void open(Gate.Control control) {
     control.open(secret, time.nanos() + LEASE.toNanos());
-  }
-
-  private void assertClosed(Reason reason) {
-    assertThat(gate.state())
-        .asInstanceOf(InstanceOfAssertFactories.type(Unavailable.class))
-        .extracting(Unavailable::reason)
-        .isEqualTo(reason);
-    assertThatThrownBy(gate::serving).isInstanceOf(KmsException.class);
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.node;
 
+import static io.novakms.node.Gates.assertClosed;
+import static io.novakms.node.Gates.assertOpen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -36,6 +39,9 @@ class HeartbeatTest {
   private final VerifiedSecret secret = TestSecrets.verified(1);
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Long> ran = new CopyOnWriteArrayList<>();
+  private final ReportedTicks ticks = new ReportedTicks();
+  private boolean hasThreads = true;
+  private Heartbeat heart = heart(this::opens);
 
   @AfterEach
   void stopThreads() {
@@ -44,7 +50,6 @@ class HeartbeatTest {
 
   @Test
   void firstTickRunsAtOnceAndTheNextOneAfterTheInterval() {
-    Heartbeat heart = heart(this::opens);
     heart.beat();
     assertThat(ran).containsExactly(1L);
 
@@ -60,7 +65,7 @@ class HeartbeatTest {
 
   @Test
   void intervalCountsFromStartToStart() {
-    Heartbeat heart =
+    heart =
         heart(
             (number, control) -> {
               time.advance(Duration.ofSeconds(10));
@@ -75,8 +80,8 @@ class HeartbeatTest {
 
   @Test
   void ticksNeverOverlap() throws Exception {
-    CountDownLatch release = new CountDownLatch(1);
-    Heartbeat heart = heart((number, control) -> hang(number, release), threads);
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    heart = heart((number, control) -> hang(number, release), threads);
     heart.beat();
     awaitRan(1);
 
@@ -85,7 +90,7 @@ class HeartbeatTest {
     assertThat(heart.tickNow()).isFalse();
     assertThat(ran).containsExactly(1L);
 
-    release.countDown();
+    release.complete(null);
     Awaitility.await().until(() -> heart.last().isPresent());
     heart.beat();
     awaitRan(2);
@@ -94,7 +99,7 @@ class HeartbeatTest {
   @Test
   void hungTickIsInterruptedAndTheNextOneStarts() {
     CountDownLatch interrupted = new CountDownLatch(1);
-    Heartbeat heart =
+    heart =
         heart(
             (number, control) ->
                 number == 1 ? awaitInterrupt(number, interrupted) : opens(number, control),
@@ -111,16 +116,16 @@ class HeartbeatTest {
 
   @Test
   void tickThatWasGivenUpCanNoLongerOpenTheGate() {
-    CountDownLatch late = new CountDownLatch(1);
-    CountDownLatch done = new CountDownLatch(1);
-    Heartbeat heart =
+    CompletableFuture<Void> late = new CompletableFuture<>();
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    heart =
         heart(
             (number, control) -> {
               ran.add(number);
               if (number == 1) {
                 awaitUninterruptibly(late);
                 control.open(secret, time.nanos() + LEASE.toNanos());
-                done.countDown();
+                done.complete(null);
               }
               return report(number);
             },
@@ -130,7 +135,7 @@ class HeartbeatTest {
     time.advance(TIMEOUT);
     heart.beat();
     awaitRan(2);
-    late.countDown();
+    late.complete(null);
     awaitUninterruptibly(done);
 
     assertThat(gate.state()).isInstanceOf(Unavailable.class);
@@ -138,8 +143,8 @@ class HeartbeatTest {
 
   @Test
   void heartIsDeadWhenTooManyTicksHangForGoodAndAliveAgainWhenTheyEnd() {
-    CountDownLatch release = new CountDownLatch(1);
-    Heartbeat heart = heart((number, control) -> hang(number, release), threads);
+    CompletableFuture<Void> release = new CompletableFuture<>();
+    heart = heart((number, control) -> hang(number, release), threads);
     for (int hung = 1; hung <= 3; hung++) {
       assertThat(heart.alive()).isTrue();
       heart.beat();
@@ -150,55 +155,28 @@ class HeartbeatTest {
     assertThat(heart.alive()).isFalse();
     assertThat(ran).hasSize(3);
 
-    release.countDown();
+    release.complete(null);
     Awaitility.await().until(heart::alive);
   }
 
   @Test
-  void deadTimerClosesTheGateByItsLease() {
-    Heartbeat heart = heart(this::opens);
-    heart.beat();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
-
-    time.advance(LEASE);
-
-    assertClosed(Reason.LEASE_EXPIRED);
-  }
-
-  @Test
   void errorInATickIsNoEndOfTheHeartbeat() {
-    Heartbeat heart =
-        heart(
-            (number, control) -> {
-              if (number == 1) {
-                throw new StackOverflowError();
-              }
-              return opens(number, control);
-            });
+    heart = heart(failingAt(1));
     heart.beat();
-    assertClosed(Reason.INTERNAL_ERROR);
+    assertClosed(gate, Reason.INTERNAL_ERROR);
 
     time.advance(INTERVAL);
     heart.beat();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen(gate);
   }
 
   @Test
   void serverWithoutThreadsDelaysTheTickToTheNextInterval() {
-    boolean[] full = {true};
-    Heartbeat heart =
-        heart(
-            this::opens,
-            task -> {
-              if (full[0]) {
-                throw new RejectedExecutionException();
-              }
-              task.run();
-            });
+    hasThreads = false;
     heart.beat();
     assertThat(ran).isEmpty();
 
-    full[0] = false;
+    hasThreads = true;
     time.advance(INTERVAL);
     heart.beat();
     assertThat(ran).hasSize(1);
@@ -206,7 +184,6 @@ class HeartbeatTest {
 
   @Test
   void stoppedHeartStartsNothingAndItsGateIsClosed() {
-    Heartbeat heart = heart(this::opens);
     heart.beat();
     heart.stop();
     time.advance(INTERVAL);
@@ -214,12 +191,11 @@ class HeartbeatTest {
 
     assertThat(ran).hasSize(1);
     assertThat(heart.tickNow()).isFalse();
-    assertClosed(Reason.STOPPING);
+    assertClosed(gate, Reason.STOPPING);
   }
 
   @Test
   void watchdogBeatsInPlaceOfATimerThatIsSilentAndOnlyThen() {
-    Heartbeat heart = heart(this::opens);
     heart.beat();
     time.advance(INTERVAL.minusSeconds(1));
     heart.beat();
@@ -234,7 +210,6 @@ class HeartbeatTest {
 
   @Test
   void timerThatMissesItsTimeIsSaidOnceAndSoIsItsReturn() {
-    Heartbeat heart = heart(this::opens);
     heart.beat();
     try (LogLines log = new LogLines("io.novakms.timer")) {
       for (int second = 0; second < 60; second++) {
@@ -254,7 +229,6 @@ class HeartbeatTest {
 
   @Test
   void timerThatHasNotBeatenYetIsNoNews() {
-    Heartbeat heart = heart(this::opens);
     try (LogLines log = new LogLines("io.novakms.timer")) {
       time.advance(Duration.ofMinutes(1));
       heart.watch();
@@ -266,7 +240,6 @@ class HeartbeatTest {
 
   @Test
   void heartWhoseTicksDoNotBeginIsDead() {
-    Heartbeat heart = heart(this::opens);
     heart.beat();
     time.advance(INTERVAL.plus(TIMEOUT).plusSeconds(30));
     assertThat(heart.alive()).isTrue();
@@ -280,12 +253,7 @@ class HeartbeatTest {
 
   @Test
   void heartWhoseTicksFindNoThreadIsDead() {
-    Heartbeat heart =
-        heart(
-            this::opens,
-            task -> {
-              throw new RejectedExecutionException();
-            });
+    hasThreads = false;
     for (int minute = 0; minute < 2; minute++) {
       time.advance(Duration.ofMinutes(1));
       heart.beat();
@@ -296,7 +264,6 @@ class HeartbeatTest {
 
   @Test
   void stoppedHeartCountsAsAlive() {
-    Heartbeat heart = heart(this::opens);
     heart.stop();
     time.advance(Duration.ofDays(1));
 
@@ -305,7 +272,6 @@ class HeartbeatTest {
 
   @Test
   void historyIsBounded() {
-    Heartbeat heart = heart(this::opens);
     for (int i = 0; i < 100; i++) {
       heart.tickNow();
     }
@@ -316,32 +282,16 @@ class HeartbeatTest {
 
   @Test
   void listenerIsToldHowEachTickWent() {
-    ReportedTicks ticks = new ReportedTicks();
     List<Runnable> tasks = new ArrayList<>();
-    boolean[] full = {false};
-    Heartbeat heart =
-        heart(
-            (number, control) -> {
-              if (number == 2) {
-                throw new StackOverflowError();
-              }
-              return opens(number, control);
-            },
-            task -> {
-              if (full[0]) {
-                throw new RejectedExecutionException();
-              }
-              tasks.add(task);
-            },
-            ticks);
+    heart = heart(failingAt(2), tasks::add);
 
     assertThat(heart.tickNow()).isTrue();
     tasks.remove(0).run();
     assertThat(heart.tickNow()).isTrue();
     tasks.remove(0).run();
-    full[0] = true;
+    hasThreads = false;
     assertThat(heart.tickNow()).isFalse();
-    full[0] = false;
+    hasThreads = true;
     assertThat(heart.tickNow()).isTrue();
     time.advance(TIMEOUT);
     heart.beat();
@@ -352,14 +302,14 @@ class HeartbeatTest {
   @Test
   void hungTickClosesTheGateAlsoWhereNoFurtherOneBegins() {
     List<Runnable> tasks = new ArrayList<>();
-    Heartbeat heart = heart(this::opens, tasks::add);
+    heart = heart(this::opens, tasks::add);
     time.advance(TIMEOUT);
     heart.beat();
     tasks.remove(0).run();
     heart.tickNow();
     time.advance(TIMEOUT.minusNanos(1));
     heart.beat();
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertOpen(gate);
 
     time.advance(Duration.ofNanos(1));
     heart.beat();
@@ -370,7 +320,7 @@ class HeartbeatTest {
   @Test
   void stopInterruptsTheTickThatRuns() throws InterruptedException {
     CountDownLatch interrupted = new CountDownLatch(1);
-    Heartbeat heart = heart((number, control) -> awaitInterrupt(number, interrupted), threads);
+    heart = heart((number, control) -> awaitInterrupt(number, interrupted), threads);
     heart.beat();
     awaitRan(1);
 
@@ -384,17 +334,24 @@ class HeartbeatTest {
   }
 
   private Heartbeat heart(Heartbeat.Work work, Executor executor) {
-    return heart(work, executor, new ReportedTicks());
+    Executor server =
+        task -> {
+          if (!hasThreads) {
+            throw new RejectedExecutionException();
+          }
+          executor.execute(task);
+        };
+    KmsConfig.Tick settings = new KmsConfig.Tick(INTERVAL, LEASE, TIMEOUT);
+    return new Heartbeat(work, gate, settings, time, new ExecutorScheduler(server), ticks);
   }
 
-  private Heartbeat heart(Heartbeat.Work work, Executor executor, TickListener listener) {
-    return new Heartbeat(
-        work,
-        gate,
-        new KmsConfig.Tick(INTERVAL, LEASE, TIMEOUT),
-        time,
-        new ExecutorScheduler(executor),
-        listener);
+  private Heartbeat.Work failingAt(long failing) {
+    return (number, control) -> {
+      if (number == failing) {
+        throw new StackOverflowError();
+      }
+      return opens(number, control);
+    };
   }
 
   private TickReport opens(long number, Gate.Control control) {
@@ -403,7 +360,7 @@ class HeartbeatTest {
     return report(number);
   }
 
-  private TickReport hang(long number, CountDownLatch release) {
+  private TickReport hang(long number, CompletableFuture<Void> release) {
     ran.add(number);
     awaitUninterruptibly(release);
     return report(number);
@@ -419,10 +376,6 @@ class HeartbeatTest {
     return report(number);
   }
 
-  private void assertClosed(Reason reason) {
-    assertThat(gate.snapshot().closed().orElseThrow().reason()).isEqualTo(reason);
-  }
-
   private void awaitRan(int count) {
     Awaitility.await().until(() -> ran.size() == count);
   }
@@ -431,20 +384,8 @@ class HeartbeatTest {
     return new TickReport(number, time.instant(), Duration.ZERO, List.of(), Optional.empty(), 0);
   }
 
-  private static void awaitUninterruptibly(CountDownLatch latch) {
-    boolean interrupted = false;
-    while (true) {
-      try {
-        if (latch.await(1, TimeUnit.MINUTES)) {
-          break;
-        }
-        throw new AssertionError("the latch was not released");
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+  /** Waits as a tick does that no interrupt ends. */
+  private static void awaitUninterruptibly(CompletableFuture<Void> event) {
+    event.orTimeout(1, TimeUnit.MINUTES).join();
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.node;
 
+import static io.novakms.node.Gates.assertClosed;
+import static io.novakms.node.Gates.assertOpen;
 import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,7 +11,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384;
-import io.novakms.crypto.SecretSealing;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
@@ -44,8 +45,6 @@ import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.testing.TestHandovers;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,7 +70,6 @@ class NodeTickTest {
   private final ManualTime time = new ManualTime();
   private final FakeTee tee = new FakeTee(SELF, KEY);
   private final FakeChain chain = new FakeChain();
-  private final SecretSealing sealing = new SecretSealing(CryptoProviders.available());
   private final Gate gate = new Gate(time, time, Duration.ZERO);
   private final List<String> order = new ArrayList<>();
   private MasterSecretHolder holder = new MasterSecretHolder();
@@ -115,7 +113,7 @@ class NodeTickTest {
 
     TickReport report = run();
 
-    assertClosed(Reason.NOT_REGISTERED);
+    assertClosed(gate, Reason.NOT_REGISTERED);
     assertThat(report.steps()).extracting(StepReport::step).containsExactly(Step.DISCOVER);
   }
 
@@ -130,9 +128,7 @@ class NodeTickTest {
       serveWith(1);
       chain.shows(chain.hash, member);
 
-      run();
-
-      assertClosed(Reason.NOT_REGISTERED);
+      assertTickEndsClosed(Reason.NOT_REGISTERED);
     }
   }
 
@@ -172,7 +168,7 @@ class NodeTickTest {
 
     TickReport report = run();
 
-    assertClosed(Reason.TEE_KEY_MISMATCH);
+    assertClosed(gate, Reason.TEE_KEY_MISMATCH);
     assertThat(report.steps()).extracting(StepReport::step).doesNotContain(Step.CHECK_SECRET);
   }
 
@@ -183,9 +179,7 @@ class NodeTickTest {
         Members.member(
             SELF, "00", "https://a.example", InstanceStatus.ACTIVE, true, VersionStatus.ENROLLED));
 
-    run();
-
-    assertClosed(Reason.TEE_KEY_MISMATCH);
+    assertTickEndsClosed(Reason.TEE_KEY_MISMATCH);
   }
 
   @Test
@@ -193,27 +187,22 @@ class NodeTickTest {
     serveWith(1);
     chain.fault = new ChainException("refused", null);
     time.advance(LEASE.minusSeconds(1));
-    run();
-
-    assertOpen();
+    assertTickEndsOpen();
     time.advance(Duration.ofSeconds(1));
 
-    assertClosed(Reason.CHAIN_UNREACHABLE);
+    assertClosed(gate, Reason.CHAIN_UNREACHABLE);
     chain.fault = null;
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
   void unreachableTeeLeavesAnOpenGateToItsLease() {
     serveWith(1);
     tee.unreachable = true;
-    run();
-
-    assertOpen();
+    assertTickEndsOpen();
     time.advance(LEASE);
 
-    assertClosed(Reason.TEE_UNREACHABLE);
+    assertClosed(gate, Reason.TEE_UNREACHABLE);
   }
 
   @Test
@@ -222,11 +211,9 @@ class NodeTickTest {
     for (TeeIdentity other :
         List.of(new TeeIdentity(SELF, OTHER_KEY), new TeeIdentity(OTHER, KEY))) {
       tee.replacedBy = other;
-      run();
-      assertClosed(Reason.TEE_KEY_MISMATCH);
+      assertTickEndsClosed(Reason.TEE_KEY_MISMATCH);
       tee.replacedBy = null;
-      run();
-      assertOpen();
+      assertTickEndsOpen();
     }
   }
 
@@ -249,8 +236,7 @@ class NodeTickTest {
     SecretHash own = chain.submitted.get(0);
     peersSecret = TestSecrets.secret(9);
     chain.shows(hash(9), OWN, PEER);
-    run();
-    assertThat(gate.serving().secret().hash()).isEqualTo(TestSecrets.secret(9).hash());
+    assertTickEndsServing(9);
     peersSecret = null;
     chain.shows(Optional.of(own), OWN, PEER);
 
@@ -264,9 +250,7 @@ class NodeTickTest {
   void nodeThatCantPayForItsHashLetsOthersBeTheFirst() {
     chain.submission = new Submission(Submission.State.UNPAYABLE, "", "the wallet has no funds");
 
-    run();
-
-    assertClosed(Reason.HASH_REFUSED);
+    assertTickEndsClosed(Reason.HASH_REFUSED);
     assertThat(holder.status().isInitialized()).isFalse();
     run();
     assertThat(chain.submitted).hasSize(2).containsOnly(chain.submitted.get(0));
@@ -280,7 +264,7 @@ class NodeTickTest {
 
     time.advance(LEASE.minusSeconds(20));
 
-    assertClosed(Reason.LEASE_EXPIRED);
+    assertClosed(gate, Reason.LEASE_EXPIRED);
   }
 
   @Test
@@ -290,11 +274,10 @@ class NodeTickTest {
 
     TickReport report = run();
 
-    assertClosed(Reason.INTERNAL_ERROR);
+    assertClosed(gate, Reason.INTERNAL_ERROR);
     assertThat(report.steps().get(0).detail()).doesNotContain("a bug");
     chain.fault = null;
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
@@ -304,7 +287,7 @@ class NodeTickTest {
 
     TickReport report = run();
 
-    assertOpen();
+    assertOpen(gate);
     assertThat(report.steps().get(4).outcome()).isEqualTo(Outcome.FAILED);
   }
 
@@ -313,12 +296,10 @@ class NodeTickTest {
     seedAndShow(1);
     missingData = Optional.of(new NotReady(Reason.AWAITING_SNAPSHOT, "no peer gave a snapshot"));
 
-    run();
-    assertClosed(Reason.AWAITING_SNAPSHOT);
+    assertTickEndsClosed(Reason.AWAITING_SNAPSHOT);
 
     missingData = Optional.empty();
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
@@ -351,18 +332,14 @@ class NodeTickTest {
   void nodeNamesAHolderThatDoesNotSetItsHash() {
     holderElsewhere = Optional.of(OTHER);
     chain.shows(Optional.empty(), OWN, PEER);
-    run();
-    assertClosed(Reason.AWAITING_BOOTSTRAP);
+    assertTickEndsClosed(Reason.AWAITING_BOOTSTRAP);
     assertThat(detail()).contains("https://peer.example", OTHER.address(), "has to set its hash");
 
     time.advance(Duration.ofMinutes(3));
-    run();
-
-    assertClosed(Reason.AWAITING_HOLDER);
+    assertTickEndsClosed(Reason.AWAITING_HOLDER);
     assertThat(detail()).contains("https://peer.example", OTHER.address(), "for 3 minutes", "stop");
     holderElsewhere = Optional.empty();
-    run();
-    assertClosed(Reason.AWAITING_CHAIN);
+    assertTickEndsClosed(Reason.AWAITING_CHAIN);
   }
 
   @Test
@@ -378,9 +355,7 @@ class NodeTickTest {
             VersionStatus.DEPRECATED);
     chain.shows(Optional.empty(), OWN, deprecated);
 
-    run();
-
-    assertClosed(Reason.AWAITING_HOLDER);
+    assertTickEndsClosed(Reason.AWAITING_HOLDER);
     assertThat(detail()).contains("https://peer.example", "can't set its hash");
   }
 
@@ -392,28 +367,23 @@ class NodeTickTest {
   void nodeWhoseClockIsWrongIsClosedUntilItIsRight() {
     seedAndShow(1);
     clockFault = Optional.of("this node's clock is 600 s ahead");
-    run();
-    assertClosed(Reason.CLOCK_SKEW);
+    assertTickEndsClosed(Reason.CLOCK_SKEW);
     assertThat(gate.enterAsPeer().secret().hash()).isEqualTo(TestSecrets.secret(1).hash());
     assertThat(order).doesNotContain("catch up, closed", "push, closed");
 
     clockFault = Optional.empty();
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
   void nodeGeneratesAndSubmitsOneSecretAndWaitsForTheChainToShowIt() {
     run();
-    run();
-
-    assertClosed(Reason.AWAITING_CHAIN);
+    assertTickEndsClosed(Reason.AWAITING_CHAIN);
     assertThat(holder.status().origin()).isEqualTo(Origin.GENERATED);
     assertThat(chain.submitted).hasSize(2).containsOnly(chain.submitted.get(0));
 
     chain.shows(Optional.of(chain.submitted.get(0)), OWN);
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
@@ -421,9 +391,7 @@ class NodeTickTest {
     mayGenerate = false;
     build();
 
-    run();
-
-    assertClosed(Reason.AWAITING_BOOTSTRAP);
+    assertTickEndsClosed(Reason.AWAITING_BOOTSTRAP);
     assertThat(chain.submitted).isEmpty();
   }
 
@@ -432,9 +400,7 @@ class NodeTickTest {
     holderElsewhere = Optional.of(OTHER);
     chain.shows(Optional.empty(), OWN, PEER);
 
-    run();
-
-    assertClosed(Reason.AWAITING_BOOTSTRAP);
+    assertTickEndsClosed(Reason.AWAITING_BOOTSTRAP);
     assertThat(holder.status().isInitialized()).isFalse();
     assertThat(chain.submitted).isEmpty();
   }
@@ -445,9 +411,7 @@ class NodeTickTest {
     holderElsewhere = Optional.of(OTHER);
     build();
 
-    run();
-
-    assertClosed(Reason.AWAITING_CHAIN);
+    assertTickEndsClosed(Reason.AWAITING_CHAIN);
     assertThat(chain.submitted).containsExactly(TestSecrets.secret(5).hash());
   }
 
@@ -456,9 +420,7 @@ class NodeTickTest {
     seed(5);
     chain.shows(Optional.empty(), own(InstanceStatus.ACTIVE, true, VersionStatus.DEPRECATED));
 
-    run();
-
-    assertClosed(Reason.AWAITING_BOOTSTRAP);
+    assertTickEndsClosed(Reason.AWAITING_BOOTSTRAP);
     assertThat(chain.submitted).isEmpty();
   }
 
@@ -467,28 +429,22 @@ class NodeTickTest {
     seed(5);
     chain.shows(hash(5), own(InstanceStatus.ACTIVE, true, VersionStatus.DEPRECATED));
 
-    run();
-
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
   void refusedHashIsReportedWithTheContractsReason() {
     chain.submission = new Submission(Submission.State.REVERTED, "", "NotAuthorizedToSetHash()");
 
-    run();
-
-    assertClosed(Reason.HASH_REFUSED);
-    assertThat(((Unavailable) gate.state()).detail()).contains("NotAuthorizedToSetHash");
+    assertTickEndsClosed(Reason.HASH_REFUSED);
+    assertThat(detail()).contains("NotAuthorizedToSetHash");
   }
 
   @Test
   void chainThatCantTakeTheHashIsADoubtNotAFault() {
     chain.submitFault = new ChainException("refused", null);
 
-    run();
-
-    assertClosed(Reason.CHAIN_UNREACHABLE);
+    assertTickEndsClosed(Reason.CHAIN_UNREACHABLE);
     assertThat(holder.status().origin()).isEqualTo(Origin.GENERATED);
   }
 
@@ -498,9 +454,7 @@ class NodeTickTest {
     peersSecret = TestSecrets.secret(9);
     chain.shows(hash(9), OWN, PEER);
 
-    run();
-
-    assertThat(gate.serving().secret().hash()).isEqualTo(TestSecrets.secret(9).hash());
+    assertTickEndsServing(9);
     assertThat(holder.status().origin()).isEqualTo(Origin.SYNCED);
     assertThat(holder.status().syncedFrom()).contains(OTHER);
   }
@@ -511,9 +465,7 @@ class NodeTickTest {
     chain.shows(hash(9), OWN, PEER);
 
     run();
-    run();
-
-    assertClosed(Reason.SECRET_LOST);
+    assertTickEndsClosed(Reason.SECRET_LOST);
     assertThat(holder.status().isInitialized()).isFalse();
   }
 
@@ -523,9 +475,7 @@ class NodeTickTest {
     build();
     chain.shows(hash(9), OWN, PEER);
 
-    run();
-
-    assertClosed(Reason.SECRET_UNAVAILABLE);
+    assertTickEndsClosed(Reason.SECRET_UNAVAILABLE);
   }
 
   @Test
@@ -535,20 +485,17 @@ class NodeTickTest {
     Member near = Members.member(OTHER, OTHER_KEY, "https://10.0.0.2");
     for (Optional<SecretHash> seen : List.of(Optional.<SecretHash>empty(), hash(9))) {
       chain.shows(seen, OWN, near);
-      run();
-      assertClosed(Reason.PEERS_NOT_ALLOWED);
+      assertTickEndsClosed(Reason.PEERS_NOT_ALLOWED);
       assertThat(gate.state().toString()).contains("of 1: ", "KMS_ALLOW_PRIVATE_PEERS is false");
     }
 
     // One whose name leads to such an address is known by the attempt to ask it.
     peersFault = PeerException.notAllowed("its host leads to a private address");
     chain.shows(hash(9), OWN, near, Members.member(Members.wallet(3), KEY, "https://b.example"));
-    run();
-    assertClosed(Reason.PEERS_NOT_ALLOWED);
+    assertTickEndsClosed(Reason.PEERS_NOT_ALLOWED);
 
     peersFault = new PeerException(PeerException.Fault.UNREACHABLE, "it is off");
-    run();
-    assertClosed(Reason.SECRET_UNAVAILABLE);
+    assertTickEndsClosed(Reason.SECRET_UNAVAILABLE);
   }
 
   @Test
@@ -557,18 +504,14 @@ class NodeTickTest {
     peersSecret = TestSecrets.secret(9);
     chain.shows(hash(9), OWN, PEER);
 
-    run();
-
-    assertThat(gate.serving().secret().hash()).isEqualTo(TestSecrets.secret(9).hash());
+    assertTickEndsServing(9);
   }
 
   @Test
   void nodeWithoutPeersAndWithoutSecretStaysClosedOnceAHashIsSet() {
     chain.shows(hash(9), OWN);
 
-    run();
-
-    assertClosed(Reason.SECRET_LOST);
+    assertTickEndsClosed(Reason.SECRET_LOST);
     assertThat(chain.submitted).isEmpty();
   }
 
@@ -577,13 +520,10 @@ class NodeTickTest {
     serveWith(1);
     chain.shows(Optional.empty(), OWN);
 
-    run();
-
-    assertClosed(Reason.AWAITING_CHAIN);
+    assertTickEndsClosed(Reason.AWAITING_CHAIN);
     assertThat(chain.submitted).containsExactly(TestSecrets.secret(1).hash());
     chain.shows(hash(1), OWN);
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
@@ -591,9 +531,7 @@ class NodeTickTest {
     serveWith(1);
     chain.shows(hash(2), OWN);
 
-    run();
-
-    assertClosed(Reason.SECRET_LOST);
+    assertTickEndsClosed(Reason.SECRET_LOST);
   }
 
   @Test
@@ -620,7 +558,7 @@ class NodeTickTest {
     run();
 
     assertThat(gate.enterAsPeer().secret().hash()).isEqualTo(TestSecrets.secret(2).hash());
-    assertClosed(Reason.AWAITING_SNAPSHOT);
+    assertClosed(gate, Reason.AWAITING_SNAPSHOT);
   }
 
   @Test
@@ -643,9 +581,7 @@ class NodeTickTest {
     serveWith(1);
 
     restart();
-    run();
-
-    assertThat(gate.serving().secret().hash()).isEqualTo(TestSecrets.secret(1).hash());
+    assertTickEndsServing(1);
     assertThat(holder.status().origin()).isEqualTo(Origin.RECOVERED);
   }
 
@@ -657,16 +593,14 @@ class NodeTickTest {
 
     restart();
     chain.shows(hash(2), OWN);
-    run();
-    assertClosed(Reason.SECRET_LOST);
+    assertTickEndsClosed(Reason.SECRET_LOST);
     assertThat(holder.status().isInitialized()).isFalse();
     chain.shows(Optional.empty(), OWN);
     run();
     assertThat(holder.status().isInitialized()).isFalse();
 
     chain.shows(hash(1), OWN);
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   @Test
@@ -683,8 +617,7 @@ class NodeTickTest {
 
     assertThat(chain.submitted).hasSize(2).containsOnly(TestSecrets.secret(1).hash());
     chain.shows(hash(1), OWN);
-    run();
-    assertOpen();
+    assertTickEndsOpen();
     assertThat(holder.status().origin()).isEqualTo(Origin.RECOVERED);
   }
 
@@ -696,9 +629,7 @@ class NodeTickTest {
     chain.shows(Optional.empty(), OWN);
     chain.submission = new Submission(Submission.State.UNPAYABLE, "", "the wallet has no funds");
 
-    run();
-
-    assertClosed(Reason.HASH_REFUSED);
+    assertTickEndsClosed(Reason.HASH_REFUSED);
     assertThat(holder.status().isInitialized()).isFalse();
     run();
     assertThat(chain.submitted).hasSize(2).containsOnly(TestSecrets.secret(1).hash());
@@ -729,7 +660,7 @@ class NodeTickTest {
 
     run();
 
-    assertThat(((Unavailable) gate.state()).detail()).contains("KMS_KEYSTORE_PASSWORD");
+    assertThat(detail()).contains("KMS_KEYSTORE_PASSWORD");
     assertThat(chain.submitted).isEmpty();
     assertThat(holder.status().isInitialized()).isFalse();
   }
@@ -739,8 +670,7 @@ class NodeTickTest {
     Files.createDirectory(directory.resolve("keys.p12.secrets"));
     sealSecretsIn(directory);
     serveWith(1);
-    run();
-    assertOpen();
+    assertTickEndsOpen();
   }
 
   private void build() {
@@ -753,21 +683,13 @@ class NodeTickTest {
             members -> holderElsewhere.flatMap(members::peer),
             time);
     SecretFetch fetch =
-        new SecretFetch(
-            ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),
-            sealing,
-            TestHandovers.off(),
-            new ExecutorScheduler(Runnable::run),
+        TestSecrets.fetch(
+            ScriptedPeers.answering((peer, body, mac, deadline) -> answer(body)),
             time,
             Duration.ofSeconds(5));
+    UrlPolicy policy = new UrlPolicy(true, mayConnectToPrivate);
     PeerCache peers =
-        new PeerCache(
-            () -> SELF,
-            Members.KMS,
-            new UrlPolicy(true, mayConnectToPrivate),
-            time,
-            time,
-            Duration.ofSeconds(30));
+        new PeerCache(() -> SELF, Members.KMS, policy, time, time, Duration.ofSeconds(30));
     tick =
         new NodeTick(
             chain,
@@ -823,12 +745,7 @@ class NodeTickTest {
 
   private void serveWith(int fill) {
     seedAndShow(fill);
-    run();
-    assertOpen();
-  }
-
-  private void assertOpen() {
-    assertThat(gate.state()).isInstanceOf(Serving.class);
+    assertTickEndsOpen();
   }
 
   private void seedAndShow(int fill) {
@@ -840,11 +757,26 @@ class NodeTickTest {
     return tick.run(1, gate.takeControl());
   }
 
+  private void assertTickEndsOpen() {
+    run();
+    assertOpen(gate);
+  }
+
+  private void assertTickEndsServing(int fill) {
+    run();
+    assertThat(gate.serving().secret().hash()).isEqualTo(TestSecrets.secret(fill).hash());
+  }
+
+  private void assertTickEndsClosed(Reason reason) {
+    run();
+    assertClosed(gate, reason);
+  }
+
   private String gateWord() {
     return gate.state() instanceof Serving ? "open" : "closed";
   }
 
-  private CompletableFuture<JsonNode> answer(Peer peer, ObjectNode body) {
+  private CompletableFuture<JsonNode> answer(ObjectNode body) {
     whileFetching.run();
     if (peersFault != null) {
       return CompletableFuture.failedFuture(peersFault);
@@ -852,16 +784,7 @@ class NodeTickTest {
     if (peersSecret == null) {
       return CompletableFuture.failedFuture(new IllegalStateException("no answer"));
     }
-    ObjectNode answer = body.objectNode();
-    TeePublicKey receiver = TeePublicKey.parse(body.path("ecdh_pubkey").textValue());
-    answer.set("sealed", sealing.seal(receiver, peersSecret).toJson());
-    return CompletableFuture.completedFuture(answer);
-  }
-
-  private void assertClosed(Reason reason) {
-    assertThat(gate.state())
-        .isInstanceOfSatisfying(
-            Unavailable.class, closed -> assertThat(closed.reason()).isEqualTo(reason));
+    return CompletableFuture.completedFuture(TestSecrets.sealedAnswer(body, peersSecret));
   }
 
   private static Member own(InstanceStatus status, boolean zkVerified, VersionStatus version) {

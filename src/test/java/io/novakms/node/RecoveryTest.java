@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
-import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.SecretShare;
-import io.novakms.crypto.SecretSharing;
+import io.novakms.crypto.Sha256;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
@@ -27,13 +24,13 @@ import io.novakms.registry.Member;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.MasterSecretReconciler;
 import io.novakms.secret.SecretBootstrap;
-import io.novakms.secret.SecretFetch;
 import io.novakms.secret.SecretSeal;
 import io.novakms.secret.SecretStatus.Origin;
+import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFile;
-import io.novakms.secret.custody.CustodyFileMaker;
 import io.novakms.secret.custody.CustodyFileReader;
+import io.novakms.secret.custody.CustodyFiles;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
 import io.novakms.secret.custody.ShareVerdict;
@@ -45,10 +42,6 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestCustodians;
-import io.novakms.testing.TestHandovers;
-import io.novakms.testing.TestSettings;
-import io.novakms.wiring.server.ExecutorScheduler;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,9 +60,8 @@ import org.junit.jupiter.api.Test;
 class RecoveryTest {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
   private static final Duration LEASE = Duration.ofSeconds(45);
-  private static final KmsConfig.Chain CONTRACTS = TestSettings.with(Map.of()).chain();
   private static final AppId APP = AppId.of(7);
-  private static final MasterSecret SECRET = MasterSecret.of(secretBytes());
+  private static final MasterSecret SECRET = MasterSecret.of(Sha256.of(new byte[] {7}));
 
   private final ManualTime time = new ManualTime();
   private final TestCustodians custodians = new TestCustodians();
@@ -89,8 +81,7 @@ class RecoveryTest {
     // As it was published: its bytes are all that outlives the nodes.
     file = new CustodyFileReader(CRYPTO).read(nodes.get(1).custody.requireFile().bytes());
 
-    nodes = start(new MasterSecretHolder());
-    nodes.forEach(Node::tick);
+    restartAll();
   }
 
   @Test
@@ -139,9 +130,7 @@ class RecoveryTest {
   void nodesThatWaitForEachOthersDataGiveTheSecretMeanwhile() {
     missing = Optional.of(new NotReady(Reason.AWAITING_SNAPSHOT, "no snapshot yet"));
     Node first = nodes.get(0);
-    first.give(1);
-    first.give(2);
-    first.tick();
+    first.recover();
     assertThat(first.closed().reason()).isEqualTo(Reason.AWAITING_SNAPSHOT);
 
     nodes.forEach(Node::tick);
@@ -200,8 +189,7 @@ class RecoveryTest {
   void restartForgetsWhatWasGiven() {
     nodes.get(0).give(1);
 
-    nodes = start(new MasterSecretHolder());
-    nodes.forEach(Node::tick);
+    restartAll();
 
     assertThat(nodes.get(0).give(2).given()).isEqualTo(1);
   }
@@ -220,13 +208,10 @@ class RecoveryTest {
   @Test
   void recoveredNodeThatIsLostOnceMoreIsRecoveredFromItsOwnFile() {
     Node first = nodes.get(0);
-    first.give(1);
-    first.give(2);
-    first.tick();
+    first.recover();
     file = first.custody.requireFile();
 
-    nodes = start(new MasterSecretHolder());
-    nodes.forEach(Node::tick);
+    restartAll();
     nodes.get(2).give(3);
     assertThat(nodes.get(2).give(1).result()).isEqualTo(Result.RECOVERED);
     nodes.get(2).tick();
@@ -237,15 +222,18 @@ class RecoveryTest {
   @Test
   void sharesAreRehearsedOnAServingNode() {
     Node first = nodes.get(0);
-    first.give(1);
-    first.give(2);
-    first.tick();
+    first.recover();
 
     first.give(2, Purpose.REHEARSE);
     assertThat(first.give(3, Purpose.REHEARSE).result()).isEqualTo(Result.REHEARSED);
 
     assertThat(first.custody.rehearsedAt()).contains(time.instant());
     assertThat(first.gate.state()).isInstanceOf(Serving.class);
+  }
+
+  private void restartAll() {
+    nodes = start(new MasterSecretHolder());
+    nodes.forEach(Node::tick);
   }
 
   private List<Node> start(MasterSecretHolder firsts) {
@@ -256,14 +244,6 @@ class RecoveryTest {
       started.add(new Node(i == 0 ? firsts : new MasterSecretHolder()));
     }
     return started;
-  }
-
-  private static byte[] secretBytes() {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    for (int i = 0; i < bytes.length; i++) {
-      bytes[i] = (byte) (3 * i + 1);
-    }
-    return bytes;
   }
 
   /** One node, with new keys as after a restart in an enclave. */
@@ -277,18 +257,8 @@ class RecoveryTest {
 
     Node(MasterSecretHolder holder) {
       this.holder = holder;
-      KmsConfig.Custody settings = custodians.twoOfThree();
       this.custody =
-          new Custody(
-              new Custody.Settings(settings, LEASE, Duration.ofSeconds(120)),
-              new CustodyFileMaker(
-                  settings, CONTRACTS, () -> BigInteger.valueOf(31_337), tee, CRYPTO, time),
-              holder,
-              new SecretSharing(CRYPTO),
-              () -> ticksAsked++,
-              time,
-              time);
-      SecretSealing sealing = new SecretSealing(CRYPTO);
+          CustodyFiles.custody(custodians.twoOfThree(), tee, holder, () -> ticksAsked++, time);
       this.tick =
           new NodeTick(
               chain,
@@ -299,11 +269,8 @@ class RecoveryTest {
                   holder,
                   new SecretBootstrap(holder, tee, chain, false, peers -> Optional.empty(), time),
                   new SecretSeal(Optional.empty()),
-                  new SecretFetch(
+                  TestSecrets.fetch(
                       ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),
-                      sealing,
-                      TestHandovers.off(),
-                      new ExecutorScheduler(Runnable::run),
                       time,
                       LEASE),
                   peer -> network.get(peer.publicKey()).gate.state() instanceof Serving,
@@ -326,6 +293,12 @@ class RecoveryTest {
       tick.run(1, gate.takeControl());
     }
 
+    void recover() {
+      give(1);
+      give(2);
+      tick();
+    }
+
     Unavailable closed() {
       return (Unavailable) gate.state();
     }
@@ -344,11 +317,8 @@ class RecoveryTest {
   /** How a node answers a peer that asks for the secret. */
   private CompletableFuture<JsonNode> answer(Peer peer, ObjectNode request) {
     try (GatePermit pass = network.get(peer.publicKey()).gate.enterAsPeer()) {
-      TeePublicKey requester = TeePublicKey.parse(request.path("ecdh_pubkey").asText());
-      ObjectNode answer = JsonNodeFactory.instance.objectNode();
-      answer.set(
-          "sealed", new SecretSealing(CRYPTO).seal(requester, pass.secret().secret()).toJson());
-      return CompletableFuture.completedFuture(answer);
+      return CompletableFuture.completedFuture(
+          TestSecrets.sealedAnswer(request, pass.secret().secret()));
     } catch (KmsException e) {
       return CompletableFuture.failedFuture(PeerException.refused(503, "closed"));
     }

@@ -145,9 +145,7 @@ class StaleDataTest {
     outForLong();
     cluster.members.clear();
 
-    assertThat(comeBack()).isEmpty();
-
-    assertThat(c.contents()).hasSize(2);
+    assertComesBackWithWhatItHas();
   }
 
   @Test
@@ -155,9 +153,7 @@ class StaleDataTest {
     stale = new StaleData(parts(), concern, RETENTION, cluster.time, Optional.empty());
     outForLong();
 
-    assertThat(comeBack()).isEmpty();
-
-    assertThat(c.contents()).hasSize(2);
+    assertComesBackWithWhatItHas();
   }
 
   @Test
@@ -179,9 +175,7 @@ class StaleDataTest {
     a.restart();
     b.restart();
 
-    assertThat(comeBack()).isEmpty();
-
-    assertThat(c.contents()).hasSize(2);
+    assertComesBackWithWhatItHas();
   }
 
   @Test
@@ -217,13 +211,13 @@ class StaleDataTest {
   void nodeThatGaveUpItsDataWaitsForThatOfAnotherMemberAlsoAfterARestart() throws Exception {
     outForLong();
     cluster.members.add(c);
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
+    assertThat(missing()).isEmpty();
     a.serving = false;
     b.serving = false;
 
     assertThat(c.pull.missing(SECRET, cluster.peersOf(c))).isPresent();
     stale = fresh();
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
+    assertThat(missing()).isEmpty();
     assertThat(c.pull.missing(SECRET, cluster.peersOf(c))).isPresent();
     List<Replica> others = List.copyOf(cluster.members);
     cluster.members.clear();
@@ -239,14 +233,14 @@ class StaleDataTest {
   @Test
   void nodeThatGaveUpItsDataWaitsAlsoWhereItRestartsWithAFullDisk() throws Exception {
     downForLong();
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
+    assertThat(missing()).isEmpty();
     a.serving = false;
     b.serving = false;
     fillDisk();
     c.restartWithoutSnapshot(Origin.SEEDED);
     stale = fresh();
 
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
+    assertThat(missing()).isEmpty();
 
     cluster.members.clear();
     assertThat(c.pull.missing(SECRET, cluster.peersOf(c))).isPresent();
@@ -270,33 +264,25 @@ class StaleDataTest {
     downForLong();
     Path full = fillDisk();
 
-    assertThat(stale.missing(SECRET, cluster.peersOf(c)).orElseThrow().detail())
-        .contains("once KMS_DATA_DIR takes files");
+    assertThat(missing().orElseThrow().detail()).contains("once KMS_DATA_DIR takes files");
     assertThat(c.contents()).hasSize(2);
 
     Files.delete(full);
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
-    assertThat(c.pull.prepare(SECRET)).isEmpty();
-    assertThat(c.contents()).isEmpty();
+    assertBeginsEmpty(cluster.peersOf(c));
   }
 
   @Test
   void nodeThatWasDownAndIsRegisteredAnewWasOut() throws Exception {
     downForLong();
-    assertThat(stale.missing(SECRET, registered(c, cluster.time.instant()))).isEmpty();
-    assertThat(c.pull.prepare(SECRET)).isEmpty();
 
-    assertThat(c.contents()).isEmpty();
+    assertBeginsEmpty(registered(c, cluster.time.instant()));
   }
 
   @Test
   void journalOlderThanTheRetentionIsSetAsideWhereEnoughOthersHaveEverything() throws Exception {
     downForLong();
 
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
-    assertThat(c.pull.prepare(SECRET)).isEmpty();
-
-    assertThat(c.contents()).isEmpty();
+    assertBeginsEmpty(cluster.peersOf(c));
   }
 
   @Test
@@ -305,9 +291,7 @@ class StaleDataTest {
     b.restart();
     stale = fresh();
 
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
-
-    assertThat(c.contents()).hasSize(2);
+    assertKeepsWhatItHas();
   }
 
   @Test
@@ -316,9 +300,7 @@ class StaleDataTest {
     concern = WriteConcern.ONE;
     stale = fresh();
 
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
-
-    assertThat(c.contents()).hasSize(2);
+    assertKeepsWhatItHas();
   }
 
   @Test
@@ -326,7 +308,7 @@ class StaleDataTest {
     downForLong();
     isAsked = false;
 
-    assertThat(stale.missing(SECRET, cluster.peersOf(c)).orElseThrow().detail())
+    assertThat(missing().orElseThrow().detail())
         .contains("the journal is of 2026-01-0", "asks the others first");
     assertThat(c.contents()).hasSize(2);
   }
@@ -336,9 +318,7 @@ class StaleDataTest {
     cluster.time.advance(RETENTION.dividedBy(2));
     stale = fresh();
 
-    assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
-
-    assertThat(c.contents()).hasSize(2);
+    assertKeepsWhatItHas();
   }
 
   @Test
@@ -374,10 +354,29 @@ class StaleDataTest {
   /** Ticks find the node a member again, and the others can't give it any data. */
   private void waits(Duration span) {
     for (long steps = span.dividedBy(STEP); steps > 0; steps--) {
-      assertThat(stale.missing(SECRET, cluster.peersOf(c))).isEmpty();
-      assertThat(c.contents()).hasSize(2);
+      assertKeepsWhatItHas();
       cluster.time.advance(STEP);
     }
+  }
+
+  private Optional<NotReady> missing() {
+    return stale.missing(SECRET, cluster.peersOf(c));
+  }
+
+  private void assertKeepsWhatItHas() {
+    assertThat(missing()).isEmpty();
+    assertThat(c.contents()).hasSize(2);
+  }
+
+  private void assertComesBackWithWhatItHas() {
+    assertThat(comeBack()).isEmpty();
+    assertThat(c.contents()).hasSize(2);
+  }
+
+  private void assertBeginsEmpty(PeerSet members) {
+    assertThat(stale.missing(SECRET, members)).isEmpty();
+    assertThat(c.pull.prepare(SECRET)).isEmpty();
+    assertThat(c.contents()).isEmpty();
   }
 
   /** As of a process that has just begun. */
@@ -432,7 +431,7 @@ class StaleDataTest {
     if (!cluster.members.contains(c)) {
       cluster.members.add(c);
     }
-    Optional<NotReady> missing = stale.missing(SECRET, cluster.peersOf(c));
+    Optional<NotReady> missing = missing();
     if (missing.isEmpty()) {
       assertThat(c.pull.prepare(SECRET)).isEmpty();
       assertThat(c.pull.missing(SECRET, cluster.peersOf(c))).isEmpty();

@@ -115,14 +115,9 @@ class LyingPeersTest {
 
   private PeerSet peers() {
     ManualTime time = new ManualTime();
+    UrlPolicy local = new UrlPolicy(false, true);
     PeerCache cache =
-        new PeerCache(
-            tee::wallet,
-            Members.KMS,
-            new UrlPolicy(false, true),
-            time,
-            time,
-            Duration.ofSeconds(30));
+        new PeerCache(tee::wallet, Members.KMS, local, time, time, Duration.ofSeconds(30));
     return cache.refresh(
         Members.snapshot(
             1,

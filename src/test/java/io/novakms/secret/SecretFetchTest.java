@@ -6,13 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.MasterSecret;
-import io.novakms.crypto.SecretSealing;
-import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
-import io.novakms.model.TeePublicKey;
-import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
@@ -21,8 +15,6 @@ import io.novakms.peer.PeerTransport;
 import io.novakms.registry.Member;
 import io.novakms.testing.Members;
 import io.novakms.testing.ScriptedPeers;
-import io.novakms.testing.TestHandovers;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +28,6 @@ import org.junit.jupiter.api.Test;
 
 /** How a secret is looked for among peers that fail, lie, or say nothing. */
 class SecretFetchTest {
-  private static final CryptoProviders PROVIDERS = CryptoProviders.available();
-  private static final SecretSealing SEALING = new SecretSealing(PROVIDERS);
-  private static final Scheduler WAITING = new ExecutorScheduler(Runnable::run);
   private static final SecretHash WANTED = TestSecrets.secret(1).hash();
 
   private final Map<Wallet, CompletableFuture<JsonNode>> silent = new ConcurrentHashMap<>();
@@ -147,15 +136,12 @@ class SecretFetchTest {
 
   @Test
   void searchThatItsBudgetEndsGoesOnWithThePeersThatWereNotReached() {
-    Ticker running = System::nanoTime;
     Behaviour behaviour =
         (number, request) ->
             number <= 3
                 ? CompletableFuture.failedFuture(new IllegalStateException())
                 : number <= 11 ? silence(number) : answer(sealed(request, 1));
-    SecretFetch fetch =
-        new SecretFetch(
-            ask(behaviour), SEALING, TestHandovers.off(), WAITING, running, Duration.ofSeconds(2));
+    SecretFetch fetch = fetch(behaviour, Duration.ofSeconds(2));
     PeerSet peers = peers(2, 13);
 
     int searches = 0;
@@ -203,8 +189,7 @@ class SecretFetchTest {
   }
 
   private SecretFetch fetch(Behaviour behaviour, Duration budget) {
-    return new SecretFetch(
-        ask(behaviour), SEALING, TestHandovers.off(), WAITING, System::nanoTime, budget);
+    return TestSecrets.fetch(ask(behaviour), System::nanoTime, budget);
   }
 
   private PeerTransport ask(Behaviour behaviour) {
@@ -227,24 +212,17 @@ class SecretFetchTest {
   }
 
   private static JsonNode sealed(ObjectNode request, int fill) {
-    return sealed(
-        TeePublicKey.parse(request.path("ecdh_pubkey").textValue()), TestSecrets.secret(fill));
+    return TestSecrets.sealedAnswer(request, TestSecrets.secret(fill));
   }
 
   private static JsonNode sealedForSomeoneElse() {
-    return sealed(KEY, TestSecrets.secret(1));
+    return sealed(JsonNodeFactory.instance.objectNode().put("ecdh_pubkey", KEY.hex()), 1);
   }
 
   private static JsonNode shortSecret(ObjectNode request) {
     ObjectNode answer = (ObjectNode) sealed(request, 1);
     ObjectNode sealed = (ObjectNode) answer.path("sealed");
     sealed.put("encrypted_data", sealed.path("encrypted_data").textValue().substring(2));
-    return answer;
-  }
-
-  private static JsonNode sealed(TeePublicKey receiver, MasterSecret secret) {
-    ObjectNode answer = JsonNodeFactory.instance.objectNode();
-    answer.set("sealed", SEALING.seal(receiver, secret).toJson());
     return answer;
   }
 

@@ -1,7 +1,17 @@
 package io.novakms.secret;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.SecretSealing;
+import io.novakms.model.Scheduler;
+import io.novakms.model.TeePublicKey;
+import io.novakms.model.Ticker;
+import io.novakms.peer.PeerTransport;
 import io.novakms.testing.Members;
+import io.novakms.testing.TestHandovers;
+import io.novakms.wiring.server.ExecutorScheduler;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -39,5 +49,21 @@ public final class TestSecrets {
   /** Has {@code holder} hold {@code secret}, as one that it fetched. */
   public static void synced(MasterSecretHolder holder, MasterSecret secret) {
     holder.synced(secret, Members.peer(Members.wallet(9), Members.KEY, "https://giver.example"));
+  }
+
+  /** Asks peers over {@code transport} without any attestation, on the caller's thread. */
+  public static SecretFetch fetch(PeerTransport transport, Ticker ticker, Duration budget) {
+    Scheduler waiting = new ExecutorScheduler(Runnable::run);
+    return new SecretFetch(transport, sealing(), TestHandovers.off(), waiting, ticker, budget);
+  }
+
+  /** How a peer that holds {@code secret} answers {@code request}. */
+  public static ObjectNode sealedAnswer(ObjectNode request, MasterSecret secret) {
+    TeePublicKey receiver = TeePublicKey.parse(request.path("ecdh_pubkey").textValue());
+    return request.objectNode().set("sealed", sealing().seal(receiver, secret).toJson());
+  }
+
+  private static SecretSealing sealing() {
+    return new SecretSealing(CryptoProviders.available());
   }
 }

@@ -3,7 +3,6 @@ package io.novakms.secret.custody;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.SecretSharing;
 import io.novakms.journal.FileDisk;
 import io.novakms.model.SecretHash;
 import io.novakms.secret.MasterSecretHolder;
@@ -14,7 +13,6 @@ import io.novakms.testing.TestCustodians;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -82,19 +80,13 @@ class CustodyCopyTest {
   }
 
   private void restart() throws IOException {
-    ManualTime time = new ManualTime();
-    TestCustodians custodians = new TestCustodians();
-    CryptoProviders crypto = CryptoProviders.available();
     custody =
-        new Custody(
-            new Custody.Settings(
-                custodians.twoOfThree(), Duration.ofSeconds(45), Duration.ofSeconds(120)),
-            CustodyFiles.maker(custodians.twoOfThree(), CustodyFiles.tee(), time),
+        CustodyFiles.custody(
+            new TestCustodians().twoOfThree(),
+            CustodyFiles.tee(),
             new MasterSecretHolder(),
-            new SecretSharing(crypto),
             () -> {},
-            time,
-            time);
+            new ManualTime());
     copy = new CustodyCopy(custody, new FileDisk(directory));
   }
 

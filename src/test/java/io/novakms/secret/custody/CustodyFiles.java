@@ -2,6 +2,8 @@ package io.novakms.secret.custody;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.SecretSharing;
+import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
@@ -9,12 +11,16 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestSettings;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Map;
 
-/** Makes custody files for tests. */
-final class CustodyFiles {
+/** Makes custody files, and the custody of a node, for tests. */
+public final class CustodyFiles {
   static final CryptoProviders CRYPTO = CryptoProviders.available();
   static final KmsConfig.Chain CHAIN = TestSettings.with(Map.of()).chain();
+
+  static final Duration FRESH = Duration.ofSeconds(45);
+  static final Duration OFFERS = Duration.ofSeconds(120);
 
   private CustodyFiles() {}
 
@@ -29,5 +35,22 @@ final class CustodyFiles {
 
   static CustodyFile make(KmsConfig.Custody settings, VerifiedSecret secret) {
     return maker(settings, tee(), new ManualTime()).make(secret);
+  }
+
+  /** The custody of a node whose files {@code tee} signs. */
+  public static Custody custody(
+      KmsConfig.Custody settings,
+      Tee tee,
+      MasterSecretHolder holder,
+      Runnable onRecovery,
+      ManualTime time) {
+    return new Custody(
+        new Custody.Settings(settings, FRESH, OFFERS),
+        maker(settings, tee, time),
+        holder,
+        new SecretSharing(CRYPTO),
+        onRecovery,
+        time,
+        time);
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.secret.custody;
 
+import static io.novakms.secret.custody.CustodyFiles.FRESH;
+import static io.novakms.secret.custody.CustodyFiles.OFFERS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +9,6 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.SecretShare;
-import io.novakms.crypto.SecretSharing;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
@@ -23,14 +24,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a node does with custodians' shares. */
 class CustodyTest {
-  private static final Duration FRESH = Duration.ofSeconds(45);
-  private static final Duration OFFERS = Duration.ofSeconds(120);
-
   private final ManualTime time = new ManualTime();
   private final TestCustodians custodians = new TestCustodians();
   private final VerifiedSecret secret = TestSecrets.verified(7);
@@ -38,12 +35,7 @@ class CustodyTest {
   private final List<String> recoveries = new ArrayList<>();
   private final List<ShareOffer> offered = new ArrayList<>();
   private final CustodyFile file = CustodyFiles.make(custodians.twoOfThree(), secret);
-  private Custody custody;
-
-  @BeforeEach
-  void build() {
-    custody = custody(custodians.twoOfThree(), holder);
-  }
+  private Custody custody = custody(custodians.twoOfThree(), holder);
 
   @Test
   void twoSharesRecoverTheSecretAndOneDoesNothing() {
@@ -65,8 +57,7 @@ class CustodyTest {
 
   @Test
   void sharesAreDestroyedOnceTheyServed() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
     assertThat(offered.get(0).share().isDestroyed()).isFalse();
 
     give(2, Purpose.RECOVER);
@@ -77,8 +68,7 @@ class CustodyTest {
 
   @Test
   void sharesAreDestroyedAfterAnHourWithoutACall() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
     time.advance(Custody.SHARES_KEPT.minusSeconds(1));
     custody.expire();
     assertThat(offered.get(0).share().isDestroyed()).isFalse();
@@ -93,8 +83,7 @@ class CustodyTest {
 
   @Test
   void sharesAreDestroyedWhereThePeersHadTheSecretAfterAll() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
 
     custody.verified(secret);
 
@@ -103,8 +92,7 @@ class CustodyTest {
 
   @Test
   void sharesAreDestroyedWhereTheChainShowsAnotherHash() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
 
     custody.missing(TestSecrets.secret(8).hash());
 
@@ -113,8 +101,7 @@ class CustodyTest {
 
   @Test
   void sharesAreDestroyedWhereTheNodeStops() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
 
     custody.destroy();
 
@@ -123,8 +110,7 @@ class CustodyTest {
 
   @Test
   void shareThatIsGivenTwiceCountsOnce() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
 
     assertThat(give(1, Purpose.RECOVER).given()).isEqualTo(1);
     assertThat(offered.get(0).share().isDestroyed()).isTrue();
@@ -133,8 +119,7 @@ class CustodyTest {
 
   @Test
   void forgedShareIsNamedAndNeverCounts() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
     ShareOffer forged =
         new ShareOffer(Purpose.RECOVER, file, SecretShare.of(2, new byte[32]), time.instant());
 
@@ -187,8 +172,7 @@ class CustodyTest {
     CustodyFile other = CustodyFiles.make(custodians.twoOfThree(), secret);
     give(1, Purpose.RECOVER);
 
-    ShareVerdict verdict =
-        custody.give(key(2), custodians.offer(2, Purpose.RECOVER, other, time.instant()));
+    ShareVerdict verdict = give(2, Purpose.RECOVER, other);
 
     assertThat(verdict).isEqualTo(new ShareVerdict(Result.COUNTED, "ben", 1, 2));
     assertThat(give(3, Purpose.RECOVER).result()).isEqualTo(Result.RECOVERED);
@@ -200,7 +184,7 @@ class CustodyTest {
     custody.missing(secret.hash());
 
     assertRefused(
-        () -> custody.give(key(1), custodians.offer(1, Purpose.RECOVER, other, time.instant())),
+        () -> give(1, Purpose.RECOVER, other),
         Kind.BAD_REQUEST,
         CustodyFileReader.BAD_FILE,
         "another master secret");
@@ -211,10 +195,9 @@ class CustodyTest {
     // A node that lies can sign any hash over shares of anything.
     CustodyFile lie = Lies.fileOfAnotherSecret(custodians, secret.hash());
     custody.missing(secret.hash());
-    custody.give(key(1), custodians.offer(1, Purpose.RECOVER, lie, time.instant()));
+    give(1, Purpose.RECOVER, lie);
 
-    ShareVerdict verdict =
-        custody.give(key(2), custodians.offer(2, Purpose.RECOVER, lie, time.instant()));
+    ShareVerdict verdict = give(2, Purpose.RECOVER, lie);
 
     assertThat(verdict.result()).isEqualTo(Result.OF_ANOTHER_SECRET);
     assertThat(holder.status().isInitialized()).isFalse();
@@ -275,10 +258,9 @@ class CustodyTest {
   void rehearsalSaysNoWhereTheSharesMakeAnotherSecret() {
     CustodyFile lie = Lies.fileOfAnotherSecret(custodians, secret.hash());
     custody.verified(secret);
-    custody.give(key(1), custodians.offer(1, Purpose.REHEARSE, lie, time.instant()));
+    give(1, Purpose.REHEARSE, lie);
 
-    ShareVerdict verdict =
-        custody.give(key(3), custodians.offer(3, Purpose.REHEARSE, lie, time.instant()));
+    ShareVerdict verdict = give(3, Purpose.REHEARSE, lie);
 
     assertThat(verdict.result()).isEqualTo(Result.OF_ANOTHER_SECRET);
     assertThat(custody.rehearsedAt()).isEmpty();
@@ -312,11 +294,7 @@ class CustodyTest {
   @Test
   void fileIsMadeOnceTheTeeIsBack() {
     FailingTee tee = new FailingTee(CustodyFiles.tee());
-    Custody silent =
-        custody(
-            custodians.twoOfThree(),
-            holder,
-            CustodyFiles.maker(custodians.twoOfThree(), tee, time));
+    Custody silent = CustodyFiles.custody(custodians.twoOfThree(), tee, holder, () -> {}, time);
     tee.failsToSign = true;
     silent.verified(secret);
     assertRefused(
@@ -341,8 +319,7 @@ class CustodyTest {
   void secretThatAPeerGaveMeanwhileStays() {
     MasterSecretHolder seeded = MasterSecretHolder.seeded(TestSecrets.secret(7));
     custody = custody(custodians.twoOfThree(), seeded);
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
 
     assertThat(give(2, Purpose.RECOVER).result()).isEqualTo(Result.RECOVERED);
     assertThat(seeded.status().origin()).isEqualTo(Origin.SEEDED);
@@ -376,19 +353,17 @@ class CustodyTest {
   void sharesOfOtherFilesAreDestroyedOnceTheSecretIsRecovered() {
     custody.missing(secret.hash());
     CustodyFile other = CustodyFiles.make(custodians.twoOfThree(), secret);
-    ShareOffer unused = custodians.offer(2, Purpose.RECOVER, other, time.instant());
-    custody.give(key(2), unused);
+    give(2, Purpose.RECOVER, other);
     give(1, Purpose.RECOVER);
 
     assertThat(give(3, Purpose.RECOVER).result()).isEqualTo(Result.RECOVERED);
 
-    assertThat(unused.share().isDestroyed()).isTrue();
+    assertThat(offered.get(0).share().isDestroyed()).isTrue();
   }
 
   @Test
   void expiredShareIsNotCounted() {
-    custody.missing(secret.hash());
-    give(1, Purpose.RECOVER);
+    loseSecretAndGiveOneShare();
     time.advance(Custody.SHARES_KEPT);
 
     assertThat(custody.shares(Purpose.RECOVER)).isZero();
@@ -411,8 +386,17 @@ class CustodyTest {
     assertThat(custody.custodian(key(2))).isEqualTo(custodians.all().get(1));
   }
 
+  private void loseSecretAndGiveOneShare() {
+    custody.missing(secret.hash());
+    give(1, Purpose.RECOVER);
+  }
+
   private ShareVerdict give(int custodian, Purpose purpose) {
-    ShareOffer offer = custodians.offer(custodian, purpose, file, time.instant());
+    return give(custodian, purpose, file);
+  }
+
+  private ShareVerdict give(int custodian, Purpose purpose, CustodyFile from) {
+    ShareOffer offer = custodians.offer(custodian, purpose, from, time.instant());
     offered.add(offer);
     return custody.give(key(custodian), offer);
   }
@@ -422,19 +406,8 @@ class CustodyTest {
   }
 
   private Custody custody(KmsConfig.Custody settings, MasterSecretHolder to) {
-    return custody(settings, to, CustodyFiles.maker(settings, CustodyFiles.tee(), time));
-  }
-
-  private Custody custody(
-      KmsConfig.Custody settings, MasterSecretHolder to, CustodyFileMaker maker) {
-    return new Custody(
-        new Custody.Settings(settings, FRESH, OFFERS),
-        maker,
-        to,
-        new SecretSharing(CustodyFiles.CRYPTO),
-        () -> recoveries.add("recovered"),
-        time,
-        time);
+    return CustodyFiles.custody(
+        settings, CustodyFiles.tee(), to, () -> recoveries.add("recovered"), time);
   }
 
   private static void assertRefused(Runnable call, Kind kind, String code, String words) {
