@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -50,9 +52,7 @@ public record HttpProxy(String host, int port, Optional<SensitiveText> authoriza
               : "it is no host with a port, or there is something behind them");
     }
     int port = parts.group("port") == null ? HTTP : Integer.parseInt(parts.group("port"));
-    if (port < 1 || port > MAX_PORT) {
-      throw new InvalidValueException("its port is not one of 1 to " + MAX_PORT);
-    }
+    require(port > 0 && port <= MAX_PORT, "its port is not one of 1 to " + MAX_PORT);
     return new HttpProxy(
         parts.group("host").toLowerCase(Locale.ROOT),
         port,

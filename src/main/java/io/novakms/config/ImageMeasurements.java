@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
 import java.io.ByteArrayInputStream;
@@ -36,25 +38,14 @@ final class ImageMeasurements {
         text.contains("{")
             ? named(text).stream().map(ImageMeasurements::image).toList()
             : TypedText.entries(text, ImageMeasurements::image);
-    if (images.isEmpty()) {
-      throw new InvalidValueException("it names no PCR0, PCR1 and PCR2");
-    }
-    if (images.stream().distinct().count() < images.size()) {
-      throw new InvalidValueException("an image is there twice");
-    }
+    require(!images.isEmpty(), "it names no PCR0, PCR1 and PCR2");
+    require(images.stream().distinct().count() == images.size(), "an image is there twice");
     return images;
   }
 
   private static Measurement image(Map<Integer, Pcr> registers) {
-    if (!registers.keySet().containsAll(OF_AN_IMAGE)) {
-      throw new InvalidValueException("each image needs PCR0, PCR1 and PCR2");
-    }
-    return image(
-        registers.get(OF_AN_IMAGE.get(0))
-            + ":"
-            + registers.get(OF_AN_IMAGE.get(1))
-            + ":"
-            + registers.get(OF_AN_IMAGE.get(2)));
+    require(registers.keySet().containsAll(OF_AN_IMAGE), "each image needs PCR0, PCR1 and PCR2");
+    return image(registers.get(0) + ":" + registers.get(1) + ":" + registers.get(2));
   }
 
   private static Measurement image(String text) {
@@ -98,9 +89,7 @@ final class ImageMeasurements {
     } else {
       signer = new Pcr(text);
     }
-    if (signer.isZero()) {
-      throw new InvalidValueException("PCR 8 is zero in every image that is not signed");
-    }
+    require(!signer.isZero(), "PCR 8 is zero in every image that is not signed");
     return signer;
   }
 

@@ -10,4 +10,11 @@ final class InvalidValueException extends IllegalArgumentException {
   InvalidValueException(String message) {
     super(message);
   }
+
+  /** Throws one with the message {@code otherwise}, unless {@code condition} holds. */
+  static void require(boolean condition, String otherwise) {
+    if (!condition) {
+      throw new InvalidValueException(otherwise);
+    }
+  }
 }

@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -41,9 +43,7 @@ final class NumberWithUnit {
   static long bytes(String text) {
     Matcher parts = parts(text);
     Matcher unit = SIZE.matcher(parts.group(2).toLowerCase(Locale.ROOT));
-    if (!unit.matches()) {
-      throw new InvalidValueException("a size has no unit, or one of KB, MB and GB");
-    }
+    require(unit.matches(), "a size has no unit, or one of KB, MB and GB");
     int power = unit.group(1) == null ? 0 : 1 + "kmg".indexOf(unit.group(1));
     return times(parts.group(1), 1L << KIB * power);
   }
@@ -61,21 +61,15 @@ final class NumberWithUnit {
         named.isEmpty()
             ? Long.valueOf(unit)
             : SPANS.getOrDefault(named, SPANS.get(named.replaceFirst("(?<=..)s$", "")));
-    if (millis == null) {
-      throw new InvalidValueException("a span has no unit, or one of ms, s, m, h and d");
-    }
+    require(millis != null, "a span has no unit, or one of ms, s, m, h and d");
     long span = times(parts.group(1), millis);
-    if (span % unit != 0) {
-      throw new InvalidValueException("it is a part of a second");
-    }
+    require(span % unit == 0, "it is a part of a second");
     return span / unit;
   }
 
   private static Matcher parts(String text) {
     Matcher parts = FORM.matcher(text);
-    if (!parts.matches()) {
-      throw new IllegalArgumentException("not a number with a unit");
-    }
+    Checks.that(parts.matches(), "not a number with a unit");
     return parts;
   }
 

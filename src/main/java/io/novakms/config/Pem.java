@@ -30,9 +30,7 @@ public record Pem(String label, byte[] der) {
     Matcher block = BLOCK.matcher(TypedText.of(file));
     while (block.find()) {
       String body = block.group("body");
-      if (body == null || body.contains("-----")) {
-        throw new IllegalArgumentException("a block of it has no end");
-      }
+      Checks.that(body != null && !body.contains("-----"), "a block of it has no end");
       blocks.add(new Pem(block.group("label"), Base64.getMimeDecoder().decode(body)));
     }
     return blocks;

@@ -3,7 +3,6 @@ package io.novakms.config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
 /** Says where relative paths lead, which depends on the directory that the server runs in. */
@@ -24,20 +23,18 @@ final class Places {
    * Adds a line for each relative path to {@code lines}, or to {@code warnings} where it is lost.
    */
   void describe(List<String> lines, List<String> warnings) {
-    boolean hasKeystore = !values.get(Settings.IN_ENCLAVE);
-    Stream.of(Settings.KEYSTORE, Settings.DATA_DIR)
-        .filter(setting -> hasKeystore || setting != Settings.KEYSTORE)
-        .forEach(
-            setting ->
-                values
-                    .find(setting)
-                    .filter(path -> !path.isAbsolute())
-                    .map(path -> path.toAbsolutePath().normalize())
-                    .ifPresent(path -> describe(setting, path, lines, warnings)));
+    if (!values.get(Settings.IN_ENCLAVE)) {
+      describe(Settings.KEYSTORE, lines, warnings);
+    }
+    describe(Settings.DATA_DIR, lines, warnings);
   }
 
-  private void describe(
-      Setting<Path> setting, Path path, List<String> lines, List<String> warnings) {
+  private void describe(Setting<Path> setting, List<String> lines, List<String> warnings) {
+    Optional<Path> relative = values.find(setting).filter(path -> !path.isAbsolute());
+    if (relative.isEmpty()) {
+      return;
+    }
+    Path path = relative.get().toAbsolutePath().normalize();
     String place = setting.name() + " is " + path;
     if (isInServer(path)) {
       warnings.add(

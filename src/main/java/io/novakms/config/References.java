@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
@@ -38,9 +40,7 @@ final class References {
   }
 
   private Optional<String> text(String name, int depth) {
-    if (depth > DEEPEST) {
-      throw new InvalidValueException(CIRCLE);
-    }
+    require(depth <= DEEPEST, CIRCLE);
     return raw(name).map(raw -> enabled ? expand(raw, depth) : raw).filter(text -> !text.isEmpty());
   }
 

@@ -20,9 +20,7 @@ public final class SensitiveText {
    *     Optional}
    */
   public SensitiveText(String value) {
-    if (value == null || value.isEmpty()) {
-      throw new IllegalArgumentException("a secret setting must not be empty");
-    }
+    Checks.that(value != null && !value.isEmpty(), "a secret setting must not be empty");
     this.value = value;
   }
 

@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import io.novakms.model.Wallet;
 
 /** Reads addresses of Ethereum as people type and paste them. */
@@ -20,9 +22,7 @@ public final class TypedAddress {
     } catch (IllegalArgumentException e) {
       throw new InvalidValueException("an address is 0x and 40 hex digits");
     }
-    if (Eip55.isWrong(meant)) {
-      throw new InvalidValueException("its checksum is wrong (EIP-55): a digit is mistyped");
-    }
+    require(!Eip55.isWrong(meant), "its checksum is wrong (EIP-55): a digit is mistyped");
     return address;
   }
 }

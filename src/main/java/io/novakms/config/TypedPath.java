@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,17 +38,11 @@ public final class TypedPath {
     if ((odd || !meant.equals(text)) && Files.exists(Path.of(text))) {
       return Path.of(text);
     }
-    if (needsShell) {
-      throw new InvalidValueException(
-          "no shell reads it, so `~`, `$NAME` and `%NAME%` stand for nothing; write the whole path");
-    }
-    if (isOfWindows) {
-      throw new InvalidValueException("it is a path of Windows, and this machine has others");
-    }
-    if (odd) {
-      throw new InvalidValueException(
-          "it is a URL, or has a quote, a comma or a semicolon at one end");
-    }
+    require(
+        !needsShell,
+        "no shell reads it, so `~`, `$NAME` and `%NAME%` stand for nothing; write the whole path");
+    require(!isOfWindows, "it is a path of Windows, and this machine has others");
+    require(!odd, "it is a URL, or has a quote, a comma or a semicolon at one end");
     return Path.of(meant);
   }
 }

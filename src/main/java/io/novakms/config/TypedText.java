@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -91,9 +93,7 @@ public final class TypedText {
    */
   public static boolean isOn(String text) {
     String lower = unquoted(text).toLowerCase(Locale.ROOT);
-    if (!ON.contains(lower) && !OFF.contains(lower)) {
-      throw new IllegalArgumentException("neither `true` nor `false`");
-    }
+    Checks.that(ON.contains(lower) || OFF.contains(lower), "neither `true` nor `false`");
     return ON.contains(lower);
   }
 
@@ -107,9 +107,7 @@ public final class TypedText {
   static <T> List<T> entries(String text, Function<String, T> parser) {
     List<String> entries =
         Stream.of(text.split(",")).map(TypedText::unquoted).filter(e -> !e.isEmpty()).toList();
-    if (entries.isEmpty()) {
-      throw new InvalidValueException("it has no entry");
-    }
+    require(!entries.isEmpty(), "it has no entry");
     List<T> values = new ArrayList<>();
     for (String entry : entries) {
       try {

@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import java.net.IDN;
 import java.net.URI;
 import java.util.Locale;
@@ -133,11 +135,5 @@ public final class TypedUrl {
     Matcher parts = AUTHORITY.matcher(url.getRawAuthority());
     require(parts.matches(), "it has no host");
     return parts;
-  }
-
-  private static void require(boolean condition, String otherwise) {
-    if (!condition) {
-      throw new InvalidValueException(otherwise);
-    }
   }
 }

@@ -1,5 +1,7 @@
 package io.novakms.config;
 
+import static io.novakms.config.InvalidValueException.require;
+
 import io.novakms.model.AddressBlock;
 import io.novakms.model.AppId;
 import io.novakms.model.Custodian;
@@ -111,7 +113,8 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
 
   static final ValueType<List<AddressBlock>> ADDRESS_BLOCKS =
       new ValueType<>(
-          "IP addresses or CIDR blocks, IPv4 or IPv6, separated by commas", ValueType::blocks);
+          "IP addresses or CIDR blocks, IPv4 or IPv6, separated by commas",
+          text -> TypedText.entries(text, ValueType::block));
 
   static final ValueType<List<Custodian>> CUSTODIANS =
       new ValueType<>(
@@ -195,13 +198,13 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
         what + " from " + least + " to " + most,
         text -> {
           long number = reader.applyAsLong(text);
-          require(number >= least && number <= most);
+          requireAllowed(number >= least && number <= most);
           return convert.apply(number);
         });
   }
 
   private static long digits(String text) {
-    require(DIGITS.matcher(text).matches());
+    requireAllowed(DIGITS.matcher(text).matches());
     return Long.parseLong(text);
   }
 
@@ -212,7 +215,7 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
 
   private static boolean either(String text, String yes, String no) {
     String lower = text.toLowerCase(Locale.ROOT);
-    require(lower.equals(yes) || lower.equals(no));
+    requireAllowed(lower.equals(yes) || lower.equals(no));
     return lower.equals(yes);
   }
 
@@ -261,7 +264,7 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
 
   private static AppId servedApp(String text) {
     AppId app = AppId.parse(text);
-    require(!app.equals(AppId.CLUSTER));
+    requireAllowed(!app.equals(AppId.CLUSTER));
     return app;
   }
 
@@ -272,7 +275,7 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
 
   private static SensitiveText secp256k1Key(String text) {
     BigInteger key = new BigInteger(1, hex(text, SECRET_BYTES));
-    require(key.signum() > 0 && key.compareTo(SECP256K1_ORDER) < 0);
+    requireAllowed(key.signum() > 0 && key.compareTo(SECP256K1_ORDER) < 0);
     return new SensitiveText(text);
   }
 
@@ -300,10 +303,6 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
     return text.equalsIgnoreCase("none") ? List.of() : TypedText.entries(text, entry -> entry);
   }
 
-  private static List<AddressBlock> blocks(String text) {
-    return TypedText.entries(text, ValueType::block);
-  }
-
   private static AddressBlock block(String text) {
     try {
       return AddressBlock.parse(text);
@@ -314,7 +313,7 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
 
   private static List<Custodian> custodians(String text) {
     List<Custodian> custodians = TypedText.entries(text, ValueType::custodian);
-    require(KmsConfig.Custody.isGroup(custodians));
+    requireAllowed(KmsConfig.Custody.isGroup(custodians));
     return custodians;
   }
 
@@ -328,15 +327,8 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
     }
   }
 
-  private static void require(boolean condition, String otherwise) {
-    if (!condition) {
-      throw new InvalidValueException(otherwise);
-    }
-  }
-
-  private static void require(boolean condition) {
-    if (!condition) {
-      throw new IllegalArgumentException("not allowed");
-    }
+  /** Refuses without a reason: the error says what is allowed. */
+  private static void requireAllowed(boolean condition) {
+    Checks.that(condition, "not allowed");
   }
 }
