@@ -1,5 +1,7 @@
 package io.novakms.crypto;
 
+import static org.bouncycastle.util.Arrays.concatenate;
+
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.diagnostics.CacheCounts;
@@ -68,11 +70,8 @@ public final class EnvelopeCipher {
   /** Both points, sorted as bytes so that either side finds the same order, and the nonce. */
   private byte[] salt(byte[] otherPoint, byte[] nonce) {
     boolean ownFirst = Arrays.compareUnsigned(ownPoint, otherPoint) <= 0;
-    byte[] first = ownFirst ? ownPoint : otherPoint;
-    byte[] second = ownFirst ? otherPoint : ownPoint;
-    byte[] salt = Arrays.copyOf(first, first.length + second.length + nonce.length);
-    System.arraycopy(second, 0, salt, first.length, second.length);
-    System.arraycopy(nonce, 0, salt, first.length + second.length, nonce.length);
-    return salt;
+    return ownFirst
+        ? concatenate(ownPoint, otherPoint, nonce)
+        : concatenate(otherPoint, ownPoint, nonce);
   }
 }

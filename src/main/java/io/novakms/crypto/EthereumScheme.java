@@ -1,5 +1,7 @@
 package io.novakms.crypto;
 
+import org.bouncycastle.util.Arrays;
+
 /** secp256k1, with signatures as contracts and wallets take them: low s, v 27 or 28. */
 final class EthereumScheme implements SigningScheme {
   private final Secp256k1 curve;
@@ -20,11 +22,7 @@ final class EthereumScheme implements SigningScheme {
 
   @Override
   public byte[] publicKey(byte[] privateKey) {
-    byte[] point = curve.publicKey(privateKey);
-    byte[] encoded = new byte[1 + point.length];
-    encoded[0] = 4;
-    System.arraycopy(point, 0, encoded, 1, point.length);
-    return encoded;
+    return Arrays.prepend(curve.publicKey(privateKey), (byte) 4);
   }
 
   @Override

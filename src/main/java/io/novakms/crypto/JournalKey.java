@@ -1,7 +1,8 @@
 package io.novakms.crypto;
 
+import static org.bouncycastle.util.Arrays.concatenate;
+
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import javax.crypto.SecretKey;
 
 /**
@@ -32,9 +33,7 @@ public final class JournalKey {
    * @param header all that the file reports of itself, with {@link #SALT_BYTES} random bytes in it
    */
   public FileCipher cipher(byte[] header) {
-    byte[] info = Arrays.copyOf(LABEL, LABEL.length + header.length);
-    System.arraycopy(header, 0, info, LABEL.length, header.length);
-    return new FileCipher(aes, hkdf.aesKey(key, info));
+    return new FileCipher(aes, hkdf.aesKey(key, concatenate(LABEL, header)));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.novakms.crypto.Keccak;
 import io.novakms.model.KmsException;
 import io.novakms.signing.StructTypes.Member;
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -117,9 +118,7 @@ public final class TypedData {
   private static byte[] sized(String path, String type, JsonNode value) {
     int size = Integer.parseInt(type.replaceAll("[a-z]", ""));
     if (type.startsWith("bytes")) {
-      byte[] word = new byte[WORD_BYTES];
-      System.arraycopy(Values.bytes(path, value, size), 0, word, 0, size);
-      return word;
+      return Arrays.copyOf(Values.bytes(path, value, size), WORD_BYTES);
     }
     boolean isSigned = type.startsWith("int");
     BigInteger end = BigInteger.TWO.pow(isSigned ? size - 1 : size);

@@ -81,10 +81,10 @@ final class Pkcs12 {
     try {
       return open(file, password);
     } catch (GeneralSecurityException | IOException e) {
-      return (KeyStores.isOfPassword(e)
-              ? openOtherwise(file)
-              : Optional.<Map<String, byte[]>>empty())
-          .orElseThrow(() -> unreadable(e));
+      if (!KeyStores.isOfPassword(e)) {
+        throw unreadable(e);
+      }
+      return openOtherwise(file).orElseThrow(() -> unreadable(e));
     }
   }
 

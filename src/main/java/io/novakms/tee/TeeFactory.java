@@ -31,18 +31,15 @@ public final class TeeFactory {
 
   private static KeystoreTee keystore(KmsConfig.Tee settings, CryptoProviders providers) {
     String password = settings.keystorePassword().map(SensitiveText::reveal).orElse("");
+    TeeKeys stored = new KeystoreFile(settings.keystore(), password, providers).loadOrCreate();
+    WalletKey wallet =
+        settings
+            .privateKey()
+            .map(key -> WalletKey.of(Hex.decode(key.reveal()), providers))
+            .orElse(stored.walletKey());
     return new KeystoreTee(
-        keys(settings, password, providers),
+        new TeeKeys(wallet, stored.envelopeKeys()),
         providers,
         Optional.of(new SealedSecretFile(settings.keystore(), password)));
-  }
-
-  private static TeeKeys keys(KmsConfig.Tee settings, String password, CryptoProviders providers) {
-    TeeKeys stored = new KeystoreFile(settings.keystore(), password, providers).loadOrCreate();
-    return settings
-        .privateKey()
-        .map(key -> WalletKey.of(Hex.decode(key.reveal()), providers))
-        .map(key -> new TeeKeys(key, stored.envelopeKeys()))
-        .orElse(stored);
   }
 }

@@ -10,9 +10,6 @@ final class Signatures {
 
   /** r, s and v, 27 or 28, of {@code hash} by the private {@code key} in hex. */
   static byte[] of(byte[] hash, String key) {
-    byte[] signature =
-        Hex.decode(WalletKey.of(Hex.decode(key), CryptoProviders.available()).sign(hash).hex());
-    signature[64] += 27;
-    return signature;
+    return WalletKey.of(Hex.decode(key), CryptoProviders.available()).sign(hash).bytes();
   }
 }

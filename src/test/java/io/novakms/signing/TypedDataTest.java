@@ -67,6 +67,9 @@ class TypedDataTest {
   private static final String COW =
       Hex.encode(Keccak.hash("cow".getBytes(StandardCharsets.US_ASCII)));
 
+  /** Well formed, until a test changes it. */
+  private final ObjectNode data = one("uint8", "1");
+
   @Test
   void mailIsSignedAsInEip712() {
     byte[] hash = TypedData.hash(StrictJson.object(MAIL));
@@ -95,7 +98,7 @@ class TypedDataTest {
   @Test
   void typeOfTheDomainMayFollowFromIt() {
     ObjectNode mail = StrictJson.object(MAIL);
-    ((ObjectNode) mail.get("types")).remove("EIP712Domain");
+    mail.withObject("/types").remove("EIP712Domain");
 
     assertThat(TypedData.hash(mail)).isEqualTo(TypedData.hash(StrictJson.object(MAIL)));
   }
@@ -122,6 +125,13 @@ class TypedDataTest {
     System.arraycopy(Hex.decode(end), 0, word, 30, 2);
 
     assertThat(TypedData.hash(one(type, value))).isEqualTo(hashOfOne(type, word));
+  }
+
+  @Test
+  void bytesOfAFixedLengthStandAtTheLeftOfTheirWord() {
+    byte[] word = Hex.decode("1122" + "00".repeat(30));
+
+    assertThat(TypedData.hash(one("bytes2", "\"0x1122\""))).isEqualTo(hashOfOne("bytes2", word));
   }
 
   @ParameterizedTest
@@ -188,8 +198,7 @@ class TypedDataTest {
   @ParameterizedTest
   @ValueSource(strings = {"uint256", "uint", "bytes99", "address", "a b", "a(", ""})
   void structMayNotBeCalledLikeSomethingElse(String name) {
-    ObjectNode data = one("uint8", "1");
-    ((ObjectNode) data.get("types")).putArray(name);
+    data.withObject("/types").putArray(name);
 
     assertRefused(data, "'typed_data.types." + name + "'");
   }
@@ -197,7 +206,6 @@ class TypedDataTest {
   @ParameterizedTest
   @ValueSource(strings = {"types", "primaryType", "domain", "message"})
   void partThatIsMissingIsNamed(String part) {
-    ObjectNode data = one("uint8", "1");
     data.remove(part);
 
     assertRefused(data, "'typed_data." + part + "' is missing");
@@ -205,28 +213,26 @@ class TypedDataTest {
 
   @Test
   void whatNobodyAskedForIsNamed() {
-    assertRefused(one("uint8", "1").put("chainId", 1), "'typed_data.chainId'");
+    assertRefused(data.put("chainId", 1), "'typed_data.chainId'");
 
     ObjectNode more = one("uint8", "1");
-    ((ObjectNode) more.get("message")).put("y", 1);
+    more.withObject("/message").put("y", 1);
     assertRefused(more, "'typed_data.message.y'");
 
     ObjectNode domain = one("uint8", "1");
-    ((ObjectNode) domain.get("domain")).put("chainid", 1);
+    domain.withObject("/domain").put("chainid", 1);
     assertRefused(domain, "'typed_data.domain.chainid'");
   }
 
   @Test
   void memberWithoutAValueIsNamed() {
-    ObjectNode data = one("uint8", "1");
-    ((ObjectNode) data.get("message")).remove("x");
+    data.withObject("/message").remove("x");
 
     assertRefused(data, "'typed_data.message.x' is missing");
   }
 
   @Test
   void domainThatSaysNothingIsRefused() {
-    ObjectNode data = one("uint8", "1");
     data.putObject("domain");
 
     assertRefused(data, "'typed_data.domain'");
@@ -234,8 +240,7 @@ class TypedDataTest {
 
   @Test
   void domainHasWhatItHasInEip712() {
-    ObjectNode data = one("uint8", "1");
-    ArrayNode type = ((ObjectNode) data.get("types")).putArray("EIP712Domain");
+    ArrayNode type = data.withObject("/types").putArray("EIP712Domain");
     type.addObject().put("name", "name").put("type", "bytes32");
 
     assertRefused(data, "'typed_data.types.EIP712Domain.name'");
@@ -243,12 +248,11 @@ class TypedDataTest {
 
   @Test
   void domainIsNoMessage() {
-    assertRefused(one("uint8", "1").put("primaryType", "EIP712Domain"), "primaryType");
+    assertRefused(data.put("primaryType", "EIP712Domain"), "primaryType");
   }
 
   @Test
   void memberThatStandsTwiceIsRefused() {
-    ObjectNode data = one("uint8", "1");
     ((ArrayNode) data.at("/types/One")).addObject().put("name", "x").put("type", "uint8");
 
     assertRefused(data, "'typed_data.types.One[1].name'");
@@ -261,9 +265,8 @@ class TypedDataTest {
     assertRefused(
         one("uint8[][]", "[" + ("[" + "1,".repeat(200) + "1],").repeat(200) + "[]]"), "values");
 
-    ObjectNode data = one("uint8", "1");
     for (int i = 0; i < 100; i++) {
-      ((ObjectNode) data.get("types")).putArray("T" + i);
+      data.withObject("/types").putArray("T" + i);
     }
     assertRefused(data, "'typed_data.types'");
 
