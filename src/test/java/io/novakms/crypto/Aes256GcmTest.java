@@ -7,12 +7,9 @@ import io.novakms.model.Hex;
 import java.util.Arrays;
 import javax.crypto.SecretKey;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** AES-256-GCM against the test cases of McGrew and Viega's specification, and against forgers. */
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class Aes256GcmTest {
   private static final SecretKey ZERO_KEY = Aes256Gcm.key(new byte[32]);
   private static final byte[] ZERO_NONCE = new byte[12];

@@ -98,17 +98,13 @@ class CanonicalJsonTest {
     ObjectNode ascending = JsonNodeFactory.instance.objectNode();
     ObjectNode descending = JsonNodeFactory.instance.objectNode();
     for (int i = 0; i < keys.size(); i++) {
-      ascending.put(name(keys.get(i)), value);
-      descending.put(name(keys.get(keys.size() - 1 - i)), value);
+      ascending.put("k" + keys.get(i), value);
+      descending.put("k" + keys.get(keys.size() - 1 - i), value);
     }
 
     assertThat(canonical(ascending)).isEqualTo(canonical(descending));
     assertThat(MAPPER.writeValueAsString(MAPPER.readTree(canonical(ascending))))
         .isEqualTo(canonical(ascending));
-  }
-
-  private static String name(int key) {
-    return "k" + key;
   }
 
   private static String canonical(String json) throws IOException {

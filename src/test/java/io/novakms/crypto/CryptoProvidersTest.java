@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import static io.novakms.crypto.Providers.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -10,7 +11,8 @@ import java.net.URLClassLoader;
 import java.security.GeneralSecurityException;
 import java.security.Provider;
 import java.security.Security;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,7 +50,7 @@ class CryptoProvidersTest {
         CryptoProviders.choose(() -> (Provider) failing.call(), () -> (Secp256k1) failing.call());
 
     assertThat(providers.description()).isEqualTo(PORTABLE);
-    assertThat(MasterSecret.of(secret(), providers).keys().syncMac()).isNotNull();
+    assertThat(MasterSecret.of(filled(7), providers).keys().syncMac()).isNotNull();
     assertThat(WalletKey.generate(providers).wallet()).isNotNull();
   }
 
@@ -93,7 +95,7 @@ class CryptoProvidersTest {
       String hash = hashIn(first);
 
       assertThat(hashIn(second)).isEqualTo(hash);
-      assertThat(hash).isEqualTo(MasterSecret.of(secret()).hash().toString());
+      assertThat(hash).isEqualTo(MasterSecret.of(filled(7)).hash().toString());
     }
   }
 
@@ -103,17 +105,18 @@ class CryptoProvidersTest {
         jar -> !jar.contains("secp256k1") && !jar.contains("AmazonCorretto");
     try (URLClassLoader loader = deployment(portable)) {
       assertThat(descriptionIn(loader)).isEqualTo(PORTABLE);
-      assertThat(hashIn(loader)).isEqualTo(MasterSecret.of(secret()).hash().toString());
+      assertThat(hashIn(loader)).isEqualTo(MasterSecret.of(filled(7)).hash().toString());
     }
   }
 
-  private static URLClassLoader deployment(Predicate<String> jars) {
-    URL[] urls =
-        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(jars)
-            .map(CryptoProvidersTest::url)
-            .toArray(URL[]::new);
-    return new URLClassLoader(urls, ClassLoader.getPlatformClassLoader());
+  private static URLClassLoader deployment(Predicate<String> jars) throws MalformedURLException {
+    List<URL> urls = new ArrayList<>();
+    for (String path : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      if (jars.test(path)) {
+        urls.add(new File(path).toURI().toURL());
+      }
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   private static String descriptionIn(ClassLoader loader) throws ReflectiveOperationException {
@@ -125,23 +128,9 @@ class CryptoProvidersTest {
   private static String hashIn(ClassLoader loader) throws ReflectiveOperationException {
     assertThat(descriptionIn(loader)).isNotEmpty();
     Class<?> type = loader.loadClass(MasterSecret.class.getName());
-    Object secret = type.getMethod("of", byte[].class).invoke(null, (Object) secret());
+    Object secret = type.getMethod("of", byte[].class).invoke(null, (Object) filled(7));
     Method keys = type.getMethod("keys");
     assertThat(keys.invoke(secret)).hasToString("(hidden)");
     return type.getMethod("hash").invoke(secret).toString();
-  }
-
-  private static URL url(String path) {
-    try {
-      return new File(path).toURI().toURL();
-    } catch (MalformedURLException e) {
-      throw new IllegalArgumentException(path, e);
-    }
-  }
-
-  private static byte[] secret() {
-    byte[] secret = new byte[MasterSecret.BYTES];
-    Arrays.fill(secret, (byte) 7);
-    return secret;
   }
 }

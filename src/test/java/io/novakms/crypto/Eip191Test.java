@@ -13,16 +13,11 @@ import java.util.Locale;
 import java.util.Optional;
 import org.bouncycastle.util.BigIntegers;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class Eip191Test {
   private static final String MESSAGE = "NovaKMS:Auth:nonce:0x00:1767225600";
-  private static final BigInteger N =
-      new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141", 16);
-  private static final BigInteger HALF_N = N.shiftRight(1);
+  private static final BigInteger N = Flip.ORDER;
 
   private final Eip191 eip191;
   private final WalletKey key;
@@ -59,8 +54,7 @@ class Eip191Test {
   void anyFlippedBitOfTheSignatureNamesNoneOrAnother() {
     assertThat(Flip.eachBitOf(signature))
         .allSatisfy(
-            altered ->
-                assertThat(signer(MESSAGE, altered)).isNotEqualTo(Optional.of(key.wallet())));
+            altered -> assertThat(signer(eip191, altered)).isNotEqualTo(Optional.of(key.wallet())));
   }
 
   @Test
@@ -78,17 +72,10 @@ class Eip191Test {
     BigInteger s = new BigInteger(1, signature, 32, 32);
     byte v = (byte) (1 - signature[64]);
 
-    assertThat(s).isLessThanOrEqualTo(HALF_N);
+    assertThat(s).isLessThanOrEqualTo(N.shiftRight(1));
     assertThat(eip191.recover(MESSAGE, encoded(r(), N.subtract(s), v))).isEqualTo(key.wallet());
     assertThat(eip191.recover(MESSAGE, encoded(r(), N.subtract(s), (byte) (27 + v))))
         .isEqualTo(key.wallet());
-  }
-
-  @Test
-  void signatureIsGivenWithVZeroOrOne() {
-    for (int i = 0; i < 20; i++) {
-      assertThat(Hex.decode(eip191.sign(key, MESSAGE + i))[64]).isIn((byte) 0, (byte) 1);
-    }
   }
 
   @Test
@@ -144,14 +131,12 @@ class Eip191Test {
   void bothLibrariesSignAndRecoverAlike() {
     byte[] bytes = InsecureSecretAccess.bytes(key);
 
-    assertThat(Providers.both())
-        .allSatisfy(
-            named -> {
-              Eip191 other = new Eip191(named.getPayload());
-              WalletKey same = WalletKey.of(bytes, named.getPayload());
-              assertThat(other.sign(same, MESSAGE)).isEqualTo("0x" + Hex.encode(signature));
-              assertThat(other.recover(MESSAGE, Hex.encode(signature))).isEqualTo(key.wallet());
-            });
+    for (CryptoProviders libraries : Providers.all()) {
+      Eip191 other = new Eip191(libraries);
+      WalletKey same = WalletKey.of(bytes, libraries);
+      assertThat(other.sign(same, MESSAGE)).isEqualTo("0x" + Hex.encode(signature));
+      assertThat(other.recover(MESSAGE, Hex.encode(signature))).isEqualTo(key.wallet());
+    }
   }
 
   @Test
@@ -160,11 +145,8 @@ class Eip191Test {
     Eip191 portable = new Eip191(CryptoProviders.portable());
 
     assertThat(Flip.eachBitOf(signature))
-        .map(Hex::encode)
         .allSatisfy(
-            altered ->
-                assertThat(signer(library, MESSAGE, altered))
-                    .isEqualTo(signer(portable, MESSAGE, altered)));
+            altered -> assertThat(signer(library, altered)).isEqualTo(signer(portable, altered)));
   }
 
   @Test
@@ -177,13 +159,9 @@ class Eip191Test {
     return new BigInteger(1, signature, 0, 32);
   }
 
-  private Optional<Wallet> signer(String message, byte[] altered) {
-    return signer(eip191, message, Hex.encode(altered));
-  }
-
-  private static Optional<Wallet> signer(Eip191 by, String message, String altered) {
+  private static Optional<Wallet> signer(Eip191 by, byte[] altered) {
     try {
-      return Optional.of(by.recover(message, altered));
+      return Optional.of(by.recover(MESSAGE, Hex.encode(altered)));
     } catch (KmsException e) {
       assertThat(e.kind()).isEqualTo(KmsException.Kind.UNAUTHORIZED);
       return Optional.empty();

@@ -8,11 +8,8 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class EnvelopeCipherTest {
   private static final byte[] NONCE = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12};
   private static final byte[] PLAINTEXT = {'{', '}'};
@@ -22,6 +19,7 @@ class EnvelopeCipherTest {
   private final P384KeyPair receiver;
   private final EnvelopeCipher sending;
   private final EnvelopeCipher receiving;
+  private final byte[] sealed;
 
   EnvelopeCipherTest(CryptoProviders providers) {
     P384 p384 = new P384(providers);
@@ -30,12 +28,11 @@ class EnvelopeCipherTest {
     this.receiver = p384.generate();
     this.sending = new EnvelopeCipher(providers, sender);
     this.receiving = new EnvelopeCipher(providers, receiver);
+    this.sealed = sending.encrypt(receiver.publicKey(), NONCE, PLAINTEXT);
   }
 
   @Test
   void anyFlippedBitIsRefused() {
-    byte[] sealed = sending.encrypt(receiver.publicKey(), NONCE, PLAINTEXT);
-
     assertThat(Flip.eachBitOf(sealed))
         .allSatisfy(altered -> assertRefused(sender.publicKey(), NONCE, altered));
     assertThat(Flip.eachBitOf(NONCE))
@@ -49,7 +46,6 @@ class EnvelopeCipherTest {
 
   @Test
   void onlyTheReceiverOpensIt() {
-    byte[] sealed = sending.encrypt(receiver.publicKey(), NONCE, PLAINTEXT);
     EnvelopeCipher third = new EnvelopeCipher(providers, new P384(providers).generate());
 
     assertThat(receiving.decrypt(sender.publicKey(), NONCE, sealed)).isEqualTo(PLAINTEXT);
@@ -70,16 +66,14 @@ class EnvelopeCipherTest {
 
   @Test
   void ownEnvelopeToOneselfOpens() {
-    byte[] sealed = sending.encrypt(sender.publicKey(), NONCE, PLAINTEXT);
+    byte[] own = sending.encrypt(sender.publicKey(), NONCE, PLAINTEXT);
 
-    assertThat(new EnvelopeCipher(providers, sender).decrypt(sender.publicKey(), NONCE, sealed))
+    assertThat(new EnvelopeCipher(providers, sender).decrypt(sender.publicKey(), NONCE, own))
         .isEqualTo(PLAINTEXT);
   }
 
   @Test
   void manyThreadsShareOneObject() throws Exception {
-    byte[] sealed = sending.encrypt(receiver.publicKey(), NONCE, PLAINTEXT);
-
     assertThat(Parallel.results(() -> receiving.decrypt(sender.publicKey(), NONCE, sealed)))
         .allSatisfy(opened -> assertThat(opened).isEqualTo(PLAINTEXT));
   }

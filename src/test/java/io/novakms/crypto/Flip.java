@@ -6,6 +6,10 @@ import java.util.stream.Stream;
 
 /** Ways to change bytes a little. */
 public final class Flip {
+  /** The order of secp256k1 (SEC 2, section 2.4.1). */
+  static final BigInteger ORDER =
+      new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141", 16);
+
   private Flip() {}
 
   /** {@code bytes} with each bit flipped in turn. */
@@ -22,10 +26,8 @@ public final class Flip {
 
   /** The other signature of the same text by the same key: n - s, and the other point. */
   public static byte[] twinOf(byte[] signature) {
-    BigInteger order =
-        new BigInteger("fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141", 16);
     byte[] twin = signature.clone();
-    byte[] upper = order.subtract(new BigInteger(1, signature, 32, 32)).toByteArray();
+    byte[] upper = ORDER.subtract(new BigInteger(1, signature, 32, 32)).toByteArray();
     System.arraycopy(upper, upper.length - 32, twin, 32, 32);
     twin[64] ^= 1;
     return twin;

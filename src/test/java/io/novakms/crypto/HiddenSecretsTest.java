@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
-import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** No secret is in what its holder prints. */
 class HiddenSecretsTest {
   private static final CryptoProviders PROVIDERS = CryptoProviders.available();
-  private static final byte[] SECRET = filled();
+  private static final byte[] SECRET = Providers.filled(0x5a);
 
   @Test
   void masterSecretAndWhatComesFromItPrintNothing() {
@@ -18,7 +18,10 @@ class HiddenSecretsTest {
     KeyDerivation keys = secret.keys();
 
     SecretShare share = SecretShare.of(1, SECRET);
-    assertThat(new Object[] {share, secret, keys, keys.dataKey(AppId.of(1)), keys.syncMac()})
+    JournalKey journal = keys.journalKey();
+    FileCipher file = journal.cipher(new byte[1]);
+    assertThat(
+            List.of(share, secret, keys, keys.dataKey(AppId.of(1)), keys.syncMac(), journal, file))
         .allSatisfy(holder -> assertThat(holder).hasToString("(hidden)"));
   }
 
@@ -30,11 +33,5 @@ class HiddenSecretsTest {
     assertThat(wallet).hasToString(wallet.wallet().address());
     assertThat(keys).hasToString(keys.publicKey().hex());
     assertThat(wallet.toString()).doesNotContain(Hex.encode(SECRET));
-  }
-
-  private static byte[] filled() {
-    byte[] bytes = new byte[MasterSecret.BYTES];
-    Arrays.fill(bytes, (byte) 0x5a);
-    return bytes;
   }
 }

@@ -6,12 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.model.Hex;
 import javax.crypto.SecretKey;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** HKDF-SHA256 against RFC 5869, appendix A. */
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class HkdfTest {
   private final Hkdf hkdf;
 

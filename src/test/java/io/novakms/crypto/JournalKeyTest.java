@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.AppId;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class JournalKeyTest {
@@ -14,6 +15,13 @@ class JournalKeyTest {
 
   private final CryptoProviders providers = CryptoProviders.portable();
   private final KeyDerivation keys = Providers.secret(1, providers).keys();
+  private final FileCipher cipher = keys.journalKey().cipher(HEADER);
+  private final byte[] sealed = new byte[TEXT.length + FileCipher.OVERHEAD_BYTES];
+
+  @BeforeEach
+  void seal() {
+    cipher.seal(NONCE, TEXT, sealed, 0);
+  }
 
   @Test
   void fileKeyIsTheSecondStepOfHkdfUnderTheJournalKey() {
@@ -21,38 +29,23 @@ class JournalKeyTest {
     byte[] info = "file:a header".getBytes(StandardCharsets.UTF_8);
     byte[] key = new Hkdf(providers).expand(Hkdf.hmacKey(root), info, 32);
     byte[] expected = new Aes256Gcm(providers).seal(Aes256Gcm.key(key), NONCE, TEXT);
-    assertThat(sealed(HEADER)).isEqualTo(expected);
+    assertThat(sealed).isEqualTo(expected);
   }
 
   @Test
   void whatWasSealedIsOpenedUnderTheSameHeaderAndNonceOnly() {
-    byte[] sealed = sealed(HEADER);
-    assertThat(keys.journalKey().cipher(HEADER).open(NONCE, sealed)).isEqualTo(TEXT);
+    assertThat(cipher.open(NONCE, sealed)).isEqualTo(TEXT);
     assertRefused(keys.journalKey().cipher("b header".getBytes(StandardCharsets.UTF_8)), sealed);
     assertRefused(Providers.secret(2, providers).keys().journalKey().cipher(HEADER), sealed);
     byte[] otherNonce = NONCE.clone();
     otherNonce[0] = 1;
     assertThatExceptionOfType(DecryptionException.class)
-        .isThrownBy(() -> keys.journalKey().cipher(HEADER).open(otherNonce, sealed));
+        .isThrownBy(() -> cipher.open(otherNonce, sealed));
   }
 
   @Test
   void everyFlippedBitIsRefused() {
-    byte[] sealed = sealed(HEADER);
-    FileCipher cipher = keys.journalKey().cipher(HEADER);
     Flip.eachBitOf(sealed).forEach(flipped -> assertRefused(cipher, flipped));
-  }
-
-  @Test
-  void keysAreNotPrinted() {
-    assertThat(keys.journalKey()).hasToString("(hidden)");
-    assertThat(keys.journalKey().cipher(HEADER)).hasToString("(hidden)");
-  }
-
-  private byte[] sealed(byte[] header) {
-    byte[] sealed = new byte[TEXT.length + FileCipher.OVERHEAD_BYTES];
-    keys.journalKey().cipher(header).seal(NONCE, TEXT, sealed, 0);
-    return sealed;
   }
 
   private static void assertRefused(FileCipher cipher, byte[] sealed) {

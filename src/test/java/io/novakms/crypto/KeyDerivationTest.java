@@ -12,8 +12,7 @@ import io.novakms.model.KmsException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.Arrays;
-import java.util.HashSet;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,14 +27,13 @@ class KeyDerivationTest {
   @Test
   void appPathContextAndSecretEachChangeTheKey() {
     assertThat(
-            new HashSet<>(
-                Arrays.asList(
-                    derive(keys, APP, "p", ""),
-                    derive(keys, AppId.of(4), "p", ""),
-                    derive(keys, APP, "q", ""),
-                    derive(keys, APP, "p", "c"),
-                    derive(secret(2).keys(), APP, "p", ""))))
-        .hasSize(5);
+            List.of(
+                derive(keys, APP, "p", ""),
+                derive(keys, AppId.of(4), "p", ""),
+                derive(keys, APP, "q", ""),
+                derive(keys, APP, "p", "c"),
+                derive(secret(2).keys(), APP, "p", "")))
+        .doesNotHaveDuplicates();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import static io.novakms.crypto.Providers.filled;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +27,8 @@ class MasterSecretTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 16, 31, 33, 64})
   void wrongLengthIsRefused(int length) {
-    assertThatIllegalArgumentException().isThrownBy(() -> MasterSecret.of(filled(5, length)));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> MasterSecret.of(Arrays.copyOf(bytes, length)));
   }
 
   @Test
@@ -57,15 +59,5 @@ class MasterSecretTest {
   @Test
   void keysAreOneObjectWithItsCaches() {
     assertThat(secret.keys()).isSameAs(secret.keys());
-  }
-
-  private static byte[] filled(int value) {
-    return filled(value, MasterSecret.BYTES);
-  }
-
-  private static byte[] filled(int value, int length) {
-    byte[] bytes = new byte[length];
-    Arrays.fill(bytes, (byte) value);
-    return bytes;
   }
 }

@@ -11,11 +11,8 @@ import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class P384Test {
   /** PKCS#8 around the scalar 1, without a public key, but for its last 48 bytes. */
   private static final String BARE_PKCS8 =
@@ -43,13 +40,11 @@ class P384Test {
     P384KeyPair b = p384.generate();
     byte[] pkcs8 = InsecureSecretAccess.pkcs8(a);
 
-    assertThat(Providers.both())
-        .allSatisfy(
-            named -> {
-              P384 other = new P384(named.getPayload());
-              assertThat(other.agree(other.importPkcs8(pkcs8), b.publicKey()))
-                  .isEqualTo(p384.agree(a, b.publicKey()));
-            });
+    for (CryptoProviders libraries : Providers.all()) {
+      P384 other = new P384(libraries);
+      assertThat(other.agree(other.importPkcs8(pkcs8), b.publicKey()))
+          .isEqualTo(p384.agree(a, b.publicKey()));
+    }
   }
 
   @Test

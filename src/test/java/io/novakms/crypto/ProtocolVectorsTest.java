@@ -9,12 +9,9 @@ import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The protocol's known answers, from both sets of libraries. */
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class ProtocolVectorsTest {
   private final CryptoProviders providers;
 
@@ -24,7 +21,18 @@ class ProtocolVectorsTest {
 
   @Test
   void derivedKeysAreTheKnownOnes() {
-    Vectors.cases("key_derivation").forEach(this::derivesTheKnownKey);
+    for (JsonNode vector : Vectors.cases("key_derivation").toList()) {
+      byte[] key =
+          masterSecret(vector)
+              .keys()
+              .derive(
+                  AppId.parse(text(vector, "app_id")),
+                  text(vector, "path"),
+                  text(vector, "context"),
+                  vector.get("length").intValue());
+
+      assertThat(Hex.encode(key)).as("%s", vector).isEqualTo(text(vector, "key"));
+    }
   }
 
   @Test
@@ -36,12 +44,39 @@ class ProtocolVectorsTest {
 
   @Test
   void signaturesAreTheKnownOnesAndNameTheirWallet() {
-    Vectors.cases("proof_of_possession").forEach(this::signsAndRecoversAsKnown);
+    for (JsonNode vector : Vectors.cases("proof_of_possession").toList()) {
+      Eip191 eip191 = new Eip191(providers);
+      WalletKey key = WalletKey.of(hex(vector, "private_key"), providers);
+      String message = text(vector, "message");
+      String signature = text(vector, "signature");
+
+      assertThat(key.wallet().address()).isEqualTo(text(vector, "wallet"));
+      assertThat(eip191.sign(key, message)).isEqualTo(signature);
+      assertThat(eip191.recover(message, signature)).isEqualTo(key.wallet());
+    }
   }
 
   @Test
   void envelopesOpenForTheReceiverAndSealAsKnown() {
-    Vectors.cases("envelope").forEach(this::sealsAndOpensTheKnownEnvelope);
+    for (JsonNode vector : Vectors.cases("envelope").toList()) {
+      P384KeyPair sender = keyPair(vector, "sender_private_pkcs8");
+      P384KeyPair receiver = keyPair(vector, "receiver_private_pkcs8");
+      JsonNode envelope = vector.get("envelope");
+      byte[] nonce = hex(envelope, "nonce");
+      byte[] ciphertext = hex(envelope, "encrypted_data");
+      byte[] plaintext = text(vector, "plaintext").getBytes(StandardCharsets.UTF_8);
+
+      assertThat(sender.publicKey())
+          .isEqualTo(TeePublicKey.parse(text(envelope, "sender_tee_pubkey")));
+      assertThat(receiver.publicKey().hex()).isEqualTo(text(vector, "receiver_tee_pubkey"));
+      assertThat(
+              new EnvelopeCipher(providers, receiver)
+                  .decrypt(sender.publicKey(), nonce, ciphertext))
+          .isEqualTo(plaintext);
+      assertThat(
+              new EnvelopeCipher(providers, sender).encrypt(receiver.publicKey(), nonce, plaintext))
+          .isEqualTo(ciphertext);
+    }
   }
 
   @Test
@@ -70,78 +105,31 @@ class ProtocolVectorsTest {
 
   @Test
   void syncSignaturesAreTheKnownOnes() {
-    Vectors.cases("sync_hmac").forEach(this::signsTheKnownBody);
+    for (JsonNode vector : Vectors.cases("sync_hmac").toList()) {
+      SyncMac mac = new SyncMac(providers, Hkdf.hmacKey(hex(vector, "sync_key")));
+      JsonNode body = vector.get("body");
+      String signature = text(vector, "x_sync_signature");
+
+      assertThat(CanonicalJson.encode(body))
+          .asString(StandardCharsets.UTF_8)
+          .isEqualTo(text(vector, "canonical"));
+      assertThat(mac.sign(body)).isEqualTo(signature);
+      assertThat(mac.verify(body, signature)).isTrue();
+    }
   }
 
   @Test
   void storedValuesOpenAndSealAsKnown() {
-    Vectors.cases("stored_value").forEach(this::sealsAndOpensTheKnownValue);
-  }
+    for (JsonNode vector : Vectors.cases("stored_value").toList()) {
+      DataKey key = masterSecret(vector).keys().dataKey(AppId.parse(text(vector, "app_id")));
+      byte[] plaintext = hex(vector, "plaintext");
+      byte[] stored = hex(vector, "stored");
+      StoredValues values = new StoredValues(providers);
 
-  private void derivesTheKnownKey(JsonNode vector) {
-    byte[] key =
-        masterSecret(vector)
-            .keys()
-            .derive(
-                AppId.parse(text(vector, "app_id")),
-                text(vector, "path"),
-                text(vector, "context"),
-                vector.get("length").intValue());
-
-    assertThat(Hex.encode(key)).as("%s", vector).isEqualTo(text(vector, "key"));
-  }
-
-  private void signsAndRecoversAsKnown(JsonNode vector) {
-    Eip191 eip191 = new Eip191(providers);
-    WalletKey key = WalletKey.of(hex(vector, "private_key"), providers);
-    String message = text(vector, "message");
-    String signature = text(vector, "signature");
-
-    assertThat(key.wallet().address()).isEqualTo(text(vector, "wallet"));
-    assertThat(eip191.sign(key, message)).isEqualTo(signature);
-    assertThat(eip191.recover(message, signature)).isEqualTo(key.wallet());
-  }
-
-  private void sealsAndOpensTheKnownEnvelope(JsonNode vector) {
-    P384KeyPair sender = keyPair(vector, "sender_private_pkcs8");
-    P384KeyPair receiver = keyPair(vector, "receiver_private_pkcs8");
-    JsonNode envelope = vector.get("envelope");
-    byte[] nonce = hex(envelope, "nonce");
-    byte[] ciphertext = hex(envelope, "encrypted_data");
-    byte[] plaintext = text(vector, "plaintext").getBytes(StandardCharsets.UTF_8);
-
-    assertThat(sender.publicKey())
-        .isEqualTo(TeePublicKey.parse(text(envelope, "sender_tee_pubkey")));
-    assertThat(receiver.publicKey().hex()).isEqualTo(text(vector, "receiver_tee_pubkey"));
-    assertThat(
-            new EnvelopeCipher(providers, receiver).decrypt(sender.publicKey(), nonce, ciphertext))
-        .isEqualTo(plaintext);
-    assertThat(
-            new EnvelopeCipher(providers, sender).encrypt(receiver.publicKey(), nonce, plaintext))
-        .isEqualTo(ciphertext);
-  }
-
-  private void signsTheKnownBody(JsonNode vector) {
-    SyncMac mac = new SyncMac(providers, Hkdf.hmacKey(hex(vector, "sync_key")));
-    JsonNode body = vector.get("body");
-    String signature = text(vector, "x_sync_signature");
-
-    assertThat(CanonicalJson.encode(body))
-        .asString(StandardCharsets.UTF_8)
-        .isEqualTo(text(vector, "canonical"));
-    assertThat(mac.sign(body)).isEqualTo(signature);
-    assertThat(mac.verify(body, signature)).isTrue();
-  }
-
-  private void sealsAndOpensTheKnownValue(JsonNode vector) {
-    DataKey key = masterSecret(vector).keys().dataKey(AppId.parse(text(vector, "app_id")));
-    byte[] plaintext = hex(vector, "plaintext");
-    byte[] stored = hex(vector, "stored");
-    StoredValues values = new StoredValues(providers);
-
-    assertThat(values.open(key, stored)).isEqualTo(plaintext);
-    assertThat(values.open(key, values.seal(key, plaintext))).isEqualTo(plaintext);
-    assertThat(values.seal(key, plaintext)).hasSameSizeAs(stored);
+      assertThat(values.open(key, stored)).isEqualTo(plaintext);
+      assertThat(values.open(key, values.seal(key, plaintext))).isEqualTo(plaintext);
+      assertThat(values.seal(key, plaintext)).hasSameSizeAs(stored);
+    }
   }
 
   private MasterSecret masterSecret(JsonNode vector) {

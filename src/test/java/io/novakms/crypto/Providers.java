@@ -1,6 +1,7 @@
 package io.novakms.crypto;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 
@@ -15,10 +16,20 @@ final class Providers {
         Named.of("Bouncy Castle", CryptoProviders.portable()));
   }
 
+  /** The same without names. */
+  static List<CryptoProviders> all() {
+    return both().map(Named::getPayload).toList();
+  }
+
   /** The master secret whose bytes are all {@code fill}, on {@code providers}. */
   static MasterSecret secret(int fill, CryptoProviders providers) {
+    return MasterSecret.of(filled(fill), providers);
+  }
+
+  /** 32 times {@code fill}: the bytes of a secret, of a share or of a key. */
+  static byte[] filled(int fill) {
     byte[] bytes = new byte[MasterSecret.BYTES];
     Arrays.fill(bytes, (byte) fill);
-    return MasterSecret.of(bytes, providers);
+    return bytes;
   }
 }

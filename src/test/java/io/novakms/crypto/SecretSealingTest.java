@@ -8,40 +8,34 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class SecretSealingTest {
   private final SecretSealing sealing;
   private final MasterSecret secret;
   private final P384KeyPair requester;
+  private final ObjectNode sealed;
 
   SecretSealingTest(CryptoProviders providers) {
     this.sealing = new SecretSealing(providers);
     this.secret = Providers.secret(3, providers);
     this.requester = sealing.requestKeys();
+    this.sealed = sealing.seal(requester.publicKey(), secret).toJson();
   }
 
   @Test
   void requesterOpensItWithEitherLibrary() {
-    SealedSecret sealed = sealing.seal(requester.publicKey(), secret);
     byte[] pkcs8 = InsecureSecretAccess.pkcs8(requester);
 
-    assertThat(Providers.both())
-        .allSatisfy(
-            other -> {
-              P384KeyPair keys = new P384(other.getPayload()).importPkcs8(pkcs8);
-              assertThat(new SecretSealing(other.getPayload()).open(keys, sealed))
-                  .isEqualTo(secret);
-            });
+    for (CryptoProviders libraries : Providers.all()) {
+      P384KeyPair keys = new P384(libraries).importPkcs8(pkcs8);
+      assertThat(new SecretSealing(libraries).open(keys, SealedSecret.parse(sealed)))
+          .isEqualTo(secret);
+    }
   }
 
   @Test
   void noOtherKeyOpensIt() {
-    JsonNode sealed = sealing.seal(requester.publicKey(), secret).toJson();
-
     assertRefused(sealing.requestKeys(), sealed);
   }
 
@@ -56,7 +50,6 @@ class SecretSealingTest {
 
   @Test
   void anyFlippedBitOfAnyFieldIsRefused() {
-    ObjectNode sealed = sealing.seal(requester.publicKey(), secret).toJson();
     for (String field : new String[] {"ephemeral_pubkey", "nonce", "encrypted_data"}) {
       assertThat(Flip.eachBitOf(Hex.decode(sealed.get(field).textValue())))
           .allSatisfy(
@@ -67,7 +60,6 @@ class SecretSealingTest {
 
   @Test
   void otherFormsThatTheProtocolAllowsOpen() {
-    ObjectNode sealed = sealing.seal(requester.publicKey(), secret).toJson();
     String data = sealed.remove("encrypted_data").textValue();
     sealed.put("ciphertext", "0x" + data.toUpperCase(Locale.ROOT));
 
@@ -76,7 +68,6 @@ class SecretSealingTest {
 
   @Test
   void malformedFieldsAreRefused() {
-    ObjectNode sealed = sealing.seal(requester.publicKey(), secret).toJson();
     for (String field : new String[] {"ephemeral_pubkey", "nonce", "encrypted_data"}) {
       assertRefused(requester, sealed.deepCopy().without(field));
       assertRefused(requester, sealed.deepCopy().putNull(field));

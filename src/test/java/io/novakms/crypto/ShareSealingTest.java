@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.TeePublicKey;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class ShareSealingTest {
   private static final byte[] CONTEXT = "cluster, anna, 1".getBytes(StandardCharsets.UTF_8);
 
@@ -19,20 +15,18 @@ class ShareSealingTest {
   private final SecretSealing sealing;
   private final P384KeyPair custodian;
   private final SecretShare share;
+  private final SealedSecret sealed;
 
   ShareSealingTest(CryptoProviders providers) {
-    byte[] bytes = new byte[SecretShare.BYTES];
-    Arrays.fill(bytes, (byte) 7);
     this.p384 = new P384(providers);
     this.sealing = new SecretSealing(providers);
     this.custodian = p384.generate();
-    this.share = SecretShare.of(1, bytes);
+    this.share = SecretShare.of(1, Providers.filled(7));
+    this.sealed = sealing.seal(custodian.publicKey(), CONTEXT, share);
   }
 
   @Test
   void custodianOpensIt() {
-    SealedSecret sealed = sealing.seal(custodian.publicKey(), CONTEXT, share);
-
     SecretShare opened = sealing.open(custodian, CONTEXT, 1, sealed);
 
     assertThat(opened.copy()).isEqualTo(share.copy());
@@ -41,31 +35,25 @@ class ShareSealingTest {
 
   @Test
   void otherLibrariesOpenIt() {
-    SealedSecret sealed = sealing.seal(custodian.publicKey(), CONTEXT, share);
     byte[] pkcs8 = InsecureSecretAccess.pkcs8(custodian);
 
-    assertThat(Providers.both())
-        .allSatisfy(
-            other -> {
-              P384KeyPair keys = new P384(other.getPayload()).importPkcs8(pkcs8);
-              SecretSealing theirs = new SecretSealing(other.getPayload());
-              assertThat(theirs.open(keys, CONTEXT, 1, sealed).copy()).isEqualTo(share.copy());
-            });
+    for (CryptoProviders libraries : Providers.all()) {
+      P384KeyPair keys = new P384(libraries).importPkcs8(pkcs8);
+      SecretSealing theirs = new SecretSealing(libraries);
+      assertThat(theirs.open(keys, CONTEXT, 1, sealed).copy()).isEqualTo(share.copy());
+    }
   }
 
   @Test
   void everySealHasItsOwnKeyAndNonce() {
-    SealedSecret first = sealing.seal(custodian.publicKey(), CONTEXT, share);
     SealedSecret second = sealing.seal(custodian.publicKey(), CONTEXT, share);
 
-    assertThat(first.ephemeralPublicKey()).isNotEqualTo(second.ephemeralPublicKey());
-    assertThat(first.nonce()).isNotEqualTo(second.nonce());
+    assertThat(sealed.ephemeralPublicKey()).isNotEqualTo(second.ephemeralPublicKey());
+    assertThat(sealed.nonce()).isNotEqualTo(second.nonce());
   }
 
   @Test
   void anotherKeyOrContextOpensNothing() {
-    SealedSecret sealed = sealing.seal(custodian.publicKey(), CONTEXT, share);
-
     assertRefused(p384.generate(), CONTEXT, sealed);
     assertThat(Flip.eachBitOf(CONTEXT))
         .allSatisfy(context -> assertRefused(custodian, context, sealed));
@@ -74,7 +62,6 @@ class ShareSealingTest {
 
   @Test
   void anyFlippedBitIsRefused() {
-    SealedSecret sealed = sealing.seal(custodian.publicKey(), CONTEXT, share);
     TeePublicKey key = sealed.ephemeralPublicKey();
 
     assertThat(Flip.eachBitOf(sealed.nonce()))

@@ -1,5 +1,7 @@
 package io.novakms.crypto;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.novakms.model.Hex;
@@ -7,7 +9,6 @@ import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /** Any text as a signature, a public key, a wallet: refused, or read as what it is. */
 class SignatureFuzzTest {
@@ -27,24 +28,18 @@ class SignatureFuzzTest {
     }
     try {
       TeePublicKey key = TeePublicKey.parse(text);
-      require(TeePublicKey.parse(key.hex()).equals(key), "a key is another one as hex");
+      assertThat(TeePublicKey.parse(key.hex())).isEqualTo(key);
     } catch (IllegalArgumentException e) {
       // It is no key.
     }
     try {
       Wallet wallet = Wallet.parse(text);
-      require(Wallet.parse(wallet.address()).equals(wallet), "a wallet is another one as text");
+      assertThat(Wallet.parse(wallet.address())).isEqualTo(wallet);
     } catch (IllegalArgumentException e) {
       // It is no wallet.
     }
     if (isHex) {
-      require(Arrays.equals(Hex.decode(text), rest), "hex is decoded to other bytes");
-    }
-  }
-
-  private static void require(boolean condition, String what) {
-    if (!condition) {
-      throw new AssertionError(what);
+      assertThat(Hex.decode(text)).isEqualTo(rest);
     }
   }
 }

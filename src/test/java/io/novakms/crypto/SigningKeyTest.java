@@ -15,15 +15,12 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Keys that sign and are never given out, from both sets of libraries. */
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class SigningKeyTest {
   private static final AppId APP = AppId.of(49);
 

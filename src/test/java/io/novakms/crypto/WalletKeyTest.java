@@ -8,19 +8,14 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.web3j.crypto.Credentials;
 import org.web3j.crypto.ECKeyPair;
 import org.web3j.crypto.Sign;
 
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class WalletKeyTest {
-  private static final String ORDER =
-      "fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364141";
-  private static final String ORDER_MINUS_1 =
-      "fffffffffffffffffffffffffffffffebaaedce6af48a03bbfd25e8cd0364140";
+  private static final String ORDER = Flip.ORDER.toString(16);
+  private static final String ORDER_MINUS_1 = Flip.ORDER.subtract(BigInteger.ONE).toString(16);
 
   private final CryptoProviders providers;
 

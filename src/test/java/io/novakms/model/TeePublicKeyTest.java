@@ -3,6 +3,7 @@ package io.novakms.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.novakms.crypto.Flip;
 import java.math.BigInteger;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,14 @@ class TeePublicKeyTest {
           + "760ab73617de4a96262c6f5d9e98bf9292dc29f8f41dbd289a147ce9da3113b5f0b8c00a60b1ce1d7e819d7a"
           + "431d7c90ea0e5f";
   private static final String SPKI_HEAD = "3076301006072a8648ce3d020106052b81040022036200";
+  // The prime of its field.
+  private static final BigInteger P =
+      new BigInteger(
+          "fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffeffffffff0000000000000000"
+              + "ffffffff",
+          16);
+
+  private final TeePublicKey known = TeePublicKey.parse(GENERATOR);
 
   @Test
   void bothFormsAreOneKey() {
@@ -27,10 +36,7 @@ class TeePublicKeyTest {
 
   @Test
   void everyFlippedBitIsNoKeyOrAnotherOne() {
-    byte[] spki = TeePublicKey.parse(GENERATOR).spki();
-    for (int bit = 0; bit < spki.length * 8; bit++) {
-      byte[] flipped = spki.clone();
-      flipped[bit / 8] ^= (byte) (1 << bit % 8);
+    for (byte[] flipped : Flip.eachBitOf(known.spki()).toList()) {
 
       assertThatIllegalArgumentException().isThrownBy(() -> TeePublicKey.of(flipped));
     }
@@ -38,8 +44,6 @@ class TeePublicKeyTest {
 
   @Test
   void knownKeyIsFoundAgainInEitherForm() {
-    TeePublicKey known = TeePublicKey.parse(GENERATOR);
-
     assertThat(TeePublicKey.parse(GENERATOR, known)).isSameAs(known);
     assertThat(TeePublicKey.parse("0x" + SPKI_HEAD + GENERATOR.toUpperCase(), known))
         .isSameAs(known);
@@ -47,18 +51,10 @@ class TeePublicKeyTest {
 
   @Test
   void whatIsNotTheKnownKeyIsCheckedLikeAnyOther() {
-    byte[] negated = Hex.decode(GENERATOR);
-    BigInteger p = BigInteger.ONE.shiftLeft(384).subtract(BigInteger.ONE.shiftLeft(128));
-    p = p.subtract(BigInteger.ONE.shiftLeft(96)).add(BigInteger.ONE.shiftLeft(32));
-    BigInteger y = p.subtract(BigInteger.ONE).subtract(new BigInteger(1, negated, 49, 48));
+    BigInteger y = P.subtract(new BigInteger(GENERATOR.substring(98), 16));
     TeePublicKey other = TeePublicKey.parse(GENERATOR.substring(0, 98) + String.format("%096x", y));
-    TeePublicKey known = TeePublicKey.parse(GENERATOR);
-
     assertThat(TeePublicKey.parse(other.hex(), known)).isEqualTo(other).isNotEqualTo(known);
-    byte[] sec1 = known.sec1();
-    for (int bit = 0; bit < sec1.length * 8; bit++) {
-      byte[] flipped = sec1.clone();
-      flipped[bit / 8] ^= (byte) (1 << bit % 8);
+    for (byte[] flipped : Flip.eachBitOf(known.sec1()).toList()) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> TeePublicKey.parse(Hex.encode(flipped), known));
     }
@@ -77,23 +73,18 @@ class TeePublicKeyTest {
   @Test
   void coordinateBeyondTheFieldIsRefusedEvenWhereItIsOnTheCurveModuloThePrime() {
     // x = 0 is on the curve: y is a square root of b. Writing x as the prime itself must not help.
-    BigInteger p =
-        new BigInteger(
-            "fffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffeffffffff0000000000000000"
-                + "ffffffff",
-            16);
     BigInteger b =
         new BigInteger(
             "b3312fa7e23ee7e4988e056be3f82d19181d9c6efe8141120314088f5013875ac656398d8a2ed19d2a85c8ed"
                 + "d3ec2aef",
             16);
-    BigInteger y = b.modPow(p.add(BigInteger.ONE).shiftRight(2), p);
-    assertThat(y.multiply(y).mod(p)).isEqualTo(b);
+    BigInteger y = b.modPow(P.add(BigInteger.ONE).shiftRight(2), P);
+    assertThat(y.multiply(y).mod(P)).isEqualTo(b);
     String tail = String.format("%096x", y);
 
     assertThat(TeePublicKey.parse("04" + "0".repeat(96) + tail)).isNotNull();
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TeePublicKey.parse("04" + String.format("%096x", p) + tail));
+        .isThrownBy(() -> TeePublicKey.parse("04" + String.format("%096x", P) + tail));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.novakms.tee;
 
+import static io.novakms.tee.TeeContractTest.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -20,25 +21,29 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The encoding of transactions, and that a signed transaction is the one that was asked for. */
 class Eip1559Test {
+  private static final Wallet TO = Wallet.parse("00000000000000000000000000000000000000ff");
+
   private final WalletKey key = WalletKey.generate(CryptoProviders.available());
+  private final UnsignedTransaction asked =
+      TeeContractTest.transactions().findFirst().orElseThrow();
+  private final byte[] signed = raw(asked, key.sign(Eip1559.signingHash(asked)));
 
   /** Encodings put together by hand, by the rules of RLP (Yellow Paper, appendix B). */
   static Stream<Arguments> encodings() {
-    Wallet to = Wallet.parse("00000000000000000000000000000000000000ff");
     String toItem = "94" + "00".repeat(19) + "ff";
     return Stream.of(
         arguments(
-            TeeContractTest.transaction(1, 127, 128, 255, 256, to, 0, new byte[] {0}),
+            transaction(1, 127, 128, 255, 256, TO, 0, new byte[] {0}),
             "01" + "7f" + "8180" + "81ff" + "820100" + toItem + "80" + "00" + "c0",
             "e1",
             "e4"),
         arguments(
-            TeeContractTest.transaction(5, 0, 2, 3, 4, to, 1024, new byte[55]),
+            transaction(5, 0, 2, 3, 4, TO, 1024, new byte[55]),
             "05" + "80" + "02" + "03" + "04" + toItem + "820400" + "b7" + "00".repeat(55) + "c0",
             "f856",
             "f859"),
         arguments(
-            TeeContractTest.transaction(5, 0, 2, 3, 4, to, 1024, new byte[56]),
+            transaction(5, 0, 2, 3, 4, TO, 1024, new byte[56]),
             "05" + "80" + "02" + "03" + "04" + toItem + "820400" + "b838" + "00".repeat(56) + "c0",
             "f858",
             "f85b"));
@@ -60,17 +65,14 @@ class Eip1559Test {
 
   @Test
   void negativeNumberIsRejected() {
-    Wallet to = Wallet.parse("00000000000000000000000000000000000000ff");
-
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TeeContractTest.transaction(1, 0, 0, 0, 0, to, -1, new byte[0]));
+        .isThrownBy(() -> transaction(1, 0, 0, 0, 0, TO, -1, new byte[0]));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TeeContractTest.transaction(-1, 0, 0, 0, 0, to, 0, new byte[0]));
+        .isThrownBy(() -> transaction(-1, 0, 0, 0, 0, TO, 0, new byte[0]));
   }
 
   @Test
   void deeplyNestedListIsRejected() {
-    UnsignedTransaction transaction = TeeContractTest.transactions().findFirst().orElseThrow();
     byte[] nested = new byte[1_000_000];
     nested[0] = 2;
     for (int i = 1; i + 4 <= nested.length; i += 4) {
@@ -81,7 +83,7 @@ class Eip1559Test {
       nested[i + 3] = (byte) left;
     }
 
-    assertThatIllegalArgumentException().isThrownBy(() -> Eip1559.signatureOf(transaction, nested));
+    assertRefused(nested);
   }
 
   @ParameterizedTest
@@ -95,42 +97,34 @@ class Eip1559Test {
 
   @Test
   void signatureWithShortNumbersIsRead() {
-    UnsignedTransaction transaction = TeeContractTest.transactions().findFirst().orElseThrow();
     for (int length = 1; length <= 32; length++) {
       byte[] rs = new byte[64];
       rs[32 - length] = 1;
       rs[64 - Math.min(length, 31)] = 2;
       WalletSignature signature = new WalletSignature(rs, length % 2);
 
-      assertThat(Eip1559.signatureOf(transaction, raw(transaction, signature)).hex())
+      assertThat(Eip1559.signatureOf(asked, raw(asked, signature)).hex())
           .isEqualTo(signature.hex());
     }
   }
 
   @Test
   void anyFlippedBitOutsideTheSignatureIsRefused() {
-    UnsignedTransaction transaction = TeeContractTest.transactions().findFirst().orElseThrow();
-    byte[] raw = raw(transaction, key.sign(Eip1559.signingHash(transaction)));
-    int unsignedBytes = raw.length - 67;
+    int unsignedBytes = signed.length - 67;
 
-    for (int bit = 0; bit < 8 * unsignedBytes; bit++) {
-      byte[] altered = Flip.oneBitOf(raw, bit);
-      assertThatIllegalArgumentException()
-          .isThrownBy(() -> Eip1559.signatureOf(transaction, altered));
-    }
+    Flip.eachBitOf(signed).limit(8L * unsignedBytes).forEach(this::assertRefused);
   }
 
   @Test
   void cutOrLengthenedTransactionIsRefused() {
-    UnsignedTransaction transaction = TeeContractTest.transactions().findFirst().orElseThrow();
-    byte[] raw = raw(transaction, key.sign(Eip1559.signingHash(transaction)));
-
-    for (int length = 0; length < raw.length; length++) {
-      byte[] cut = Arrays.copyOf(raw, length);
-      assertThatIllegalArgumentException().isThrownBy(() -> Eip1559.signatureOf(transaction, cut));
+    for (int length = 0; length < signed.length; length++) {
+      assertRefused(Arrays.copyOf(signed, length));
     }
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> Eip1559.signatureOf(transaction, Arrays.copyOf(raw, raw.length + 1)));
+    assertRefused(Arrays.copyOf(signed, signed.length + 1));
+  }
+
+  private void assertRefused(byte[] raw) {
+    assertThatIllegalArgumentException().isThrownBy(() -> Eip1559.signatureOf(asked, raw));
   }
 
   private static byte[] raw(UnsignedTransaction transaction, WalletSignature signature) {

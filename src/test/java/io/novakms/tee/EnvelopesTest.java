@@ -22,7 +22,6 @@ import io.novakms.model.TeePublicKey;
 import io.novakms.testing.ForwardingTee;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BrokenBarrierException;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -40,39 +39,53 @@ class EnvelopesTest {
   private final TeePublicKey bob = bobKeys.envelopeKeys().publicKey();
   private final Envelopes bobEnvelopes = envelopes(bobKeys);
   private final ObjectNode body = JsonNodeFactory.instance.objectNode().put("path", "ключ");
+  private final ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
 
   @Test
   void knownEnvelopesOpen() {
-    Vectors.cases("envelope").forEach(this::opensTheKnownEnvelope);
+    for (JsonNode vector : Vectors.cases("envelope").toList()) {
+      P384 p384 = new P384(PROVIDERS);
+      TeeKeys receiver =
+          new TeeKeys(
+              WalletKey.generate(PROVIDERS),
+              p384.importPkcs8(Hex.decode(vector.get("receiver_private_pkcs8").textValue())));
+      JsonNode envelope = vector.get("envelope");
+      TeePublicKey sender = TeePublicKey.parse(envelope.get("sender_tee_pubkey").textValue());
+      String plaintext = vector.get("plaintext").textValue();
+
+      if (plaintext.startsWith("{")) {
+        assertThat(envelopes(receiver).open(sender, envelope).body())
+            .isEqualTo(StrictJson.value(plaintext));
+      } else {
+        assertThat(
+                new KeystoreTee(receiver, PROVIDERS)
+                    .decrypt(sender, Envelope.parse(envelope).sealed()))
+            .isEqualTo(plaintext);
+      }
+    }
   }
 
   @Test
   void receiverReadsWhatTheSenderSealed() {
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD_ALIAS);
-
-    Envelopes.Opened opened = bobEnvelopes.open(alice, sealed);
+    Envelopes.Opened opened =
+        bobEnvelopes.open(alice, aliceEnvelopes.seal(bob, body, Envelope.FIELD_ALIAS));
     assertThat(opened.body()).isEqualTo(body);
     assertThat(opened.field()).isEqualTo(Envelope.FIELD_ALIAS);
   }
 
   @Test
   void plaintextIsNowhereInTheEnvelope() {
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
-
     assertThat(sealed.toString())
         .doesNotContain("ключ", Hex.encode("path".getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test
   void anotherSenderThanTheAuthenticatedOneIsForbidden() {
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
-
     assertRefused(Kind.FORBIDDEN, bob, sealed);
   }
 
   @Test
   void copyIsRefusedAndTheOriginalWasNot() {
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
     bobEnvelopes.open(alice, sealed);
 
     assertRefused(Kind.UNAUTHORIZED, alice, sealed);
@@ -80,17 +93,15 @@ class EnvelopesTest {
 
   @Test
   void ownEnvelopeThatComesBackUnderTheReceiversNameIsRefused() {
-    ObjectNode sealed = bobEnvelopes.seal(alice, body, Envelope.FIELD);
+    ObjectNode own = bobEnvelopes.seal(alice, body, Envelope.FIELD);
 
-    assertRefused(
-        Kind.UNAUTHORIZED, alice, sealed.deepCopy().put("sender_tee_pubkey", alice.hex()));
-    assertThat(aliceEnvelopes.open(bob, sealed).body()).isEqualTo(body);
+    assertRefused(Kind.UNAUTHORIZED, alice, own.deepCopy().put("sender_tee_pubkey", alice.hex()));
+    assertThat(aliceEnvelopes.open(bob, own).body()).isEqualTo(body);
   }
 
   @Test
   void copyIsRefusedThoughTheTeeHasForgottenTheOriginal() {
     Envelopes forgetful = forgetful(new CyclicBarrier(1));
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
     forgetful.open(alice, sealed);
 
     assertThatThrownBy(() -> forgetful.open(alice, sealed)).isInstanceOf(KmsException.class);
@@ -98,7 +109,6 @@ class EnvelopesTest {
 
   @Test
   void forgeryUsesUpNoNonce() {
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
     byte[] altered = Flip.oneBitOf(Hex.decode(sealed.get(Envelope.FIELD).textValue()), 3);
     assertRefused(
         Kind.BAD_REQUEST, alice, sealed.deepCopy().put(Envelope.FIELD, Hex.encode(altered)));
@@ -108,7 +118,6 @@ class EnvelopesTest {
 
   @Test
   void anyFlippedBitOfAnyFieldIsRefused() {
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
     for (String field : new String[] {"sender_tee_pubkey", "nonce", "encrypted_data"}) {
       byte[] bytes = Hex.decode(sealed.get(field).textValue());
       for (int bit = 0; bit < 8 * bytes.length; bit++) {
@@ -158,19 +167,15 @@ class EnvelopesTest {
     // None is past the TEE before all are in it: each has found the envelope to be new.
     CyclicBarrier inTheTee = new CyclicBarrier(Parallel.THREADS);
     Envelopes forgetful = forgetful(inTheTee);
-    ObjectNode sealed = aliceEnvelopes.seal(bob, body, Envelope.FIELD);
-
-    assertThat(Parallel.once(opens(forgetful, sealed))).containsOnlyOnce(true);
+    assertThat(Parallel.once(() -> opens(forgetful))).containsOnlyOnce(true);
   }
 
-  private Callable<Boolean> opens(Envelopes forgetful, ObjectNode sealed) {
-    return () -> {
-      try {
-        return forgetful.open(alice, sealed).body().equals(body);
-      } catch (KmsException e) {
-        return false;
-      }
-    };
+  private boolean opens(Envelopes envelopes) {
+    try {
+      return envelopes.open(alice, sealed).body().equals(body);
+    } catch (KmsException e) {
+      return false;
+    }
   }
 
   /** Envelopes of Bob's on a TEE that decrypts the same thing again and again. */
@@ -193,27 +198,6 @@ class EnvelopesTest {
       barrier.await(20, TimeUnit.SECONDS);
     } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
       throw new AssertionError("not all threads came", e);
-    }
-  }
-
-  private void opensTheKnownEnvelope(JsonNode vector) {
-    P384 p384 = new P384(PROVIDERS);
-    TeeKeys receiver =
-        new TeeKeys(
-            WalletKey.generate(PROVIDERS),
-            p384.importPkcs8(Hex.decode(vector.get("receiver_private_pkcs8").textValue())));
-    JsonNode envelope = vector.get("envelope");
-    TeePublicKey sender = TeePublicKey.parse(envelope.get("sender_tee_pubkey").textValue());
-    String plaintext = vector.get("plaintext").textValue();
-
-    if (plaintext.startsWith("{")) {
-      assertThat(envelopes(receiver).open(sender, envelope).body())
-          .isEqualTo(StrictJson.value(plaintext));
-    } else {
-      assertThat(
-              new KeystoreTee(receiver, PROVIDERS)
-                  .decrypt(sender, Envelope.parse(envelope).sealed()))
-          .isEqualTo(plaintext);
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,14 +97,19 @@ class KeystoreFileTest {
   }
 
   @Test
-  void damagedFileIsSaidToBeOneAndIsKept() throws IOException {
+  void damagedFileIsSaidToBeOneAndIsKeptAndNobodyIsToldToRemoveIt() throws IOException {
     keystore(PASSWORD).loadOrCreate();
     byte[] cut = Arrays.copyOf(Files.readAllBytes(file), 200);
 
     for (byte[] damaged :
-        new byte[][] {cut, new byte[0], "not a keystore".getBytes(StandardCharsets.US_ASCII)}) {
+        List.of(
+            cut,
+            new byte[0],
+            new byte[200],
+            "not a keystore".getBytes(StandardCharsets.US_ASCII))) {
       Files.write(file, damaged);
-      assertRefused(PASSWORD, "the file is damaged");
+      assertRefused(PASSWORD, "the file is damaged; restore it from a copy")
+          .hasMessageNotContaining("remove");
       assertThat(file).hasBinaryContent(damaged);
     }
   }
@@ -163,16 +169,6 @@ class KeystoreFileTest {
   }
 
   @Test
-  void nobodyIsToldToRemoveAnIdentity() throws IOException {
-    keystore(PASSWORD).loadOrCreate();
-    Files.write(file, new byte[200]);
-
-    assertThatThrownBy(() -> keystore(PASSWORD).loadOrCreate())
-        .hasMessageContaining("restore it from a copy")
-        .hasMessageNotContaining("remove");
-  }
-
-  @Test
   void alteredFileNeverGivesOtherKeys() throws IOException {
     TeeKeys made = keystore(PASSWORD).loadOrCreate();
     byte[] honest = Files.readAllBytes(file);
@@ -201,8 +197,8 @@ class KeystoreFileTest {
         .hasMessageContaining(plain.toString());
   }
 
-  private void assertRefused(String password, String why) {
-    assertThatThrownBy(() -> keystore(password).loadOrCreate())
+  private AbstractThrowableAssert<?, ?> assertRefused(String password, String why) {
+    return assertThatThrownBy(() -> keystore(password).loadOrCreate())
         .isInstanceOf(TeeException.class)
         .hasMessageContaining(why)
         .hasMessageContaining(file.toString())

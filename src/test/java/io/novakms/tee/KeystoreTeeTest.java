@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.WithBothProviders;
 import io.novakms.model.Hex;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract, with keys in this process and either set of libraries. */
-@ParameterizedClass
-@MethodSource("io.novakms.crypto.Providers#both")
+@WithBothProviders
 class KeystoreTeeTest extends TeeContractTest {
   private final TeeKeys keys;
   private final Tee tee;

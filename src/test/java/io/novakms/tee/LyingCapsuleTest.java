@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@link CapsuleTee} makes of a Capsule API that lies, breaks or hangs. */
@@ -145,22 +146,22 @@ class LyingCapsuleTest {
     byte[] ethereum = Hex.decode(canonical);
     assertThat(ethereum[64]).isIn((byte) 0, (byte) 1);
     ethereum[64] += 27;
-    capsule.answer(SIGN, signature(Hex.encode(ethereum)));
+    answersSignature(Hex.encode(ethereum));
 
     assertThat(tee.sign("text")).isEqualTo(canonical);
   }
 
   @Test
   void signatureOfAnotherWalletOrTextFails() {
-    capsule.answer(SIGN, signature(other.sign("text")));
+    answersSignature(other.sign("text"));
     assertFails(tee -> tee.sign("text"));
-    capsule.answer(SIGN, signature(honest.sign("another text")));
+    answersSignature(honest.sign("another text"));
     assertFails(tee -> tee.sign("text"));
   }
 
   @Test
   void firstProofIsVerified() {
-    capsule.answer(SIGN, signature(other.sign("text")));
+    answersSignature(other.sign("text"));
 
     assertFails(tee -> tee.signProof("text"));
     assertFails(tee -> tee.signProof("text"));
@@ -168,9 +169,9 @@ class LyingCapsuleTest {
 
   @Test
   void wrongSignaturesOfProofsAreNoticedWithin64() {
-    capsule.answer(SIGN, signature(honest.sign("text")));
+    answersSignature(honest.sign("text"));
     tee.signProof("text");
-    capsule.answer(SIGN, signature(other.sign("text")));
+    answersSignature(other.sign("text"));
 
     assertThat(proofsUntilRefused()).isLessThanOrEqualTo(64);
     assertFails(tee -> tee.signProof("text"));
@@ -178,21 +179,21 @@ class LyingCapsuleTest {
 
   @Test
   void proofAfterAFailureIsVerified() {
-    capsule.answer(SIGN, signature(honest.sign("text")));
+    answersSignature(honest.sign("text"));
     tee.signProof("text");
     capsule.answer("/v1/eth/address", 500, "");
     assertFails(CapsuleTee::identityNow);
-    capsule.answer(SIGN, signature(other.sign("text")));
+    answersSignature(other.sign("text"));
 
     assertFails(tee -> tee.signProof("text"));
   }
 
   @Test
   void otherSignaturesAreVerifiedEachTime() {
-    capsule.answer(SIGN, signature(honest.sign("text")));
+    answersSignature(honest.sign("text"));
     tee.sign("text");
     tee.signProof("text");
-    capsule.answer(SIGN, signature(other.sign("text")));
+    answersSignature(other.sign("text"));
 
     assertFails(tee -> tee.sign("text"));
   }
@@ -211,7 +212,7 @@ class LyingCapsuleTest {
   @Test
   void signatureThatIsNoneFails() {
     for (String lie : new String[] {"", "0x", "00".repeat(65), "ff".repeat(65), "zz"}) {
-      capsule.answer(SIGN, signature(lie));
+      answersSignature(lie);
       assertFails(tee -> tee.sign("text"));
     }
   }
@@ -219,7 +220,7 @@ class LyingCapsuleTest {
   @Test
   void signatureWithSInTheUpperHalfIsAsGood() {
     byte[] twin = Flip.twinOf(Hex.decode(honest.sign("text")));
-    capsule.answer(SIGN, signature(Hex.encode(twin)));
+    answersSignature(Hex.encode(twin));
 
     assertThat(tee.sign("text")).isEqualTo("0x" + Hex.encode(twin));
   }
@@ -233,16 +234,12 @@ class LyingCapsuleTest {
 
   @Test
   void anotherTransactionThanAskedForFails() {
-    capsule.answer(SIGN_TX, transaction(honest.signTransaction(asked(8))));
-
-    assertFails(tee -> tee.signTransaction(asked(7)));
+    assertNotTaken(honest.signTransaction(asked(8)));
   }
 
   @Test
   void transactionOfAnotherWalletFails() {
-    capsule.answer(SIGN_TX, transaction(other.signTransaction(asked(7))));
-
-    assertFails(tee -> tee.signTransaction(asked(7)));
+    assertNotTaken(other.signTransaction(asked(7)));
   }
 
   @Test
@@ -251,18 +248,14 @@ class LyingCapsuleTest {
     WalletSignature signature = Eip1559.signatureOf(asked(7), raw);
     WalletSignature twin =
         WalletSignature.parse(Hex.encode(Flip.twinOf(Hex.decode(signature.hex()))));
-    capsule.answer(SIGN_TX, transaction(Eip1559.signed(asked(7), twin)));
-
-    assertFails(tee -> tee.signTransaction(asked(7)));
+    assertNotTaken(Eip1559.signed(asked(7), twin));
   }
 
   @Test
   void wrongHashOfATransactionFails() {
     SignedTransaction signed = honest.signTransaction(asked(7));
     String wrong = honest.signTransaction(asked(8)).transactionHash();
-    capsule.answer(SIGN_TX, transaction(new SignedTransaction(signed.rawTransaction(), wrong)));
-
-    assertFails(tee -> tee.signTransaction(asked(7)));
+    assertNotTaken(new SignedTransaction(signed.rawTransaction(), wrong));
   }
 
   @Test
@@ -271,9 +264,7 @@ class LyingCapsuleTest {
     byte[] raw = Hex.decode(signed.rawTransaction());
     for (int bit = 0; bit < 8 * raw.length; bit++) {
       String altered = Hex.encodePrefixed(Flip.oneBitOf(raw, bit));
-      capsule.answer(
-          SIGN_TX, transaction(new SignedTransaction(altered, signed.transactionHash())));
-      assertFails(tee -> tee.signTransaction(asked(7)));
+      assertNotTaken(new SignedTransaction(altered, signed.transactionHash()));
     }
   }
 
@@ -317,26 +308,18 @@ class LyingCapsuleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {400, 403, 409, 422})
-  void refusalToDecryptIsTheSendersFault(int status) {
-    capsule.answer(DECRYPT, status, "");
+  @CsvSource({
+    "BAD_REQUEST, 400 403 409 422",
+    "TOO_LARGE, 413",
+    "UNAVAILABLE, 404 405 408 429 500 502"
+  })
+  void statusOfARefusalToDecryptTellsWhoseFaultItIs(KmsException.Kind kind, String statuses) {
+    EncryptedPayload sealed = other.encrypt(honest.publicKey(), "text");
 
-    assertRefusedAs(KmsException.Kind.BAD_REQUEST, this::decrypt);
-  }
-
-  @Test
-  void refusalForTheLengthIsNoFaultOfTheTee() {
-    capsule.answer(DECRYPT, 413, "");
-
-    assertRefusedAs(KmsException.Kind.TOO_LARGE, this::decrypt);
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {404, 405, 408, 429, 500, 502})
-  void troubleWhileDecryptingIsTheTees(int status) {
-    capsule.answer(DECRYPT, status, "");
-
-    assertRefusedAs(KmsException.Kind.UNAVAILABLE, this::decrypt);
+    for (String status : statuses.split(" ")) {
+      capsule.answer(DECRYPT, Integer.parseInt(status), "");
+      assertRefusedAs(kind, () -> tee.decrypt(other.publicKey(), sealed));
+    }
   }
 
   @Test
@@ -406,8 +389,10 @@ class LyingCapsuleTest {
     assertThat(Thread.interrupted()).isTrue();
   }
 
-  private void decrypt() {
-    tee.decrypt(other.publicKey(), other.encrypt(honest.publicKey(), "text"));
+  /** That {@code lie} is not taken for the transaction {@code asked(7)}. */
+  private void assertNotTaken(SignedTransaction lie) {
+    capsule.answer(SIGN_TX, transaction(lie));
+    assertFails(tee -> tee.signTransaction(asked(7)));
   }
 
   private void assertFails(Consumer<CapsuleTee> call) {
@@ -443,7 +428,7 @@ class LyingCapsuleTest {
         .put("transaction_hash", signed.transactionHash());
   }
 
-  private static JsonNode signature(String hex) {
-    return JSON.objectNode().put("signature", hex);
+  private void answersSignature(String hex) {
+    capsule.answer(SIGN, JSON.objectNode().put("signature", hex));
   }
 }

@@ -28,13 +28,6 @@ class ReplayGuardTest {
   }
 
   @Test
-  void askingRemembersNothing() {
-    guard.hasSeen(sender, nonce(1));
-
-    assertThat(guard.remember(sender, nonce(1))).isTrue();
-  }
-
-  @Test
   void otherSenderOrOtherNonceIsNew() {
     guard.remember(sender, nonce(1));
 

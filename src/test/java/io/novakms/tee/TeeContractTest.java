@@ -118,8 +118,7 @@ abstract class TeeContractTest {
   @ParameterizedTest
   @MethodSource("plaintexts")
   void teeDecryptsWhatASenderEncrypted(String plaintext) {
-    assertThat(tee().decrypt(other.publicKey(), sealedByOther(NONCE, plaintext)))
-        .isEqualTo(plaintext);
+    assertThat(tee().decrypt(other.publicKey(), sealedByOther(plaintext))).isEqualTo(plaintext);
   }
 
   static Stream<String> plaintexts() {
@@ -139,17 +138,13 @@ abstract class TeeContractTest {
 
   @Test
   void anyFlippedBitOfNonceOrCiphertextIsRefused() {
-    EncryptedPayload sealed = sealedByOther(NONCE, "{\"a\":1}");
+    EncryptedPayload sealed = sealedByOther("{\"a\":1}");
 
-    for (int bit = 0; bit < 8 * sealed.nonce().length; bit++) {
-      assertRefused(
-          other.publicKey(),
-          new EncryptedPayload(Flip.oneBitOf(sealed.nonce(), bit), sealed.ciphertext()));
+    for (byte[] nonce : Flip.eachBitOf(NONCE).toList()) {
+      assertRefused(other.publicKey(), new EncryptedPayload(nonce, sealed.ciphertext()));
     }
-    for (int bit = 0; bit < 8 * sealed.ciphertext().length; bit++) {
-      assertRefused(
-          other.publicKey(),
-          new EncryptedPayload(sealed.nonce(), Flip.oneBitOf(sealed.ciphertext(), bit)));
+    for (byte[] ciphertext : Flip.eachBitOf(sealed.ciphertext()).toList()) {
+      assertRefused(other.publicKey(), new EncryptedPayload(NONCE, ciphertext));
     }
     assertThat(tee().decrypt(other.publicKey(), sealed)).isEqualTo("{\"a\":1}");
   }
@@ -158,12 +153,12 @@ abstract class TeeContractTest {
   void anotherSendersKeyIsRefused() {
     TeePublicKey third = new P384(PROVIDERS).generate().publicKey();
 
-    assertRefused(third, sealedByOther(NONCE, "{}"));
+    assertRefused(third, sealedByOther("{}"));
   }
 
   @Test
   void repeatedNonceOfOneSenderIsRefused() {
-    EncryptedPayload sealed = sealedByOther(NONCE, "{}");
+    EncryptedPayload sealed = sealedByOther("{}");
     tee().decrypt(other.publicKey(), sealed);
 
     assertRefused(other.publicKey(), sealed);
@@ -174,7 +169,7 @@ abstract class TeeContractTest {
     P384KeyPair third = new P384(PROVIDERS).generate();
     byte[] ciphertext =
         new EnvelopeCipher(PROVIDERS, third).encrypt(tee().publicKey(), NONCE, utf8("{}"));
-    tee().decrypt(other.publicKey(), sealedByOther(NONCE, "{}"));
+    tee().decrypt(other.publicKey(), sealedByOther("{}"));
 
     assertThat(tee().decrypt(third.publicKey(), new EncryptedPayload(NONCE, ciphertext)))
         .isEqualTo("{}");
@@ -200,8 +195,8 @@ abstract class TeeContractTest {
     assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> tee().decrypt(sender, sealed));
   }
 
-  private EncryptedPayload sealedByOther(byte[] nonce, String plaintext) {
-    return new EncryptedPayload(nonce, others.encrypt(tee().publicKey(), nonce, utf8(plaintext)));
+  private EncryptedPayload sealedByOther(String plaintext) {
+    return new EncryptedPayload(NONCE, others.encrypt(tee().publicKey(), NONCE, utf8(plaintext)));
   }
 
   private static byte[] utf8(String text) {
