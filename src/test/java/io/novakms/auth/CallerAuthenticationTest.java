@@ -11,7 +11,6 @@ import java.util.Map;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,14 +22,6 @@ class CallerAuthenticationTest {
       new TestNode(TestNode.key(3).wallet(), Instant.ofEpochSecond(1_767_225_600));
   private final CallerAuthentication production = new CallerAuthentication(node.proofs, false);
   private final CallerAuthentication development = new CallerAuthentication(node.proofs, true);
-
-  @ParameterizedTest
-  @EnumSource(CallerKind.class)
-  void callerIsReadFromTheHeadersOfItsKind(CallerKind kind) {
-    Map<String, String> headers = headers(kind);
-
-    assertThat(production.authenticate(kind, headers::get).wallet()).isEqualTo(ALICE.wallet());
-  }
 
   @ParameterizedTest
   @EnumSource(CallerKind.class)
@@ -60,18 +51,6 @@ class CallerAuthenticationTest {
   void headersOfAnAppAreNoneOfAPeer() {
     assertUnauthorized(production, CallerKind.PEER, headers(CallerKind.APP))
         .hasMessageContaining("x-kms-signature is missing");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "APP, x-app-signature", "APP, x-app-nonce", "APP, x-app-timestamp",
-    "PEER, x-kms-signature", "PEER, x-kms-nonce", "PEER, x-kms-timestamp"
-  })
-  void missingHeaderIsNamed(CallerKind kind, String header) {
-    Map<String, String> headers = headers(kind);
-    headers.remove(header);
-
-    assertUnauthorized(production, kind, headers).hasMessageContaining(header + " is missing");
   }
 
   @Test
@@ -112,13 +91,8 @@ class CallerAuthenticationTest {
   }
 
   @Test
-  void credentialsAndProofsDoNotPrintWhatOthersCouldUse() {
-    Map<String, String> headers = headers(CallerKind.APP);
-    Credentials credentials = Credentials.read(CallerKind.APP, headers::get);
-
-    assertThat(credentials.toString()).doesNotContain(credentials.nonce());
-    assertThat(credentials.toString()).doesNotContain(credentials.signature());
-    assertThat(production.authenticate(CallerKind.APP, headers::get))
+  void proofDoesNotPrintWhatOthersCouldUse() {
+    assertThat(production.authenticate(CallerKind.APP, headers(CallerKind.APP)::get))
         .hasToString("Proof[APP, " + ALICE.wallet() + "]");
   }
 

@@ -4,9 +4,10 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.KmsException;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,15 +35,16 @@ class CredentialsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"x-app-signature", "x-app-nonce", "x-app-timestamp"})
-  void missingOrEmptyHeaderIsNamed(String missing) {
-    Map<String, String> headers =
-        new HashMap<>(Map.of("x-app-signature", "s", "x-app-nonce", "n", "x-app-timestamp", "t"));
-    headers.put(missing, "");
-    assertRefused(headers, missing);
+  @CsvSource({"APP, x-app-", "PEER, x-kms-"})
+  void missingOrEmptyHeaderIsNamed(CallerKind kind, String prefix) {
+    for (String missing : List.of(prefix + "signature", prefix + "nonce", prefix + "timestamp")) {
+      for (String nothing : new String[] {"", null}) {
+        UnaryOperator<String> headers = name -> name.equals(missing) ? nothing : "there";
 
-    headers.remove(missing);
-    assertRefused(headers, missing);
+        assertRefusedAs(KmsException.Kind.UNAUTHORIZED, () -> Credentials.read(kind, headers))
+            .hasMessage("the header " + missing + " is missing: sign a nonce of GET /nonce");
+      }
+    }
   }
 
   @Test
@@ -51,11 +53,5 @@ class CredentialsTest {
         .hasToString("Credentials[signature, nonce, timestamp, wallet]");
     assertThat(new Credentials("sss", "nnn", "ttt", Optional.empty()))
         .hasToString("Credentials[signature, nonce, timestamp]");
-  }
-
-  private static void assertRefused(Map<String, String> headers, String named) {
-    assertRefusedAs(
-            KmsException.Kind.UNAUTHORIZED, () -> Credentials.read(CallerKind.APP, headers::get))
-        .hasMessage("the header " + named + " is missing: sign a nonce of GET /nonce");
   }
 }

@@ -23,7 +23,7 @@ class NoncePoolTest {
   private static final Duration VALID = Duration.ofSeconds(120);
 
   private final ManualTicker ticker = new ManualTicker();
-  private final NoncePool<String> pool = new NoncePool<>(10, 10, VALID, ticker);
+  private NoncePool<String> pool = new NoncePool<>(10, 10, VALID, ticker);
   private long issued;
 
   @Test
@@ -107,17 +107,11 @@ class NoncePoolTest {
 
   @Test
   void ownerHasNoMoreThanItsShare() {
-    NoncePool<String> shared = new NoncePool<>(10, 2, VALID, ticker);
-    Nonce first = new Nonce(1, 1);
-    Nonce second = new Nonce(1, 2);
-    Nonce third = new Nonce(1, 3);
-    shared.add(first, "owner");
-    shared.add(second, "owner");
-    shared.add(third, "owner");
+    pool = new NoncePool<>(10, 2, VALID, ticker);
 
-    assertThat(shared.take(first, owner -> true)).isFalse();
-    assertThat(shared.take(second, owner -> true)).isTrue();
-    assertThat(shared.take(third, owner -> true)).isTrue();
+    List<Nonce> nonces = List.of(add("owner"), add("owner"), add("owner"));
+
+    assertThat(nonces).map(this::take).containsExactly(false, true, true);
   }
 
   @Test
@@ -134,15 +128,12 @@ class NoncePoolTest {
 
   @Test
   void expiredNoncesDoNotCountForTheirOwner() {
-    NoncePool<String> shared = new NoncePool<>(10, 2, VALID, ticker);
-    shared.add(new Nonce(1, 1), "owner");
-    shared.add(new Nonce(1, 2), "owner");
+    pool = new NoncePool<>(10, 2, VALID, ticker);
+    add("owner");
+    add("owner");
     ticker.advance(VALID.plusNanos(1));
-    shared.add(new Nonce(1, 3), "owner");
-    shared.add(new Nonce(1, 4), "owner");
 
-    assertThat(shared.take(new Nonce(1, 3), owner -> true)).isTrue();
-    assertThat(shared.take(new Nonce(1, 4), owner -> true)).isTrue();
+    assertThat(List.of(add("owner"), add("owner"))).allMatch(this::take);
   }
 
   @Property(tries = 500)

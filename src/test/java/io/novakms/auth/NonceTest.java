@@ -42,6 +42,8 @@ class NonceTest {
         "AAECAwQFBgcICQoLDA0ODxAR",
         "000102030405060708090a0b0c0d0eff",
         "AAECAwQFBgcICQoLDA0=",
+        "AA==",
+        "x",
         "========================",
         "AAECAwQFBgcICQoLDA0\u00d6/w=="
       })

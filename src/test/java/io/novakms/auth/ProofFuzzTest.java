@@ -4,30 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
-import io.novakms.testing.ManualTime;
-import java.net.InetAddress;
-import java.security.SecureRandom;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
 /** Any headers as a proof: refused as unauthorized, and nothing else comes of them. */
 class ProofFuzzTest {
   private static final Wallet NODE = Wallet.parse("0x" + "11".repeat(20));
-  private static final Duration VALID = Duration.ofSeconds(120);
 
-  private final ManualTime time = new ManualTime();
-  private final NonceStore nonces = new NonceStore(100, VALID, time, new SecureRandom());
-  private final CallerAuthentication callers =
-      new CallerAuthentication(
-          new ProofOfPossession(
-              () -> NODE, new Eip191(CryptoProviders.available()), nonces, time, VALID),
-          false);
+  private final TestNode node = new TestNode(NODE, Instant.ofEpochSecond(1_767_225_600));
+  private final CallerAuthentication callers = new CallerAuthentication(node.proofs, false);
 
   @FuzzTest
   void provesNothing(FuzzedDataProvider data) {
@@ -39,16 +28,11 @@ class ProofFuzzTest {
     if (data.consumeBoolean()) {
       headers.put(
           kind.timestampHeader(),
-          data.consumeBoolean()
-              ? Long.toString(time.instant().getEpochSecond())
-              : data.consumeString(30));
+          data.consumeBoolean() ? node.timestamp() : data.consumeString(30));
     }
     if (data.consumeBoolean()) {
       headers.put(
-          kind.nonceHeader(),
-          data.consumeBoolean()
-              ? nonces.issue(new ClientAddress(InetAddress.getLoopbackAddress(), false))
-              : data.consumeString(40));
+          kind.nonceHeader(), data.consumeBoolean() ? node.nonce() : data.consumeString(40));
     }
     boolean isHex = data.consumeBoolean();
     byte[] rest = data.consumeRemainingAsBytes();

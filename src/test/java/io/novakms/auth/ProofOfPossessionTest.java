@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.novakms.auth.UnprovenException.Flaw;
 import io.novakms.crypto.Parallel;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.KmsException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProofOfPossessionTest {
@@ -27,18 +27,6 @@ class ProofOfPossessionTest {
   private static final String NOT_PROVEN = "the signature proves nothing here";
 
   private final TestNode node = new TestNode(TestNode.key(3).wallet(), NOW);
-
-  @ParameterizedTest
-  @EnumSource(CallerKind.class)
-  void callerThatSignedIsProven(CallerKind kind) {
-    Credentials credentials = node.sign(kind, ALICE, node.nonce());
-
-    Proof proof = node.proofs.verify(kind, credentials);
-
-    assertThat(proof.wallet()).isEqualTo(ALICE.wallet());
-    assertThat(proof.kind()).isEqualTo(kind);
-    assertThat(proof.signature()).isEqualTo(credentials.signature());
-  }
 
   @Test
   void walletNeedNotBeSent() {
@@ -210,18 +198,11 @@ class ProofOfPossessionTest {
     assertRefused(node.sign(CallerKind.APP, ALICE, node.nonce(), timestamp));
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "AAECAwQFBgcICQoLDA0=",
-        "AAECAwQFBgcICQoLDA0OD/8=",
-        "AAECAwQFBgcICQoLDA0ODxAR",
-        "AA==",
-        "x",
-        "000102030405060708090a0b0c0d0e0f"
-      })
-  void nonceOfAnotherLengthIsRefused(String nonce) {
-    assertRefused(ofAlice(nonce)).hasMessage("x-app-nonce must be a nonce of GET /nonce as sent");
+  /** {@link NonceTest} has more texts that are no nonce. */
+  @Test
+  void nonceOfAnotherLengthIsRefused() {
+    assertRefused(ofAlice("AAECAwQFBgcICQoLDA0ODxAR"))
+        .hasMessage("x-app-nonce must be a nonce of GET /nonce as sent");
   }
 
   @Test
@@ -260,39 +241,31 @@ class ProofOfPossessionTest {
 
   @Test
   void answersDoNotTellWhetherANonceExists() {
-    Set<String> messages = new HashSet<>();
     Credentials used = ofAlice(node.nonce());
     Proof alice = verify(used);
     String unknown = new TestNode(node.wallet, NOW).nonce();
     String unused = node.nonce();
     String next = node.nonces.issueNext(alice);
 
-    messages.add(refusal(used));
-    messages.add(refusal(node.sign(CallerKind.APP, MALLORY, unknown)));
-    messages.add(refusal(node.sign(CallerKind.APP, MALLORY, next)));
-    messages.add(
-        refusal(withWallet(node.sign(CallerKind.APP, MALLORY, unused), ALICE.wallet().toString())));
+    Stream<Credentials> refused =
+        Stream.of(
+            used,
+            node.sign(CallerKind.APP, MALLORY, unknown),
+            node.sign(CallerKind.APP, MALLORY, next),
+            withWallet(node.sign(CallerKind.APP, MALLORY, unused), ALICE.wallet().toString()));
 
-    assertThat(messages).hasSize(1);
-  }
-
-  private String refusal(Credentials credentials) {
-    try {
-      verify(credentials);
-    } catch (KmsException e) {
-      return e.kind() + " " + e.code() + " " + e.getMessage();
-    }
-    throw new AssertionError("accepted");
+    assertThat(refused.map(this::refusal).map(e -> e.kind() + e.code() + e.getMessage()).distinct())
+        .hasSize(1);
   }
 
   @Test
   void refusalTellsApartForWhatItWas() {
     Credentials good = ofAlice(node.nonce());
 
-    assertThat(flaw(ofAlice("no nonce"))).isEqualTo(UnprovenException.Flaw.MALFORMED);
-    assertThat(flaw(node.sign(CallerKind.APP, ALICE, node.nonce(), "1000000000")))
-        .isEqualTo(UnprovenException.Flaw.WRONG_TIME);
-    assertThat(flaw(withWallet(good, "no wallet"))).isEqualTo(UnprovenException.Flaw.NOT_PROVEN);
+    assertThat(refusal(ofAlice("no nonce")).flaw()).isEqualTo(Flaw.MALFORMED);
+    assertThat(refusal(node.sign(CallerKind.APP, ALICE, node.nonce(), "1000000000")).flaw())
+        .isEqualTo(Flaw.WRONG_TIME);
+    assertThat(refusal(withWallet(good, "no wallet")).flaw()).isEqualTo(Flaw.NOT_PROVEN);
   }
 
   private Credentials ofAlice(String nonce) {
@@ -311,10 +284,8 @@ class ProofOfPossessionTest {
     }
   }
 
-  private UnprovenException.Flaw flaw(Credentials credentials) {
-    UnprovenException refusal =
-        catchThrowableOfType(UnprovenException.class, () -> verify(credentials));
-    return refusal.flaw();
+  private UnprovenException refusal(Credentials credentials) {
+    return catchThrowableOfType(UnprovenException.class, () -> verify(credentials));
   }
 
   private AbstractThrowableAssert<?, ?> assertRefused(Credentials credentials) {

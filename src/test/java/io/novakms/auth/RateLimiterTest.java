@@ -2,7 +2,7 @@ package io.novakms.auth;
 
 import static io.novakms.auth.Clients.client;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.novakms.model.KmsException;
 import io.novakms.testing.ManualTicker;
@@ -56,24 +56,15 @@ class RateLimiterTest {
   }
 
   @Test
-  void refusalIsOfItsKindAndSaysWhenToTryAgain() {
+  void refusalSaysWhenToTryAgainAndThatIsEnough() {
     passed("192.0.2.1", 30);
 
-    assertThatExceptionOfType(RateLimitedException.class)
-        .isThrownBy(() -> limiter.check(client("192.0.2.1")))
-        .satisfies(e -> assertThat(e.kind()).isEqualTo(KmsException.Kind.RATE_LIMITED))
-        .satisfies(
-            e ->
-                assertThat(e.retryAfter()).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3)));
-  }
+    RateLimitedException refusal =
+        catchThrowableOfType(RateLimitedException.class, () -> limiter.check(client("192.0.2.1")));
 
-  @Test
-  void waitingAsLongAsToldIsEnough() {
-    passed("192.0.2.1", 30);
-    assertThatExceptionOfType(RateLimitedException.class)
-        .isThrownBy(() -> limiter.check(client("192.0.2.1")))
-        .satisfies(e -> ticker.advance(e.retryAfter()));
-
+    assertThat(refusal.kind()).isEqualTo(KmsException.Kind.RATE_LIMITED);
+    assertThat(refusal.retryAfter()).isBetween(Duration.ofSeconds(2), Duration.ofSeconds(3));
+    ticker.advance(refusal.retryAfter());
     assertThat(passed("192.0.2.1", 1)).isEqualTo(1);
   }
 

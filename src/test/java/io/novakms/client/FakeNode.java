@@ -39,7 +39,6 @@ final class FakeNode implements AutoCloseable {
 
   volatile InstanceKeys signer = keys;
   volatile boolean signs = true;
-  volatile boolean givesNextNonce = true;
   volatile boolean forgetsNonces;
   volatile boolean sealsErrors = true;
 
@@ -171,9 +170,7 @@ final class FakeNode implements AutoCloseable {
     if (signs) {
       exchange.getResponseHeaders().set("X-KMS-Response-Signature", signer.sign(message));
     }
-    if (givesNextNonce) {
-      exchange.getResponseHeaders().set("X-KMS-Next-Nonce", newNonce());
-    }
+    exchange.getResponseHeaders().set("X-KMS-Next-Nonce", newNonce());
   }
 
   private static void send(HttpExchange exchange, int status, String body) throws IOException {

@@ -88,29 +88,23 @@ class NodeClientTest {
   void unsignedAnswerIsNotBelieved() {
     node.signs = false;
 
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
-  @Test
-  void answerThatAnotherWalletSignedIsNotBelieved() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 404})
+  void answerOrErrorThatAnotherWalletSignedIsNotBelieved(int errorStatus) {
+    node.errorStatus = errorStatus;
     node.signer = TestKeys.random();
 
-    assertNotBelieved(() -> derive("p"));
-  }
-
-  @Test
-  void errorThatAnotherWalletSignedIsNotBelieved() {
-    node.errorStatus = 404;
-    node.signer = TestKeys.random();
-
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
   @Test
   void answerThatAnotherKeySealedIsNotBelieved() {
     node.sealer = TestKeys.random();
 
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
   @ParameterizedTest
@@ -118,7 +112,7 @@ class NodeClientTest {
   void plainAnswerIsNotBelieved(String body) {
     node.rawBody = body;
 
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
   @ParameterizedTest
@@ -126,7 +120,7 @@ class NodeClientTest {
   void answerToAnotherRequestIsNotBelieved(String member) {
     node.boundAs = bound -> bound.put(member, "another");
 
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
   @ParameterizedTest
@@ -135,7 +129,7 @@ class NodeClientTest {
     node.errorStatus = 404;
     node.boundAs = bound -> bound.put(member, "another");
 
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
   @Test
@@ -143,7 +137,7 @@ class NodeClientTest {
     node.errorStatus = 404;
     node.boundAs = bound -> bound.put("status", 507);
 
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
   @ParameterizedTest
@@ -152,7 +146,7 @@ class NodeClientTest {
     node.errorStatus = status;
     node.sealsErrors = false;
 
-    assertNotBelieved(() -> derive("p"));
+    assertNotBelieved();
   }
 
   @ParameterizedTest
@@ -206,8 +200,8 @@ class NodeClientTest {
     return client.call("POST", "/kms/derive", Optional.of(body), PLENTY);
   }
 
-  private static void assertNotBelieved(ThrowingCallable call) {
-    assertThat(refusal(call).code()).isEqualTo(NodeException.NOT_BELIEVED);
+  private void assertNotBelieved() {
+    assertThat(refusal(() -> derive("p")).code()).isEqualTo(NodeException.NOT_BELIEVED);
   }
 
   private static NodeException refusal(ThrowingCallable call) {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.client.NovaKmsException.Unavailable;
+import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
-import io.smallrye.config.common.MapBackedConfigSource;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +54,7 @@ class NovaKmsConfigSourceTest {
   @Test
   void clusterThatIsAwayIsNoMissingValue() {
     node.close();
-    SmallRyeConfig config =
-        new SmallRyeConfigBuilder().withSources(source, of(100, "from a file")).build();
+    SmallRyeConfig config = besideOther(100, "from a file");
 
     assertThatThrownBy(() -> config.getOptionalValue(NAME, String.class))
         .isInstanceOf(Unavailable.class);
@@ -69,8 +68,7 @@ class NovaKmsConfigSourceTest {
   void missingValueLeavesTheOthersTheirSay() {
     node.errorStatus = 404;
     node.errorCode = "not_found";
-    SmallRyeConfig config =
-        new SmallRyeConfigBuilder().withSources(source, of(100, "from a file")).build();
+    SmallRyeConfig config = besideOther(100, "from a file");
 
     assertThat(config.getValue(NAME, String.class)).isEqualTo("from a file");
   }
@@ -78,8 +76,7 @@ class NovaKmsConfigSourceTest {
   @Test
   void environmentVariableStandsAboveIt() {
     value("of the cluster");
-    SmallRyeConfig config =
-        new SmallRyeConfigBuilder().withSources(source, of(300, "of the environment")).build();
+    SmallRyeConfig config = besideOther(300, "of the environment");
 
     assertThat(config.getValue(NAME, String.class)).isEqualTo("of the environment");
   }
@@ -104,9 +101,9 @@ class NovaKmsConfigSourceTest {
             Json.object().put("key", "db.password").put("value", base64).put("updated_at_ms", 5);
   }
 
-  private static ConfigSource of(int ordinal, String value) {
-    return new MapBackedConfigSource("other", Map.of(NAME, value), ordinal) {
-      private static final long serialVersionUID = 1L;
-    };
+  /** The source, and another one of {@code ordinal} that has {@code value}. */
+  private SmallRyeConfig besideOther(int ordinal, String value) {
+    ConfigSource other = new PropertiesConfigSource(Map.of(NAME, value), "other", ordinal);
+    return new SmallRyeConfigBuilder().withSources(source, other).build();
   }
 }

@@ -7,12 +7,16 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CrossChecksTest {
   private static final String SEED = "5e".repeat(32);
+  private static final String TWO = "anna=" + key() + ",ben=" + key();
+  private static final String THRESHOLD = "KMS_CUSTODY_THRESHOLD";
+  private static final String ATTESTATION = "KMS_PEER_ATTESTATION";
 
   @ParameterizedTest
   @CsvSource({
@@ -24,19 +28,14 @@ class CrossChecksTest {
     "NODE_INSTANCE_URL, http://node.example"
   })
   void enclaveRefusesWhatIsMeantForOutside(String setting, String value) {
-    assertOneFault(setting, "in an enclave", setting, value);
+    assertOneFault("in an enclave", setting, value);
     assertThatCode(() -> load("IN_ENCLAVE", "false", setting, value)).doesNotThrowAnyException();
   }
 
   @Test
   void enclaveRefusesASeedThatIsNotAllowed() {
     assertOneFault(
-        "MASTER_SECRET_HEX",
-        "set KMS_ALLOW_SEED to `true`",
-        "MASTER_SECRET_HEX",
-        SEED,
-        "KMS_ALLOW_SEED",
-        "false");
+        "set KMS_ALLOW_SEED to `true`", "MASTER_SECRET_HEX", SEED, "KMS_ALLOW_SEED", "false");
   }
 
   @Test
@@ -64,92 +63,53 @@ class CrossChecksTest {
   void settingThatJustFitsAnotherIsAllowedAndNoneBeyond(
       String setting, String fits, String beyond, String allowed) {
     assertThatCode(() -> load(setting, fits)).doesNotThrowAnyException();
-    assertOneFault(setting, allowed, setting, beyond);
+    assertOneFault(allowed, setting, beyond);
   }
 
   @Test
   void ruleIsSilentWhereOneOfItsSettingsIsFaultyAnyway() {
-    assertOneFault(
-        "KMS_NODE_TICK_SECONDS",
-        "whole seconds",
-        "KMS_NODE_TICK_SECONDS",
-        "x",
-        "KMS_GATE_LEASE_SECONDS",
-        "2");
+    assertOneFault("whole seconds", "KMS_NODE_TICK_SECONDS", "x", "KMS_GATE_LEASE_SECONDS", "2");
   }
 
   @Test
   void custodiansNeedAThresholdThatTheyReach() {
-    String two = "anna=" + key() + ",ben=" + key();
-
-    assertOneFault("KMS_CUSTODY_THRESHOLD", "from 2 to the number", "KMS_CUSTODIANS", two);
+    // An empty variable counts as unset.
+    assertOneFault("from 2 to the number", THRESHOLD, "", "KMS_CUSTODIANS", TWO);
     assertOneFault(
-        "KMS_CUSTODY_THRESHOLD",
-        "at most the number of KMS_CUSTODIANS, 2 now",
-        "KMS_CUSTODIANS",
-        two,
-        "KMS_CUSTODY_THRESHOLD",
-        "3");
-    assertOneFault(
-        "KMS_CUSTODY_THRESHOLD", "nothing without KMS_CUSTODIANS", "KMS_CUSTODY_THRESHOLD", "2");
-    assertThat(load("KMS_CUSTODIANS", two, "KMS_CUSTODY_THRESHOLD", "2").secret().custody().isOn())
-        .isTrue();
+        "at most the number of KMS_CUSTODIANS, 2 now", THRESHOLD, "3", "KMS_CUSTODIANS", TWO);
+    assertOneFault("nothing without KMS_CUSTODIANS", THRESHOLD, "2");
+    assertThat(load("KMS_CUSTODIANS", TWO, THRESHOLD, "2").secret().custody().isOn()).isTrue();
     assertThat(load().secret().custody()).isEqualTo(KmsConfig.Custody.NONE);
   }
 
   @Test
   void nodeThatCouldNeverBeReplacedDoesNotDemandAnAttestation() {
-    String two = "anna=" + key() + ",ben=" + key();
     String signer = "a1".repeat(48);
+    KmsConfig signed = load(ATTESTATION, "require", "KMS_PEER_SIGNER", signer);
+    KmsConfig inCustody = load(ATTESTATION, "require", "KMS_CUSTODIANS", TWO, THRESHOLD, "2");
 
+    assertOneFault("without KMS_PEER_SIGNER or KMS_CUSTODIANS", ATTESTATION, "require");
     assertOneFault(
-        "KMS_PEER_ATTESTATION",
-        "without KMS_PEER_SIGNER or KMS_CUSTODIANS",
-        "KMS_PEER_ATTESTATION",
-        "require");
-    assertOneFault(
-        "KMS_PEER_ATTESTATION",
         "outside an enclave",
+        ATTESTATION,
+        "require",
         "IN_ENCLAVE",
         "false",
-        "KMS_PEER_ATTESTATION",
-        "require",
         "KMS_PEER_SIGNER",
         signer);
-    assertThat(
-            load("KMS_PEER_ATTESTATION", "require", "KMS_PEER_SIGNER", signer)
-                .secret()
-                .attestation()
-                .required())
-        .isTrue();
-    assertThat(
-            load(
-                    "KMS_PEER_ATTESTATION",
-                    "require",
-                    "KMS_CUSTODIANS",
-                    two,
-                    "KMS_CUSTODY_THRESHOLD",
-                    "2")
-                .secret()
-                .attestation()
-                .required())
-        .isTrue();
+    assertThat(signed.secret().attestation().required()).isTrue();
+    assertThat(inCustody.secret().attestation().required()).isTrue();
   }
 
   private static String key() {
     return new P384(CryptoProviders.available()).generate().publicKey().hex();
   }
 
-  private static void assertOneFault(String setting, String allowed, String... settings) {
-    assertRefused(settings)
-        .satisfies(
-            e ->
-                assertThat(e.faults())
-                    .singleElement()
-                    .satisfies(
-                        fault -> {
-                          assertThat(fault.setting()).isEqualTo(setting);
-                          assertThat(fault.allowed()).contains(allowed);
-                        }));
+  /** That the first of {@code settings} is the only fault, and that {@code allowed} is said. */
+  private static void assertOneFault(String allowed, String... settings) {
+    List<ConfigError> faults = assertRefused(settings).actual().faults();
+
+    assertThat(faults).map(ConfigError::setting).containsExactly(settings[0]);
+    assertThat(faults.get(0).allowed()).contains(allowed);
   }
 }

@@ -57,11 +57,11 @@ class EgressTest {
       assertRefused(name, text)
           .withMessageContaining("- " + name + " is '(hidden)': it")
           .withMessageContaining("; allowed: `http://host:port`")
-          .satisfies(e -> assertThat(e).hasMessageNotContaining("hunter2"));
+          .withMessageNotContaining("hunter2");
       assertThatExceptionOfType(ConfigException.class)
           .isThrownBy(() -> Egress.ofProgram(Map.of(name, text)))
-          .satisfies(e -> assertThat(e).hasMessageContaining(name))
-          .satisfies(e -> assertThat(e).hasMessageNotContaining("hunter2"));
+          .withMessageContaining(name)
+          .withMessageNotContaining("hunter2");
     }
   }
 

@@ -1,6 +1,6 @@
 package io.novakms.config;
 
-import static io.novakms.config.TestConfigs.assertRefused;
+import static io.novakms.config.TestConfigs.assertFault;
 import static io.novakms.config.TestConfigs.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -107,10 +107,5 @@ class ImageMeasurementsTest {
 
   private static String signer(String text) {
     return load("KMS_PEER_SIGNER", text).secret().attestation().signer().orElseThrow().hex();
-  }
-
-  private static void assertFault(String setting, String value, String mistake) {
-    assertRefused(setting, value)
-        .satisfies(e -> assertThat(e.getMessage()).contains(setting, mistake));
   }
 }

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KmsConfigLoaderTest {
   private static final Pcr SIGNER = new Pcr("b0".repeat(48));
@@ -294,11 +295,12 @@ class KmsConfigLoaderTest {
     assertThat(config.secret().seed()).isEmpty();
   }
 
-  @Test
-  void bothNamesMaySayTheSame() {
-    KmsConfig config = load("SYNC_INTERVAL_SECONDS", "33", "DATA_SYNC_INTERVAL_SECONDS", "33");
+  @ParameterizedTest
+  @ValueSource(strings = {"120", "2m"})
+  void bothNamesMaySayTheSameInOneFormOrInTwo(String second) {
+    KmsConfig config = load("SYNC_INTERVAL_SECONDS", "120", "DATA_SYNC_INTERVAL_SECONDS", second);
 
-    assertThat(config.sync().interval()).hasSeconds(33);
+    assertThat(config.sync().interval()).hasMinutes(2);
   }
 
   @Test
@@ -335,10 +337,7 @@ class KmsConfigLoaderTest {
             "SYNC_BATCH_SIZE=500 (default)",
             "SYNC_INTERVAL_SECONDS=60 (default)");
     assertThat(loaded.effective() + loaded.config().toString())
-        .doesNotContain(SEED)
-        .doesNotContain(KEY)
-        .doesNotContain("hunter2")
-        .doesNotContain("apikey");
+        .doesNotContain(SEED, KEY, "hunter2", "apikey");
   }
 
   @Test
@@ -383,12 +382,6 @@ class KmsConfigLoaderTest {
   void missingSettingsAreAllNamed() {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> KmsConfigLoader.load(of(Map.of())))
-        .satisfies(
-            e ->
-                assertThat(e.faults())
-                    .extracting(ConfigError::setting)
-                    .containsExactly(
-                        "NOVA_APP_REGISTRY_ADDRESS", "KMS_REGISTRY_ADDRESS", "KMS_APP_ID"))
         .withMessage(
             """
             the configuration has 3 faults:
@@ -400,23 +393,22 @@ class KmsConfigLoaderTest {
 
   @Test
   void everyFaultIsReportedAtOnce() {
-    assertRefused(
+    List<String> faulty =
+        faultySettings(
             "KMS_APP_ID", "0",
             "MAX_NONCES", "many",
             "MASTER_SECRET_HEX", "c0ffee",
             "KMS_GATE_LEASE_SECONDS", "20",
             "NODE_URL", "http://a:1",
-            "HELIOS_RPC_URL", "http://b:1")
-        .satisfies(
-            e ->
-                assertThat(e.faults())
-                    .extracting(ConfigError::setting)
-                    .containsExactly(
-                        "NODE_URL and HELIOS_RPC_URL",
-                        "KMS_APP_ID",
-                        "MASTER_SECRET_HEX",
-                        "MAX_NONCES",
-                        "KMS_GATE_LEASE_SECONDS"));
+            "HELIOS_RPC_URL", "http://b:1");
+
+    assertThat(faulty)
+        .containsExactly(
+            "NODE_URL and HELIOS_RPC_URL",
+            "KMS_APP_ID",
+            "MASTER_SECRET_HEX",
+            "MAX_NONCES",
+            "KMS_GATE_LEASE_SECONDS");
   }
 
   @Test
@@ -445,10 +437,7 @@ class KmsConfigLoaderTest {
             "MASTER_SECRET_HEX is '(hidden)': it has 9 digits, not 64; allowed: 32 bytes as 64 hex")
         .withMessageContaining("NODE_PRIVATE_KEY is '(hidden)'")
         .withMessageContaining("NODE_URL is '(hidden)'")
-        .satisfies(
-            e ->
-                assertThat(e.getMessage())
-                    .doesNotContain("topsecret", "alsosecret", "password", "apikey"));
+        .withMessageNotContainingAny("topsecret", "alsosecret", "password", "apikey");
   }
 
   @Test
@@ -460,16 +449,8 @@ class KmsConfigLoaderTest {
 
   @Test
   void referenceToAMissingPropertyIsAFaultAndNotACrash() {
-    assertRefused("KMS_APP_ID", "${no.such.property}", "MAX_NONCES", "x")
-        .satisfies(
-            e ->
-                assertThat(e.faults())
-                    .extracting(ConfigError::setting)
-                    .containsExactly("KMS_APP_ID", "MAX_NONCES"));
-  }
-
-  private static long tickSeconds(Config config) {
-    return KmsConfigLoader.load(config).config().tick().interval().toSeconds();
+    assertThat(faultySettings("KMS_APP_ID", "${no.such.property}", "MAX_NONCES", "x"))
+        .containsExactly("KMS_APP_ID", "MAX_NONCES");
   }
 
   @Test
@@ -483,5 +464,13 @@ class KmsConfigLoaderTest {
     assertThat(loaded.effective())
         .contains("NODE_URL=https://a.example/(hidden),http://b.example:1/(hidden)");
     assertThat(loaded.config().toString()).doesNotContain("k1").doesNotContain("key=2");
+  }
+
+  private static long tickSeconds(Config config) {
+    return KmsConfigLoader.load(config).config().tick().interval().toSeconds();
+  }
+
+  private static List<String> faultySettings(String... settings) {
+    return assertRefused(settings).actual().faults().stream().map(ConfigError::setting).toList();
   }
 }

@@ -39,7 +39,7 @@ class SettingBoundsTest {
         "99999999999999999999"
       })
   void numberIsDigitsWithinItsBounds(String value) {
-    assertFault("KMS_NODE_TICK_SECONDS", value);
+    assertOneFault("KMS_NODE_TICK_SECONDS", value);
   }
 
   @ParameterizedTest
@@ -77,8 +77,8 @@ class SettingBoundsTest {
     "KMS_REQUEST_MEMORY_BYTES, 0, 1099511627777"
   })
   void numberBeyondItsBoundsIsRefused(String setting, String below, String above) {
-    assertFault(setting, below);
-    assertFault(setting, above);
+    assertOneFault(setting, below);
+    assertOneFault(setting, above);
   }
 
   @Test
@@ -136,7 +136,7 @@ class SettingBoundsTest {
     "KMS_PEER_CA_FILE, /no/such/file.pem"
   })
   void valueOfAnotherKindIsRefused(String setting, String value) {
-    assertFault(setting, value);
+    assertOneFault(setting, value);
   }
 
   @ParameterizedTest
@@ -209,16 +209,14 @@ class SettingBoundsTest {
             "anna=" + one + ",ben=" + other.substring(2),
             "anna=" + one + ",ben=" + other.replaceFirst("..$", other.endsWith("00") ? "01" : "00"),
             many)) {
-      assertFault("KMS_CUSTODIANS", bad);
+      assertOneFault("KMS_CUSTODIANS", bad);
     }
     for (String bad : List.of("1", "0", "-2", "65", "two")) {
-      assertFault("KMS_CUSTODY_THRESHOLD", bad);
+      assertOneFault("KMS_CUSTODY_THRESHOLD", bad);
     }
   }
 
-  private static void assertFault(String setting, String value) {
-    assertRefused(setting, value)
-        .withMessageContaining("- " + setting + " is '")
-        .withMessageContaining("the configuration has one fault");
+  private static void assertOneFault(String setting, String value) {
+    TestConfigs.assertFault(setting, value, "the configuration has one fault");
   }
 }

@@ -2,13 +2,11 @@ package io.novakms.config;
 
 import io.novakms.config.DefaultValue.Required;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** What operators rely on when they set a node up. */
 public final class SettingsSurface {
-  private static final Map<String, String> OUTSIDE = Map.of("IN_ENCLAVE", "false");
 
   private static final String DEFAULT = " (default)";
   private static final Set<String> OF_THE_HEAP =
@@ -20,8 +18,8 @@ public final class SettingsSurface {
   public static Stream<String> lines() {
     return Stream.of(
             Settings.ALL.stream().flatMap(SettingsSurface::ofSetting),
-            defaults("in an enclave", Map.of()),
-            defaults("outside an enclave", OUTSIDE))
+            defaults("in an enclave"),
+            defaults("outside an enclave", "IN_ENCLAVE", "false"))
         .flatMap(lines -> lines);
   }
 
@@ -51,12 +49,8 @@ public final class SettingsSurface {
   }
 
   /** As a start logs them; what follows from the size of the heap is another on each machine. */
-  private static Stream<String> defaults(String where, Map<String, String> others) {
-    String[] settings =
-        others.entrySet().stream()
-            .flatMap(entry -> Stream.of(entry.getKey(), entry.getValue()))
-            .toArray(String[]::new);
-    return KmsConfigLoader.load(TestConfigs.of(TestConfigs.with(settings))).effective().stream()
+  private static Stream<String> defaults(String where, String... settings) {
+    return TestConfigs.loaded(settings).effective().stream()
         .filter(line -> line.endsWith(DEFAULT))
         .map(line -> line.replace(DEFAULT, "").split("=", 2))
         .filter(line -> !OF_THE_HEAP.contains(line[0]))

@@ -63,7 +63,14 @@ final class TestConfigs {
     return loaded(more).config();
   }
 
-  /** As above, with what a start logs. */
+  /** As above, outside an enclave. */
+  static KmsConfig loadOutside(String... more) {
+    Map<String, String> settings = with(more);
+    settings.put("IN_ENCLAVE", "false");
+    return KmsConfigLoader.load(of(settings)).config();
+  }
+
+  /** As {@link #load}, with what a start logs. */
   static LoadedConfig loaded(String... more) {
     return KmsConfigLoader.load(of(with(more)));
   }
@@ -76,6 +83,13 @@ final class TestConfigs {
   /** Checks that the loader refuses what is required and {@code more}. */
   static ThrowableAssertAlternative<ConfigException> assertRefused(String... more) {
     return assertThatExceptionOfType(ConfigException.class).isThrownBy(() -> load(more));
+  }
+
+  /** Checks that the loader refuses {@code value} by its setting's name, and says {@code words}. */
+  static void assertFault(String setting, String value, String words) {
+    assertRefused(setting, value)
+        .withMessageContaining("- " + setting + " is '")
+        .withMessageContaining(words);
   }
 
   private static SmallRyeConfigBuilder builder(Map<String, String> settings) {

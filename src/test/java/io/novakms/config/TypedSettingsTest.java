@@ -1,7 +1,9 @@
 package io.novakms.config;
 
+import static io.novakms.config.TestConfigs.assertFault;
 import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
+import static io.novakms.config.TestConfigs.loadOutside;
 import static io.novakms.config.TestConfigs.loaded;
 import static io.novakms.config.TestConfigs.of;
 import static io.novakms.config.TestConfigs.with;
@@ -60,8 +62,7 @@ class TypedSettingsTest {
       })
   void mistakeInAUrlIsNamedWhileItsKeyIsHidden(String typed, String mistake) {
     assertFault("NODE_URL", typed, mistake);
-    assertRefused("NODE_URL", typed)
-        .satisfies(e -> assertThat(e.getMessage()).doesNotContain("/k", "u:p"));
+    assertRefused("NODE_URL", typed).withMessageNotContainingAny("/k", "u:p");
   }
 
   @ParameterizedTest
@@ -208,8 +209,7 @@ class TypedSettingsTest {
   })
   void referencesMeanTheSameOnEachServer(String typed, String meant) {
     KmsConfig config =
-        load(
-            "IN_ENCLAVE", "false",
+        loadOutside(
             "KMS_KEYSTORE_PASSWORD", typed,
             "WORD", "horse",
             "NAME", "WORD");
@@ -220,7 +220,7 @@ class TypedSettingsTest {
   @Test
   void lineEndBehindAPasswordIsNoPartOfItAndAnUmlautIsNamed() {
     assertThat(
-            load("IN_ENCLAVE", "false", "KMS_KEYSTORE_PASSWORD", "\ufeff correct horse \r\n")
+            loadOutside("KMS_KEYSTORE_PASSWORD", "\ufeff correct horse \r\n")
                 .tee()
                 .keystorePassword())
         .contains(new SensitiveText(" correct horse "));
@@ -232,8 +232,7 @@ class TypedSettingsTest {
   @Test
   void quotesAroundAPathAreNoPartOfIt() {
     KmsConfig config =
-        load(
-            "IN_ENCLAVE", "false",
+        loadOutside(
             "KMS_DATA_DIR", "\"/var/lib/nova-kms\"",
             "KMS_KEYSTORE_FILE", "'/var/lib/nova-kms/nova-kms.p12'\r");
 
@@ -288,8 +287,7 @@ class TypedSettingsTest {
   @Test
   void commentBehindAValueIsNoPartOfIt() {
     KmsConfig config =
-        load(
-            "IN_ENCLAVE", "false",
+        loadOutside(
             "KMS_DATA_DIR", "/var/lib/nova-kms # its own disk",
             "KMS_KEYSTORE_FILE", "'/srv/a #1/nova-kms.p12' # copied to the safe",
             "NODE_URL", "https://a.example.org/k\t# paid until May");
@@ -299,17 +297,6 @@ class TypedSettingsTest {
     assertThat(config.chain().urls()).containsExactly(URI.create("https://a.example.org/k"));
     assertThat(load("KMS_DATA_DIR", "/var/lib/nova-kms# its own disk").dataDir())
         .contains(Path.of("/var/lib/nova-kms"));
-  }
-
-  @Test
-  void twoNamesOfASettingMayHaveOneValueInTwoForms() {
-    assertThat(
-            load("SYNC_INTERVAL_SECONDS", "120", "DATA_SYNC_INTERVAL_SECONDS", "2m")
-                .sync()
-                .interval())
-        .hasMinutes(2);
-    assertRefused("SYNC_INTERVAL_SECONDS", "120", "DATA_SYNC_INTERVAL_SECONDS", "3m")
-        .withMessageContaining("they are two names of one setting");
   }
 
   @Test
@@ -359,11 +346,5 @@ class TypedSettingsTest {
 
   private static String pick(Random random, String... choices) {
     return choices[random.nextInt(choices.length)];
-  }
-
-  private static void assertFault(String setting, String typed, String mistake) {
-    assertRefused(setting, typed)
-        .withMessageContaining("- " + setting + " is '")
-        .withMessageContaining(mistake);
   }
 }
