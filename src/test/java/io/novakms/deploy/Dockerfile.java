@@ -1,7 +1,5 @@
 package io.novakms.deploy;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -21,14 +19,13 @@ record Dockerfile(JsonNode parsed) {
    * @param name of the file below {@code server-config}
    */
   static Dockerfile read(String name) throws IOException, InterruptedException {
-    Tool.Outcome outcome =
-        Tool.run(
+    String printed =
+        Tool.output(
             "node",
             "src/test/node/dockerfile.mjs",
             System.getProperty("kms.npm", "target/npm"),
             ServerConfig.ROOT.resolve(name).toString());
-    assertThat(outcome.status()).as(outcome.printed()).isZero();
-    return new Dockerfile(new ObjectMapper().readTree(outcome.printed()));
+    return new Dockerfile(new ObjectMapper().readTree(printed));
   }
 
   /** What the linter has against it. */

@@ -2,6 +2,7 @@ package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.crypto.Sha256;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The Dockerfile of each server, as a parser reads it. */
 class DockerfilesTest {
-  private static final Pattern OWN_FILE = Pattern.compile("/opt/nova-kms/(server-config/[^\", ]+)");
   private static final Map<String, Dockerfile> PARSED = new HashMap<>();
 
   /** Once, since the parser is a process. */
@@ -84,10 +84,8 @@ class DockerfilesTest {
         .filteredOn(source -> source.startsWith("server-config/"))
         .isNotEmpty()
         .allSatisfy(source -> assertThat(Path.of(source)).exists());
-    Matcher named = OWN_FILE.matcher(String.join(" ", file.all("ENTRYPOINT")));
-    while (named.find()) {
-      assertThat(Path.of(named.group(1))).exists();
-    }
+    assertThat(ServerConfig.namedIn(String.join(" ", file.all("ENTRYPOINT"))))
+        .allMatch(Files::exists);
   }
 
   @ParameterizedTest
@@ -151,11 +149,8 @@ class DockerfilesTest {
   @Test
   void checksumOfPayaraMicroIsThatOfTheBuild() throws Exception {
     byte[] jar = Files.readAllBytes(Path.of("target", "server", "payara-micro.jar"));
-    String sha256 =
-        java.util.HexFormat.of()
-            .formatHex(java.security.MessageDigest.getInstance("SHA-256").digest(jar));
 
     assertThat(ServerConfig.read("docker/Dockerfile.payara-micro").lines())
-        .contains("ARG PAYARA_MICRO_SHA256=" + sha256);
+        .contains("ARG PAYARA_MICRO_SHA256=" + Sha256.hexOf(jar));
   }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.Test;
 /** The image and the manifest of an enclave: that they agree with each other and with the node. */
 class EnclaveFilesTest {
   private static final Pattern VARIABLE = Pattern.compile("([A-Z_]+)=(\\S*)");
-  private static final Pattern OWN_FILE = Pattern.compile("/opt/nova-kms/(server-config/[^\"]+)");
 
   /** What {@code capsule-cli} knows of a manifest; it refuses one that has anything else. */
   private static final Set<String> FIELDS =
@@ -103,13 +103,9 @@ class EnclaveFilesTest {
     Dockerfile file = file();
 
     assertThat(file.reported()).isEmpty();
-    assertThat(String.join(" ", file.all("ENTRYPOINT"))).containsPattern(OWN_FILE);
-    assertThat(
-            OWN_FILE
-                .matcher(String.join(" ", file.all("ENTRYPOINT")))
-                .results()
-                .map(one -> one.group(1)))
-        .allSatisfy(name -> assertThat(Path.of(name)).isExecutable());
+    assertThat(ServerConfig.namedIn(String.join(" ", file.all("ENTRYPOINT"))))
+        .isNotEmpty()
+        .allMatch(Files::isExecutable);
     assertThat(ServerConfig.read("enclave/Dockerfile.dockerignore").lines())
         .filteredOn(line -> line.startsWith("!"))
         .allSatisfy(line -> assertThat(Path.of(line.substring(1))).exists());
@@ -200,12 +196,9 @@ class EnclaveFilesTest {
     } else if (node.isArray()) {
       node.forEach(entry -> collect(path, entry, all));
     } else {
-      node.properties()
-          .forEach(
-              field -> {
-                String name = path.isEmpty() ? field.getKey() : path + "." + field.getKey();
-                collect(name, field.getValue(), all);
-              });
+      for (Map.Entry<String, JsonNode> field : node.properties()) {
+        collect((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue(), all);
+      }
     }
   }
 }

@@ -67,10 +67,8 @@ class EnclaveInputsTest {
   }
 
   private List<String> inputs() throws IOException, InterruptedException {
-    Tool.Outcome outcome =
-        Tool.run("sh", ServerConfig.ROOT.resolve("enclave/inputs.sh").toString(), image.toString());
-    assertThat(outcome.status()).as(outcome.printed()).isZero();
-    return outcome.printed().lines().toList();
+    String script = ServerConfig.ROOT.resolve("enclave/inputs.sh").toString();
+    return Tool.output("sh", script, image.toString()).lines().toList();
   }
 
   private void write(String name, String text) throws IOException {

@@ -23,19 +23,19 @@ class EnclaveStartTest {
 
   @BeforeEach
   void installJava() throws IOException {
-    install(
-        "jdk/bin/java",
+    Tool.install(
+        directory.resolve("jdk/bin/java"),
         """
         case "$*" in *-version*) exit ;; esac
         printf '%s\\n' "$@" "HTTP_PORT=$HTTP_PORT"
         """);
-    install("bin/uname", "echo '(none)'");
+    Tool.install(directory.resolve("bin/uname"), "echo '(none)'");
+    // The host has no address, unless a test gives it one.
+    Tool.install(directory.resolve("bin/getent"), "exit 2");
   }
 
   @Test
   void hostWithoutAnAddressGetsOneInAFileOfJavas() throws Exception {
-    install("bin/getent", "exit 2");
-
     Path hosts = directory.toRealPath().resolve("hosts");
     assertThat(started(Map.of())).contains("-Djdk.net.hosts.file=" + hosts);
     assertThat(Files.readAllLines(hosts)).contains("127.0.0.1 (none)").hasSizeGreaterThan(1);
@@ -43,15 +43,13 @@ class EnclaveStartTest {
 
   @Test
   void hostWithAnAddressGoesOnLookingUpNames() throws Exception {
-    install("bin/getent", "echo 10.0.0.1 node");
+    Tool.install(directory.resolve("bin/getent"), "echo 10.0.0.1 node");
 
     assertThat(started(Map.of())).noneMatch(argument -> argument.contains("hosts"));
   }
 
   @Test
   void nativeLibrariesAreLoadedFromTheWorkingDirectory() throws Exception {
-    install("bin/getent", "exit 2");
-
     Path place = directory.toRealPath().resolve("tmp");
     assertThat(started(Map.of())).contains("-Djava.io.tmpdir=" + place);
     assertThat(place).isDirectory();
@@ -59,8 +57,6 @@ class EnclaveStartTest {
 
   @Test
   void environmentSaysPortAndHeap() throws Exception {
-    install("bin/getent", "exit 2");
-
     assertThat(started(Map.of())).contains("HTTP_PORT=8000", "-Xmx1g", "-Dkms.https.port=0");
     assertThat(started(Map.of("HTTP_PORT", "8100", "JAVA_MAX_HEAP", "2g")))
         .contains("HTTP_PORT=8100", "-Xmx2g");
@@ -68,19 +64,10 @@ class EnclaveStartTest {
 
   @Test
   void quickStartLeavesOutTheOptimizingCompiler() throws Exception {
-    install("bin/getent", "exit 2");
-
     assertThat(started(Map.of())).noneMatch(argument -> argument.contains("Tiered"));
     assertThat(started(Map.of("JAVA_QUICK_START", " True\r"))).contains("-XX:TieredStopAtLevel=1");
     assertThat(ended(1, Map.of("JAVA_QUICK_START", "fast")))
         .containsExactly("start.sh: JAVA_QUICK_START is true or false, and not 'fast'");
-  }
-
-  private void install(String name, String body) throws IOException {
-    Path program = directory.resolve(name);
-    Files.createDirectories(program.getParent());
-    Files.writeString(program, "#!/bin/sh\n" + body);
-    assertThat(program.toFile().setExecutable(true)).isTrue();
   }
 
   private List<String> started(Map<String, String> environment)
@@ -94,9 +81,8 @@ class EnclaveStartTest {
     builder.environment().put("JAVA_HOME", directory.resolve("jdk").toString());
     builder.environment().merge("PATH", "", (path, none) -> directory.resolve("bin") + ":" + path);
     builder.environment().putAll(environment);
-    Process process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
-    String printed = new String(process.getInputStream().readAllBytes());
-    assertThat(process.waitFor()).as(printed).isEqualTo(status);
-    return printed.lines().toList();
+    Tool.Outcome outcome = Tool.run(builder.directory(directory.toFile()));
+    assertThat(outcome.status()).as(outcome.printed()).isEqualTo(status);
+    return outcome.printed().lines().toList();
   }
 }

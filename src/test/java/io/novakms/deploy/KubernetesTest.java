@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,17 +103,11 @@ class KubernetesTest {
             .toList();
 
     assertThat(own).hasSize(replicas);
-    assertThat(own)
-        .allSatisfy(
-            service -> {
-              assertThat(
-                      service
-                          .at("/spec/selector")
-                          .path("statefulset.kubernetes.io/pod-name")
-                          .asText())
-                  .isEqualTo(service.at("/metadata/name").asText());
-              assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
-            });
+    for (JsonNode service : own) {
+      JsonNode pod = service.at("/spec/selector").path("statefulset.kubernetes.io/pod-name");
+      assertThat(pod.asText()).isEqualTo(service.at("/metadata/name").asText());
+      assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
+    }
   }
 
   @Test
@@ -192,8 +185,8 @@ class KubernetesTest {
   }
 
   private static List<String> ports(JsonNode node) {
-    return Stream.of(node.get("ports"))
-        .flatMap(list -> java.util.stream.StreamSupport.stream(list.spliterator(), false))
+    return node.get("ports")
+        .valueStream()
         .map(port -> port.get("name").asText() + " " + port.get("containerPort").asInt())
         .toList();
   }

@@ -2,23 +2,21 @@ package io.novakms.deploy;
 
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.config.Pem;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -150,22 +148,13 @@ final class Nginx implements AutoCloseable {
     Path store = directory.resolve("front.p12");
     authority.issue(store);
     char[] password = CertificateAuthority.PASSWORD.toCharArray();
-    KeyStore keys = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(store)) {
-      keys.load(in, password);
-    }
+    KeyStore keys = KeyStore.getInstance(store.toFile(), password);
     String alias = CertificateAuthority.ALIAS;
     Files.writeString(
         directory.resolve("front.pem"),
-        pem("CERTIFICATE", keys.getCertificate(alias).getEncoded()));
+        new Pem("CERTIFICATE", keys.getCertificate(alias).getEncoded()).text());
     Files.writeString(
         directory.resolve("front.key"),
-        pem("PRIVATE KEY", keys.getKey(alias, password).getEncoded()));
-  }
-
-  private static String pem(String what, byte[] der) {
-    String base64 =
-        Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);
-    return "-----BEGIN " + what + "-----\n" + base64 + "\n-----END " + what + "-----\n";
+        new Pem("PRIVATE KEY", keys.getKey(alias, password).getEncoded()).text());
   }
 }

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The sample of a node's settings. */
@@ -29,16 +26,10 @@ class NodeEnvTest {
 
   @Test
   void shellReadsTheSame() throws IOException, InterruptedException {
-    Process shell =
-        new ProcessBuilder("env", "-i", "sh", "-c", "set -a; . server-config/node.env; env")
-            .start();
-    Map<String, String> seen = new TreeMap<>();
-    for (String line : new String(shell.getInputStream().readAllBytes()).lines().toList()) {
-      seen.put(line.split("=", 2)[0], line.split("=", 2)[1]);
-    }
-    assertThat(shell.waitFor()).isZero();
+    String seen = Tool.output("env", "-i", "sh", "-c", "set -a; . server-config/node.env; env");
 
-    assertThat(seen).containsAllEntriesOf(ServerConfig.settings(FILE));
+    ServerConfig.settings(FILE)
+        .forEach((name, value) -> assertThat(seen.lines()).contains(name + "=" + value));
   }
 
   @Test
@@ -53,8 +44,8 @@ class NodeEnvTest {
   }
 
   private static List<String> commentedOut() {
-    Stream<String> lines = ServerConfig.read(FILE).lines();
-    return lines
+    return ServerConfig.read(FILE)
+        .lines()
         .filter(line -> line.matches("#[A-Z_]+=.*"))
         .map(line -> line.substring(1, line.indexOf('=')))
         .toList();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 
 /** What becomes of the stateful set of the base on one server: a small part of kustomize. */
 final class Overlay {
@@ -41,21 +42,18 @@ final class Overlay {
    * as Kubernetes does.
    */
   private static void merge(ObjectNode target, ObjectNode patch) {
-    patch
-        .properties()
-        .forEach(
-            field -> {
-              JsonNode old = target.get(field.getKey());
-              if (field.getValue().isNull()) {
-                target.remove(field.getKey());
-              } else if (old instanceof ObjectNode object) {
-                merge(object, (ObjectNode) field.getValue());
-              } else if (old instanceof ArrayNode list) {
-                field.getValue().forEach(element -> mergeElement(list, (ObjectNode) element));
-              } else {
-                target.set(field.getKey(), field.getValue());
-              }
-            });
+    for (Map.Entry<String, JsonNode> field : patch.properties()) {
+      JsonNode old = target.get(field.getKey());
+      if (field.getValue().isNull()) {
+        target.remove(field.getKey());
+      } else if (old instanceof ObjectNode object) {
+        merge(object, (ObjectNode) field.getValue());
+      } else if (old instanceof ArrayNode list) {
+        field.getValue().forEach(element -> mergeElement(list, (ObjectNode) element));
+      } else {
+        target.set(field.getKey(), field.getValue());
+      }
+    }
   }
 
   private static void mergeElement(ArrayNode list, ObjectNode element) {

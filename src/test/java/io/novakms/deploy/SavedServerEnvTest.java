@@ -14,9 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterContainer;
@@ -90,12 +88,8 @@ class SavedServerEnvTest {
   }
 
   private static Map<String, String> sample() {
-    return ServerConfig.settings("payara/server.env").entrySet().stream()
-        .collect(
-            Collectors.toMap(
-                Map.Entry::getKey,
-                setting -> setting.getValue().isEmpty() ? "changeit" : setting.getValue(),
-                (one, other) -> one,
-                TreeMap::new));
+    Map<String, String> sample = ServerConfig.settings("payara/server.env");
+    sample.replaceAll((name, value) -> value.isEmpty() ? "changeit" : value);
+    return sample;
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,18 +56,18 @@ class SavedServerFilesTest {
               : Files.readAllBytes(file));
     }
     List<Path> written = install(home, server);
-    Path environment = Files.writeString(home.resolve("server.env"), environment(home));
+    Path keyStore = Files.createFile(home.resolve("tls.p12"));
+    String settings = ServerConfig.serverEnv(keyStore, "changeit", home.resolve("audit.log"));
+    Path environment = Files.writeString(home.resolve("server.env"), settings);
 
-    Tool.Outcome outcome =
-        Tool.run(
-            "env",
-            "JAVA_HOME=" + home.resolve("none"),
-            "sh",
-            scripts.resolve("configure.sh").toString(),
-            home.toString(),
-            environment.toString());
+    Tool.output(
+        "env",
+        "JAVA_HOME=" + home.resolve("none"),
+        "sh",
+        scripts.resolve("configure.sh").toString(),
+        home.toString(),
+        environment.toString());
 
-    assertThat(outcome.status()).as(outcome.printed()).isZero();
     List<String> lines = new ArrayList<>();
     for (Path file : written) {
       Files.readString(file)
@@ -87,12 +86,10 @@ class SavedServerFilesTest {
     Path tool = home.resolve(isPayara ? "bin/asadmin" : "bin/jboss-cli.sh");
     Path configuration =
         home.resolve(isPayara ? "glassfish/domains/domain1/config" : "standalone/configuration");
-    Files.createDirectories(tool.getParent());
     Files.createDirectories(configuration);
-    Files.writeString(
+    Tool.install(
         tool,
         """
-        #!/bin/sh
         [ "$1" != list-domains ] || echo 'domain1 not running'
         for argument; do
           case $argument in
@@ -101,27 +98,10 @@ class SavedServerFilesTest {
           esac
         done
         """
-            .formatted(commands),
-        StandardCharsets.UTF_8);
-    assertThat(tool.toFile().setExecutable(true)).isTrue();
+            .formatted(commands));
     Path log = Files.writeString(configuration.resolve("logging.properties"), "# as it comes\n");
     Files.writeString(configuration.resolve(isPayara ? "domain.xml" : "standalone.xml"), "<a/>\n");
     Path java = Files.writeString(home.resolve("bin/standalone.conf"), "# as it comes\n");
     return List.of(commands, isPayara ? log : java);
-  }
-
-  private static String environment(Path home) throws IOException {
-    return """
-    HTTPS_ADDRESS=127.0.0.1
-    HTTPS_PORT=8443
-    HEALTH_PORT=8081
-    MANAGEMENT_PORT=9990
-    TLS_KEYSTORE=%s
-    TLS_ALIAS=nova-kms
-    TLS_KEYSTORE_PASSWORD=changeit
-    JAVA_MAX_HEAP=1g
-    AUDIT_LOG=%s
-    """
-        .formatted(Files.createFile(home.resolve("tls.p12")), home.resolve("audit.log"));
   }
 }

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -18,6 +17,8 @@ final class ServerConfig {
   static final Path ROOT = Path.of("server-config");
   static final List<String> SERVERS = List.of("payara-micro", "payara-server", "wildfly");
 
+  private static final Pattern INSTALLED =
+      Pattern.compile("/opt/nova-kms/(server-config/[^\\s\",\\\\]+)");
   private static final Pattern SETTING_OF_TABLE = Pattern.compile("`([A-Z][A-Z_]+)`");
 
   /** Names in the environment that are not the node's settings, but of those who run it. */
@@ -47,6 +48,11 @@ final class ServerConfig {
     }
   }
 
+  /** The files here that {@code text} names by the place where they are installed. */
+  static List<Path> namedIn(String text) {
+    return INSTALLED.matcher(text).results().map(one -> Path.of(one.group(1))).toList();
+  }
+
   /** The names and values of an env file, without its comments. */
   static Map<String, String> settings(String file) {
     Map<String, String> settings = new TreeMap<>();
@@ -64,13 +70,24 @@ final class ServerConfig {
     Set<String> names = new TreeSet<>(NOT_SETTINGS);
     Files.readAllLines(Path.of("docs", "configuration.md")).stream()
         .filter(line -> line.startsWith("| `"))
-        .forEach(
-            line -> {
-              Matcher name = SETTING_OF_TABLE.matcher(line.split("\\|")[1]);
-              while (name.find()) {
-                names.add(name.group(1));
-              }
-            });
+        .flatMap(line -> SETTING_OF_TABLE.matcher(line.split("\\|")[1]).results())
+        .forEach(name -> names.add(name.group(1)));
     return names;
+  }
+
+  /** A {@code server.env} that both servers take. */
+  static String serverEnv(Path keyStore, String password, Path auditLog) {
+    return """
+    HTTPS_ADDRESS=127.0.0.1
+    HTTPS_PORT=8443
+    HEALTH_PORT=8081
+    MANAGEMENT_PORT=9990
+    TLS_KEYSTORE=%s
+    TLS_ALIAS=nova-kms
+    TLS_KEYSTORE_PASSWORD=%s
+    JAVA_MAX_HEAP=1g
+    AUDIT_LOG=%s
+    """
+        .formatted(keyStore, password, auditLog);
   }
 }

@@ -41,9 +41,7 @@ class ServerEnvTest {
   static void makeStores() throws Exception {
     Path named = stores.resolve("named.p12");
     String make = "keytool -genkeypair -storetype PKCS12 -alias nova-kms -keyalg EC -dname CN=node";
-    Tool.Outcome made =
-        Tool.run((make + " -storepass " + PASSWORD + " -keystore " + named).split(" "));
-    assertThat(made.status()).as(made.printed()).isZero();
+    Tool.output((make + " -storepass " + PASSWORD + " -keystore " + named).split(" "));
     KeyStore store = KeyStore.getInstance(named.toFile(), PASSWORD.toCharArray());
     Key key = store.getKey("nova-kms", PASSWORD.toCharArray());
     Certificate[] chain = store.getCertificateChain("nova-kms");
@@ -191,18 +189,8 @@ class ServerEnvTest {
   }
 
   private static String environment() {
-    return """
-    HTTPS_ADDRESS=127.0.0.1
-    HTTPS_PORT=8443
-    HEALTH_PORT=8081
-    MANAGEMENT_PORT=9990
-    TLS_KEYSTORE=%s
-    TLS_ALIAS=nova-kms
-    TLS_KEYSTORE_PASSWORD=%s
-    JAVA_MAX_HEAP=1g
-    AUDIT_LOG=%s
-    """
-        .formatted(stores.resolve("named.p12"), PASSWORD, stores.resolve("audit.log"));
+    return ServerConfig.serverEnv(
+        stores.resolve("named.p12"), PASSWORD, stores.resolve("audit.log"));
   }
 
   private static void write(String file, String alias, Key key, Certificate... chain)
@@ -221,12 +209,9 @@ class ServerEnvTest {
 
   /** A tool that prints each file of commands that it is given, and says that the server is off. */
   private void install(String name) throws IOException {
-    Path program = directory.resolve(name);
-    Files.createDirectories(program.getParent());
-    Files.writeString(
-        program,
+    Tool.install(
+        directory.resolve(name),
         """
-        #!/bin/sh
         [ "$1" != list-domains ] || echo 'domain1 not running'
         for argument; do
           case $argument in
@@ -235,6 +220,5 @@ class ServerEnvTest {
           esac
         done
         """);
-    assertThat(program.toFile().setExecutable(true)).isTrue();
   }
 }

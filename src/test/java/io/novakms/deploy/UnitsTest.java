@@ -7,16 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The units of systemd, and the scripts of all servers. */
 class UnitsTest {
-  private static final Pattern OWN_FILE =
-      Pattern.compile("/opt/nova-kms/(server-config/[^ \\\\]+)");
 
   /** What systemd says of a service that is exposed no more than this: "OK". */
   private static final double EXPOSURE = 2.0;
@@ -24,12 +20,8 @@ class UnitsTest {
   @ParameterizedTest
   @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
   void unitNamesFilesThatAreThere(String server) {
-    String unit = unit(server);
-    Matcher named = OWN_FILE.matcher(unit);
-    while (named.find()) {
-      assertThat(Path.of(named.group(1))).exists();
-    }
-    assertThat(unit).contains("EnvironmentFile=/etc/nova-kms/node.env");
+    assertThat(ServerConfig.namedIn(unit(server))).allMatch(Files::exists);
+    assertThat(unit(server)).contains("EnvironmentFile=/etc/nova-kms/node.env");
   }
 
   @ParameterizedTest
@@ -80,7 +72,6 @@ class UnitsTest {
   }
 
   private static String unit(String server) {
-    assertThat(Files.exists(path(server))).isTrue();
     return ServerConfig.read("systemd/nova-kms-" + server + ".service");
   }
 }
