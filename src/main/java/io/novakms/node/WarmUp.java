@@ -53,7 +53,8 @@ public final class WarmUp {
    * A warm-up that has no {@link Practice} yet: the first tick may come before the server has made
    * one.
    *
-   * @param most how long it may keep a ready node closed; zero for no warm-up at all
+   * @param most how long after its beginning it may keep a ready node closed; zero for no warm-up
+   *     at all
    * @param whenOver has the gate opened
    */
   public WarmUp(Duration most, Ticker ticker, Runnable whenOver) {
@@ -93,7 +94,9 @@ public final class WarmUp {
       return false;
     }
     isReady = true;
-    since = ticker.nanos();
+    if (!isPractising) {
+      since = ticker.nanos();
+    }
     return true;
   }
 

@@ -58,7 +58,6 @@ class WarmUpTest {
   @Test
   void nodeThatWarmedUpWhileItWaitedOpensAtOnce() {
     warmUp.with(practice);
-    time.advance(MOST.multipliedBy(2));
     assertThat(practice.goesOn.test(WarmUp.ENOUGH)).isTrue();
     assertThat(practice.lookUps).isZero();
 
@@ -82,6 +81,7 @@ class WarmUpTest {
   void requestsThatFailedEarlyAreSentAgainWhenTheNodeIsReady() {
     warmUp.with(practice);
     practice.whenOver.run();
+    time.advance(MOST);
     assertThat(openings).isZero();
 
     assertThat(warmUp.missing()).isPresent();
@@ -94,7 +94,6 @@ class WarmUpTest {
   @Test
   void nodeOpensInTimeWhateverBecomesOfItsRequests() {
     warmUp.with(practice);
-    warmUp.missing();
     time.advance(MOST.minusMillis(1));
     assertThat(practice.goesOn.test(0)).isTrue();
     assertThat(warmUp.missing()).isPresent();
