@@ -158,7 +158,7 @@ public final class MeasuredServer implements AutoCloseable {
     node.server().stop();
     long start = System.nanoTime();
     node.server().start();
-    node.awaitServing();
+    awaitServingToFront();
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
@@ -179,8 +179,17 @@ public final class MeasuredServer implements AutoCloseable {
         .pollInterval(Duration.ofSeconds(1))
         .until(() -> logged.get().contains("requests of its own in"));
     chain().setInstanceStatus(instance, InstanceStatus.ACTIVE);
-    node.awaitServing();
+    awaitServingToFront();
     return Duration.ofNanos(System.nanoTime() - start);
+  }
+
+  /** In an enclave no TLS reaches a node: it would have Java compile the server's code anew. */
+  private void awaitServingToFront() {
+    URI health = frontUrl().resolve("/health");
+    await()
+        .atMost(SingleNode.SOON)
+        .pollInterval(Duration.ofMillis(200))
+        .until(() -> node.get(health).filter(answer -> answer.statusCode() == 200).isPresent());
   }
 
   /** The number of its process. */

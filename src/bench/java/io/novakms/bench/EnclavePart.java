@@ -31,6 +31,7 @@ final class EnclavePart implements Part {
   private static final double COLD_TIMES = 2;
   private static final double LONGEST_MILLIS = 30;
 
+  private static final String QUICK = ", quick start";
   private static final String FORMER = ", former release";
 
   /** What {@code JAVA_QUICK_START} of the enclave's image stands for. */
@@ -81,8 +82,8 @@ final class EnclavePart implements Part {
       for (Kind kind : Kind.values()) {
         if (kind.title().matches(settings.servers())) {
           nodes.add(start(kind, "", present, "", settings));
-          if (kind == Kind.PAYARA_MICRO) {
-            nodes.add(start(kind, ", quick start", present, QUICK_START, settings));
+          if (kind == Kind.PAYARA_MICRO && (kind.title() + QUICK).matches(settings.servers())) {
+            nodes.add(start(kind, QUICK, present, QUICK_START, settings));
           }
           settings.former().ifPresent(war -> nodes.add(start(kind, FORMER, war, "", settings)));
         }
