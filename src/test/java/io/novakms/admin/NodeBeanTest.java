@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import javax.management.Attribute;
+import javax.management.AttributeList;
 import javax.management.JMException;
 import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanFeatureInfo;
@@ -72,6 +74,19 @@ class NodeBeanTest {
     assertThat(get("CustodyFile")).isNull();
     assertThat(get("ChainBlock")).isEqualTo(42L);
     assertThat(get("HeartAlive")).isEqualTo(true);
+  }
+
+  /** As consoles ask. */
+  @Test
+  void severalAttributesAreReadAtOnceAndNoneCanBeSet() throws JMException {
+    Attribute drained = new Attribute("Drained", true);
+
+    assertThat(catchThrowable(() -> server.setAttribute(Registration.NAME, drained)))
+        .hasMessage("Drained can't be set");
+    assertThat(server.setAttributes(Registration.NAME, new AttributeList(List.of(drained))))
+        .isEmpty();
+    assertThat(server.getAttributes(Registration.NAME, new String[] {"Drained", "None", "Serving"}))
+        .containsExactly(new Attribute("Drained", false), new Attribute("Serving", true));
   }
 
   @Test

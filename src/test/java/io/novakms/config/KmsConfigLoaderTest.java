@@ -422,6 +422,18 @@ class KmsConfigLoaderTest {
   }
 
   @Test
+  void valueThatCantBeReadIsNotTheSameAsThatOfTheOtherName() {
+    assertRefused("SYNC_INTERVAL_SECONDS", "5", "DATA_SYNC_INTERVAL_SECONDS", "soon")
+        .withMessageContaining("two names of one setting");
+  }
+
+  @Test
+  void hostThatNoNameInAsciiStandsForIsRefused() {
+    assertRefused("NODE_URL", "https://" + "ü".repeat(64) + ".example")
+        .withMessageContaining("its host is neither a name nor an IP address");
+  }
+
+  @Test
   void faultOfASecondNameNamesThatOne() {
     assertRefused("DATA_SYNC_INTERVAL_SECONDS", "0")
         .withMessageContaining("- DATA_SYNC_INTERVAL_SECONDS is '0'; allowed: whole seconds");

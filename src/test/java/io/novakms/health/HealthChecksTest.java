@@ -10,6 +10,7 @@ import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
+import io.novakms.wiring.server.OpenPorts;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -81,5 +82,19 @@ class HealthChecksTest {
   void isAliveThoughNotReady() {
     assertThat(heartbeat.call().getStatus()).isEqualTo(Status.UP);
     assertThat(gate.call().getStatus()).isEqualTo(Status.DOWN);
+  }
+
+  @Test
+  void portsCountAsOpenUnlessTheServerSaysOtherwise() {
+    OpenPorts closed =
+        new OpenPorts() {
+          @Override
+          public boolean areOpen() {
+            return false;
+          }
+        };
+
+    assertThat(new PortsCheck(new OpenPorts()).call().getStatus()).isEqualTo(Status.UP);
+    assertThat(new PortsCheck(closed).call().getStatus()).isEqualTo(Status.DOWN);
   }
 }

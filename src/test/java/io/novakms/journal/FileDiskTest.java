@@ -179,4 +179,15 @@ class FileDiskTest {
     Path file = Files.createFile(parent.resolve("file"));
     assertThatExceptionOfType(IOException.class).isThrownBy(() -> new FileDisk(file));
   }
+
+  @Test
+  void fullDiskIsKnownByTheSystemsWordsOrByItsRoom() throws IOException {
+    IOException other = new IOException("Input/output error");
+
+    assertThat(DiskFault.ofWrite(new IOException("No space left on device"), parent, 1))
+        .isInstanceOf(DiskFullException.class);
+    assertThat(DiskFault.ofWrite(other, parent, Long.MAX_VALUE))
+        .isInstanceOf(DiskFullException.class);
+    assertThat(DiskFault.ofWrite(other, parent, 1)).isSameAs(other);
+  }
 }

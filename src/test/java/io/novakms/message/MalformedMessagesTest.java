@@ -1,6 +1,7 @@
 package io.novakms.message;
 
 import static io.novakms.testing.Refusals.assertRefusedAs;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Comparisons and lookups between nodes in a form that they don't have. */
+/** Comparisons, lookups and claims between nodes in a form that they don't have. */
 class MalformedMessagesTest {
   private static final Wallet PEER = Members.wallet(2);
   private static final String HASH = "00000000000000ff";
@@ -102,6 +103,76 @@ class MalformedMessagesTest {
 
     assertThatExceptionOfType(NotAcknowledgedException.class)
         .isThrownBy(() -> LookupResponse.of(json(answer), request, PEER));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'life':0}",
+        "{'key':7}",
+        "{'app_id':'x'}",
+        "{'promise':'" + HASH + "'}",
+        "{'promise':'5-ff'}",
+        "{'promise':'x-" + HASH + "'}",
+        "{'type':'accept'}"
+      })
+  void claimIsRefused(String fault) {
+    ObjectNode claim = json("{'type':'claim','life':1,'app_id':'7','key':'k'}");
+    assertThat(ClaimRequest.of(claim, PEER).recordKey().key()).isEqualTo("k");
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> ClaimRequest.of(claim.setAll(json(fault)), PEER));
+  }
+
+  @Test
+  void proposalWithMoreRecentWritesThanAreKeptIsRefused() {
+    ObjectNode accept =
+        json("{'type':'accept','life':1,'app_id':'7','key':'k','ballot':'5-" + HASH + "'}");
+    for (int i = 0; i < RecentWrites.MOST; i++) {
+      accept.withObjectProperty("writes").putArray("id " + i);
+    }
+    assertThat(ClaimRequest.of(accept, PEER).proposal()).isPresent();
+
+    accept.withObjectProperty("writes").putArray("one more");
+
+    assertRefusedAs(Kind.BAD_REQUEST, () -> ClaimRequest.of(accept, PEER));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{}", "{'life':1,'after':{'key':'k'}}"})
+  void requestForClaimsIsRefused(String request) {
+    assertRefusedAs(Kind.BAD_REQUEST, () -> ClaimPageRequest.of(json(request), PEER));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'status':'ok','verdict':'DONE'}",
+        "{'status':'ok','life':1,'verdict':'PERHAPS'}",
+        "{'status':'ok','life':1,'verdict':'DONE','accepted':{'ballot':'none'}}"
+      })
+  void answerIsNoneToAClaim(String answer) {
+    assertThatExceptionOfType(NotAcknowledgedException.class)
+        .isThrownBy(() -> ClaimResponse.of(json(answer), PEER));
+  }
+
+  @Test
+  void claimWithoutAKeyIsNoneInAPageOrAnAcknowledgement() {
+    assertThatExceptionOfType(NotAcknowledgedException.class)
+        .isThrownBy(() -> ClaimPageResponse.of(json("{'status':'ok','claims':[{}]}"), PEER));
+    assertThatExceptionOfType(NotAcknowledgedException.class)
+        .isThrownBy(() -> UncountedWrites.of(json("{'claimed':[{}]}")));
+  }
+
+  @Test
+  void memberWithAnOpenProposalConfirmsNoMiss() {
+    LookupRequest request = LookupRequest.of(json("{'keys':[{'app_id':'7','key':'k'}]}"), PEER);
+    ObjectNode answer = json("{'status':'ok','life':1,'vouches':true,'whole':1,'data':{}}");
+    assertThat(LookupResponse.of(answer, request, PEER).memory().isCaughtUp()).isTrue();
+
+    LookupResponse.claim(answer);
+
+    assertThat(LookupResponse.isClaimed(answer)).isTrue();
+    assertThat(LookupResponse.of(answer, request, PEER).memory().isCaughtUp()).isFalse();
   }
 
   private static void assertNone(String answer, RepairRequest request) {

@@ -79,6 +79,23 @@ class PeerClientTest {
   }
 
   @Test
+  void memberWhoseRecordIsUnusableIsAskedNothing() {
+    Peer known = peer.peer();
+    Peer unusable =
+        new Peer(
+            known.wallet(),
+            Optional.empty(),
+            known.address(),
+            known.member(),
+            Optional.of("no key"));
+
+    assertThat(fails(Fault.UNREACHABLE, client.status(unusable))).hasMessageContaining("no key");
+    assertThat(fails(Fault.UNREACHABLE, client.sync(unusable, delta(), mac, PLENTY)))
+        .hasMessageContaining("no key");
+    assertThat(peer.asked()).isEmpty();
+  }
+
+  @Test
   void requestBearsTheSyncSignature() throws Exception {
     assertThat(get(client.sync(peer.peer(), delta(), mac, PLENTY)).path("you_said"))
         .isEqualTo(delta());

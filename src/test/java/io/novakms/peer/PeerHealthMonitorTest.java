@@ -84,6 +84,28 @@ class PeerHealthMonitorTest {
   }
 
   @Test
+  void renewalWaitsForAProbeThatBeganAfterIt() {
+    monitor.refresh(peers(peer(2)));
+    CompletableFuture<Void> renewed = monitor.renew(peer(2));
+
+    running.remove(wallet(2)).complete(UP);
+    assertThat(renewed).isNotDone();
+
+    running.remove(wallet(2)).complete(UP);
+    assertThat(renewed).isDone();
+  }
+
+  @Test
+  void nobodyWaitsForTheProbeOfAMemberThatLeft() {
+    monitor.refresh(peers(peer(2)));
+    CompletableFuture<Void> renewed = monitor.renew(peer(2));
+
+    monitor.refresh(peers(peer(3)));
+
+    assertThat(renewed).isDone();
+  }
+
+  @Test
   void peerWithoutAnAnswerIsNotReachable() {
     monitor.refresh(peers(peer(2)));
 

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ConditionalWritesTest {
   private static final String WALLET = "wallet/eth/app/main";
 
-  private final QuietNodes nodes = new QuietNodes(3, 3, Map.of()).serving();
+  private final QuietNodes nodes =
+      new QuietNodes(3, 3, Map.of("RATE_LIMIT_PER_MINUTE", "100000")).serving();
   private final AppClient app = nodes.app();
 
   ConditionalWritesTest() {
@@ -61,6 +64,32 @@ class ConditionalWritesTest {
 
     assertThat(ok(put(1, create)).path("version")).isEqualTo(created.path("version"));
     assertConflict(put(2, value("k", "1").put("if_absent", true).put("id", "b")), created);
+  }
+
+  /** A page of claims ends after 1 MiB, or after 256 keys. */
+  @ParameterizedTest
+  @CsvSource({"5, 300000", "260, 1"})
+  void repeatedRequestIsKnownAfterEachNodeHasRestarted(int keys, int bytes) {
+    List<ObjectNode> creations =
+        IntStream.range(0, keys)
+            .mapToObj(i -> value("k" + (1000 + i), new byte[bytes]).put("if_absent", true))
+            .map(creation -> creation.put("id", "first"))
+            .toList();
+    Machine first = nodes.machines().get(0);
+    nodes.within(
+        app.process(),
+        () -> creations.stream().map(one -> ok(app.call(first, "PUT", "/kms/data", one))).toList());
+
+    for (Machine node : nodes.machines()) {
+      node.kill();
+      node.start();
+      nodes.becomes(node::isOpen);
+      nodes.pass(Duration.ofSeconds(45));
+    }
+
+    ObjectNode last = creations.get(keys - 1);
+    ok(put(1, last));
+    assertThat(put(2, last.put("id", "second")).status()).isEqualTo(409);
   }
 
   @ParameterizedTest

@@ -18,7 +18,7 @@ class SteadyClockTest {
   void itShowsTheWallClockWhileThatRunsAsTimeDoes() {
     for (int second = 1; second <= 100; second++) {
       pass(1_000);
-      assertThat(steady.millis()).isEqualTo(wall.millis());
+      assertThat(steady.instant()).isEqualTo(wall.instant());
     }
   }
 

@@ -35,8 +35,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of the records that a peer pushes. */
@@ -107,6 +109,28 @@ class DeltaHandlerTest {
                     + "'future_timestamp':1,'value_too_large':1,'decryption_failed':3,"
                     + "'malformed_record':1}}"));
     assertThat(store.keys(APP)).containsExactly("good", "last");
+  }
+
+  /** An app has room for 2 MiB from members here, and all together for 8 MiB. */
+  @ParameterizedTest
+  @CsvSource({"1, 2500, app_full", "6, 1500, store_full"})
+  void recordsWithoutRoomAreRejectedByThatName(int apps, int each, String reason) {
+    JsonNode last = null;
+    for (int i = 1; i <= apps; i++) {
+      AppId app = AppId.of(i);
+      byte[] stored = VALUES.seal(SECRET.keys().dataKey(app), new byte[MAX_VALUE_BYTES]);
+      last =
+          push(
+              app,
+              IntStream.range(0, each)
+                  .mapToObj(key -> value("k" + key, stored, 0))
+                  .toArray(DataRecord[]::new));
+    }
+
+    int rejected = last.path("rejected").asInt();
+    assertThat(rejected).isPositive();
+    assertThat(last.path("skip_reasons")).isEqualTo(json("{'" + reason + "':" + rejected + "}"));
+    assertThat(store.keys(AppId.of(apps))).hasSize(each - rejected);
   }
 
   @Test

@@ -12,7 +12,9 @@ import io.novakms.peer.PeerFaults;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerServer;
 import io.novakms.peer.UrlPolicy;
+import io.novakms.secret.TestSecrets;
 import io.novakms.wiring.server.ExecutorScheduler;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,6 +84,27 @@ class ClientTlsTest {
     SSLContext tls = authority.servingContext("127.0.0.1", Instant.now().minusSeconds(3600));
 
     assertUntrusted(ask(tls, Optional.of(authority.file())));
+  }
+
+  @Test
+  void capsuleApiBehindTlsIsAskedOnlyUnderItsOwnName() throws Exception {
+    SSLContext usual = SSLContext.getDefault();
+    SSLContext.setDefault(authority.trustingContext());
+    try {
+      assertThat(askAsCapsule("127.0.0.1")).isEqualTo(200);
+      assertThatThrownBy(() -> askAsCapsule("other.example")).isInstanceOf(SSLException.class);
+    } finally {
+      SSLContext.setDefault(usual);
+    }
+  }
+
+  private static int askAsCapsule(String certified) throws IOException {
+    MasterSecret secret = TestSecrets.verified(1).secret();
+    try (PeerServer server =
+        PeerServer.honest(secret, authority.servingContext(certified, TOMORROW))) {
+      CapsuleHttp capsule = new CapsuleHttp(server.url().toString(), PLENTY);
+      return capsule.send("/status", Optional.empty(), 100_000).get().status();
+    }
   }
 
   @Test

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peers and providers of the chain through the proxy of an enclave. */
 class ProxyTest {
@@ -117,6 +119,15 @@ class ProxyTest {
           "finds no address for its host name");
       assertUnreachable(
           ask(URI.create(scheme + "://node.example:1/status"), proxied()), "refuses connections");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SSH-2.0-OpenSSH\r\n\r\n", "HTTP/1.1 200 OK\r\n"})
+  void whatIsNoProxyIsSaidToBeNone(String answer) {
+    try (RawServer other = RawServer.answering(client -> RawServer.write(client, answer))) {
+      assertUnreachable(
+          ask(NODE, egress("HTTPS_PROXY", "127.0.0.1:" + other.port())), "does not answer in HTTP");
     }
   }
 

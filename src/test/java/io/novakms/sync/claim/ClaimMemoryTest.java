@@ -64,6 +64,16 @@ class ClaimMemoryTest {
   }
 
   @Test
+  void clearedMemoryHoldsNoPromise() {
+    promise(KEY, 5, 1);
+
+    memory.clear();
+
+    assertThat(memory.bytes()).isZero();
+    assertThat(promise(KEY, 4, 1)).isEqualTo(Taken.YES);
+  }
+
+  @Test
   void nothingIsForgottenEarly() {
     promise(KEY, 5, 1);
     time.advance(RecentWrites.KEPT.minusSeconds(1));

@@ -1,0 +1,125 @@
+package io.novakms.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.WalletKey;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.tx.Account;
+import io.novakms.testing.Members;
+import io.novakms.wiring.server.ExecutorScheduler;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the contracts' tool says where the owner's transaction does not go through. */
+class AccountTest {
+  private static final Executor THREADS = task -> new Thread(task).start();
+  private static final String SEND = "eth_sendRawTransaction";
+  private static final String RECEIPT = "eth_getTransactionReceipt";
+
+  private final Map<String, ObjectNode> answers = new ConcurrentHashMap<>();
+  private final AtomicLong nanos = new AtomicLong();
+  @AutoClose private final RpcDouble node = RpcDouble.answering(this::answer);
+
+  @AutoClose
+  private final JsonRpc rpc =
+      ChainSettings.at(node.url()).clients(THREADS, System::nanoTime).get(0);
+
+  private final Account account =
+      new Account(
+          rpc,
+          WalletKey.generate(CryptoProviders.available()),
+          new ExecutorScheduler(THREADS),
+          () -> nanos.addAndGet(Duration.ofSeconds(3).toNanos()));
+
+  /** A chain without a history of fees, on which the account has one ether. */
+  AccountTest() {
+    answers.put("eth_estimateGas", RpcDouble.result("0x5208"));
+    answers.put("eth_getBalance", RpcDouble.result("0xde0b6b3a7640000"));
+    answers.put("eth_chainId", RpcDouble.result("0x1"));
+    answers.put("eth_getTransactionCount", RpcDouble.result("0x0"));
+    answers.put("eth_getBlockByNumber", object("baseFeePerGas", "0x7"));
+    answers.put(SEND, RpcDouble.result("0x00"));
+    answers.put(RECEIPT, object("status", "0x1"));
+  }
+
+  @Test
+  void historyOfFeesThatCantBeReadIsNotNeeded() {
+    answers.put("eth_feeHistory", object("oldestBlock", "0x1"));
+
+    assertThat(send().hash()).matches("0x[0-9a-f]{64}");
+  }
+
+  @Test
+  void chainWithoutFeesGetsNothing() {
+    answers.put("eth_getBlockByNumber", object("number", "0x1"));
+
+    assertThatThrownBy(this::send).hasMessageContaining("shows no fees");
+    assertThat(node.calls(SEND)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "eth_estimateGas, insufficient funds, it has 1 ether. Nothing was sent",
+    SEND + ", insufficient funds, it has 1 ether. Nothing was sent",
+    SEND + ", nonce too low, another transaction of this account is on its way",
+    SEND + ", replacement transaction underpriced, another transaction of this account",
+    SEND + ", invalid sender, refused the transaction"
+  })
+  void refusalOfTheChainIsNamed(String method, String error, String words) {
+    answers.put(method, RpcDouble.error(-32000, error, ""));
+
+    assertThatThrownBy(this::send).hasMessageContaining(words);
+    assertThat(node.calls(RECEIPT)).isEmpty();
+  }
+
+  @Test
+  void transactionThatFailedIsNoSuccess() {
+    answers.put(RECEIPT, object("status", "0x0"));
+
+    assertThatThrownBy(this::send)
+        .hasMessageMatching("transaction 0x\\w{64} was mined, and failed.*");
+  }
+
+  @Test
+  void transactionThatIsNotMinedIsSentOnceAndNamed() {
+    answers.put(RECEIPT, RpcDouble.nullResult());
+
+    assertThatThrownBy(this::send)
+        .hasMessageMatching("transaction 0x\\w{64} was sent, and is not mined after 5 s.*");
+    assertThat(node.calls(SEND)).hasSize(1);
+  }
+
+  @Test
+  void receiptWithoutALogOfTheContractGivesNoNumber() {
+    assertThatThrownBy(() -> send().topic(Members.wallet(2), 1))
+        .hasMessageContaining("wrote no log");
+  }
+
+  private Account.Receipt send() {
+    return account.send(
+        Optional.of(Members.wallet(2)), "0x", BigInteger.ONE, Duration.ofSeconds(5));
+  }
+
+  private ObjectNode answer(JsonNode call) {
+    ObjectNode answer = answers.get(call.path("method").asText());
+    return answer == null ? RpcDouble.error(-32601, "Method not found", "") : answer.deepCopy();
+  }
+
+  private static ObjectNode object(String field, String value) {
+    return RpcDouble.result(RpcDouble.JSON.createObjectNode().put(field, value));
+  }
+}
