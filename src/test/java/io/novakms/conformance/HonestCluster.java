@@ -46,6 +46,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -89,6 +90,7 @@ final class HonestCluster implements AutoCloseable {
       nodes.add(started(keys, secret, members));
     }
     awaitOpen(nodes);
+    await(nodes, HonestNode::decides);
     // As a server does: a gate stays open for as long as its node ticks.
     timer.scheduleAtFixedRate(() -> nodes.forEach(HonestNode::beat), 1, 1, TimeUnit.SECONDS);
   }
@@ -237,10 +239,14 @@ final class HonestCluster implements AutoCloseable {
   }
 
   private static void awaitOpen(List<HonestNode> nodes) {
+    await(nodes, HonestNode::isOpen);
+  }
+
+  private static void await(List<HonestNode> nodes, Predicate<HonestNode> isReady) {
     long start = System.nanoTime();
-    while (!nodes.stream().allMatch(HonestNode::isOpen)) {
+    while (!nodes.stream().allMatch(isReady)) {
       if (System.nanoTime() - start > PATIENCE.toNanos()) {
-        throw new IllegalStateException("the honest nodes did not open in " + PATIENCE);
+        throw new IllegalStateException("the honest nodes are not ready after " + PATIENCE);
       }
       nodes.forEach(HonestNode::tick);
       LockSupport.parkNanos(POLL.toNanos());

@@ -4,10 +4,12 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.journal.Disk;
 import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.node.GatePermit;
 import io.novakms.node.GateState;
 import io.novakms.peer.PeerHttp;
 import io.novakms.registry.rpc.RpcTransport;
@@ -67,6 +69,16 @@ final class HonestNode implements AutoCloseable {
 
   boolean isOpen() {
     return graph.gate().state() instanceof GateState.Serving;
+  }
+
+  /** Whether conditional writes can be decided here, which may begin a while after it opened. */
+  boolean decides() {
+    try (GatePermit permit = graph.gate().enter()) {
+      graph.claims().read(permit.secret(), AppId.of(1), "none");
+      return graph.claims().unable().isEmpty();
+    } catch (KmsException e) {
+      return false;
+    }
   }
 
   /** What it holds of {@code app} under {@code key}. */

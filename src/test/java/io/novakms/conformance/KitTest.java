@@ -61,7 +61,12 @@ class KitTest {
 
   @Test
   void clientThatBelievesEverythingIsRightWhereNobodyLies() {
-    assertThat(wrong(naive)).doesNotContainAnyElementsOf(titles(HonestScenes.all()));
+    Set<String> honest = titles(HonestScenes.all());
+
+    assertThat(naive)
+        .filteredOn(verdict -> honest.contains(verdict.scene().title()))
+        .filteredOn(verdict -> verdict.outcome() == Outcome.WRONG)
+        .isEmpty();
   }
 
   @Test
