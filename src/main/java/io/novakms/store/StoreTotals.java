@@ -103,7 +103,7 @@ public final class StoreTotals {
     return sum(namespaces);
   }
 
-  /** Apps that have, or had, records, and are as full as that. */
+  /** How many apps are at {@code fullness} of their quota, of those that have or had records. */
   public long apps(Fullness fullness) {
     return entered.of(fullness) - left.of(fullness);
   }

@@ -700,15 +700,15 @@ public class NodeGraph implements AutoCloseable {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    ending(() -> maintenance.stop(FLUSH));
-    ending(replication.push::stop);
-    ending(replication.repair::stop);
-    ending(this::closeJournal);
-    ending(http::close);
-    ending(chain::close);
-    ending(custody::destroy);
-    ending(secret::destroy);
-    ending(metrics::close);
+    stopOrWarn(() -> maintenance.stop(FLUSH));
+    stopOrWarn(replication.push::stop);
+    stopOrWarn(replication.repair::stop);
+    stopOrWarn(this::closeJournal);
+    stopOrWarn(http::close);
+    stopOrWarn(chain::close);
+    stopOrWarn(custody::destroy);
+    stopOrWarn(secret::destroy);
+    stopOrWarn(metrics::close);
   }
 
   private void closeJournal() {
@@ -725,7 +725,7 @@ public class NodeGraph implements AutoCloseable {
   }
 
   /** Where one part fails to stop, the next ones follow: the secret has to be destroyed. */
-  private static void ending(Runnable part) {
+  private static void stopOrWarn(Runnable part) {
     try {
       part.run();
     } catch (RuntimeException | LinkageError e) {
