@@ -10,6 +10,7 @@ import io.novakms.peer.PeerDetails;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
+import io.novakms.testing.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the routes for everyone tell; {@link AnswersSurface} holds each value of the usual case. */
+/** What the routes that are for everyone tell. */
 class PublicRoutesTest extends ServedNode {
   private static final int NONCES_PER_MINUTE = 5;
 
@@ -92,6 +93,40 @@ class PublicRoutesTest extends ServedNode {
   }
 
   @Test
+  void statusOfAServingNodeHasEveryFieldOfTheProtocol() {
+    joinPeer();
+    node.heart.open();
+    time.advance(Duration.ofSeconds(2));
+    JsonNode status = get("/status");
+
+    JsonNode self = status.path("node");
+    assertThat(self.path("node_url").textValue()).isEqualTo(TestNode.URL);
+    assertThat(self.path("is_operator").booleanValue()).isTrue();
+    assertThat(self.path("service_available").booleanValue()).isTrue();
+    assertThat(self.path("takes_writes").booleanValue()).isTrue();
+    assertThat(self.path("reason").isNull()).isTrue();
+    assertThat(self.path("master_secret").toString())
+        .isEqualTo("{\"state\":\"seeded\",\"synced_from\":null,\"synced_from_wallet\":null}");
+    assertThat(self.path("master_secret_initialized").booleanValue()).isTrue();
+    assertThat(self.path("lease_left_ms").longValue())
+        .isEqualTo(node.config.tick().lease().minusSeconds(2).toMillis());
+    assertThat(self.path("protocol").isArray()).isTrue();
+    assertThat(self.path("boot_epoch").textValue()).isEqualTo(node.store.feed().epoch().toString());
+    JsonNode cluster = status.path("cluster");
+    assertThat(cluster.path("kms_app_id").isIntegralNumber()).isTrue();
+    assertThat(cluster.path("kms_app_id").intValue()).isEqualTo(1);
+    assertThat(cluster.path("registry_address").textValue())
+        .isEqualTo(node.config.chain().kmsRegistry().address());
+    assertThat(cluster.path("app_registry_address").textValue())
+        .isEqualTo(node.config.chain().appRegistry().address());
+    assertThat(cluster.path("total_instances").intValue()).isEqualTo(2);
+    assertThat(status.path("chain").path("block").longValue()).isEqualTo(42);
+    assertThat(status.path("chain").path("age_ms").longValue()).isEqualTo(2000);
+    assertThat(status.path("data_store").toString())
+        .isEqualTo("{\"namespaces\":0,\"total_keys\":0,\"total_bytes\":0}");
+  }
+
+  @Test
   void storeIsToldAsItIsKeptUpWithSoThatWhoAsksHoldsUpNoWrite() {
     node.store.put(AppId.of(5), "stays", new byte[5], 0);
     node.store.put(AppId.of(5), "expires", new byte[3], 1);
@@ -122,6 +157,21 @@ class PublicRoutesTest extends ServedNode {
     joinSilentMembers(PeerDetails.MAX_SEEN + 1);
     assertThat(get("/status").at("/cluster/total_instances").intValue()).isEqualTo(258);
     assertThat(get("/status").at("/cluster/peers_seen").isNull()).isTrue();
+  }
+
+  @Test
+  void statusTellsWhyTheNodeDoesNotServeAndWhatItsLastTickDid() {
+    node.heart.close();
+    JsonNode status = get("/status");
+
+    assertThat(status.path("node").path("reason").textValue()).isEqualTo("not_registered");
+    assertThat(status.path("node").path("reason_detail").textValue()).isEqualTo("the test says so");
+    assertThat(status.path("node").path("since").textValue()).isEqualTo(time.instant().toString());
+    assertThat(status.path("last_tick").toString())
+        .isEqualTo(
+            "{\"number\":1,\"started_at\":\"2026-01-01T00:00:00Z\",\"duration_ms\":12,"
+                + "\"chain_round_trips\":1,\"steps\":[{\"step\":\"discover\","
+                + "\"outcome\":\"stopped\",\"duration_ms\":7,\"detail\":\"scripted\"}]}");
   }
 
   @Test
