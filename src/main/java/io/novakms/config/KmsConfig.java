@@ -406,8 +406,8 @@ public record KmsConfig(
    *
    * @param maxBodyBytes {@code MAX_REQUEST_BODY_BYTES}: of any body but that of {@code /sync}
    * @param console {@code KMS_CONSOLE}: whether {@code /console/} is served
-   * @param warmUp {@code KMS_WARM_UP_SECONDS}: how long a node that is ready may stay closed while
-   *     it answers requests of its own (10 s under the {@code prod} profile, else zero: not at all)
+   * @param warmUp {@code KMS_WARM_UP_SECONDS}: for how long after it began a warm-up may keep a
+   *     ready node closed (10 s under the {@code prod} profile, else zero: not at all)
    * @param exchange how long a client may take, and what all requests together may hold
    */
   public record Http(int maxBodyBytes, boolean console, Duration warmUp, Exchange exchange) {
