@@ -129,6 +129,21 @@ class EgressTest {
   }
 
   @Test
+  void exceptionWithMoreThanOnePortCoversNothing() {
+    assertThat(new ProxyExceptions(List.of("node.example:1:x")).cover("node.example", 1)).isFalse();
+  }
+
+  @Test
+  void enclaveHasNoWayToAHostThatIsExceptedFromItsProxy() {
+    Egress set = Egress.ofProgram(Map.of("HTTPS_PROXY", "proxy:3128", "NO_PROXY", "node.example"));
+    Egress egress = new Egress(true, set.https(), set.http(), set.exceptions());
+
+    assertThat(egress.whyNoWay(true, "node.example", 443).orElseThrow()).contains("NO_PROXY lists");
+    assertThat(egress.whyNoWay(false, "node.example", 80).orElseThrow()).contains("HTTP_PROXY");
+    assertThat(egress.whyNoWay(true, "127.0.0.1", 443)).isEmpty();
+  }
+
+  @Test
   void authoritiesHaveTwoNamesAndTheOneThatWasSetIsBlamed() {
     for (String name : List.of("KMS_CA_FILE", "KMS_PEER_CA_FILE")) {
       assertRefused(name, "/no/such/file.pem")

@@ -1,6 +1,7 @@
 package io.novakms.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.novakms.auth.CallerKind;
 import io.novakms.config.KmsConfig;
@@ -18,6 +19,8 @@ import java.util.Queue;
 import org.eclipse.microprofile.health.HealthCheckResponse.Status;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the checks say; the tests in {@code acceptance} show that servers ask them. */
 class HealthChecksTest {
@@ -96,5 +99,20 @@ class HealthChecksTest {
 
     assertThat(new PortsCheck(new OpenPorts()).call().getStatus()).isEqualTo(Status.UP);
     assertThat(new PortsCheck(closed).call().getStatus()).isEqualTo(Status.DOWN);
+  }
+
+  /** Else the application is not deployed: a proxy is a subclass, made without what is injected. */
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        FirstTickCheck.class,
+        GateCheck.class,
+        HeartbeatCheck.class,
+        PortsCheck.class,
+        WritesCheck.class
+      })
+  void serverCanMakeAProxyOf(Class<?> check) {
+    assertThat(check).isNotFinal();
+    assertThatNoException().isThrownBy(() -> check.getConstructor().newInstance());
   }
 }

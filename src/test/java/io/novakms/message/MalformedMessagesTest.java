@@ -124,6 +124,11 @@ class MalformedMessagesTest {
   }
 
   @Test
+  void ballotHasNoTimeBeforeThatOfNone() {
+    assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> new Ballot(-1, 0));
+  }
+
+  @Test
   void proposalWithMoreRecentWritesThanAreKeptIsRefused() {
     ObjectNode accept =
         json("{'type':'accept','life':1,'app_id':'7','key':'k','ballot':'5-" + HASH + "'}");

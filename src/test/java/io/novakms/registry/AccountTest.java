@@ -104,6 +104,21 @@ class AccountTest {
   }
 
   @Test
+  void nodeThatFailsAfterTheTransactionWasSentIsNoFailureOfIt() {
+    node.misbehave(
+        (exchange, batch) -> {
+          boolean isReceipt = batch.toString().contains(RECEIPT);
+          RpcDouble.send(
+              exchange,
+              isReceipt ? 500 : 200,
+              isReceipt ? "" : node.properAnswer(batch).toString());
+        });
+
+    assertThatThrownBy(this::send).hasMessageContaining("look for it before you try again");
+    assertThat(node.calls(SEND)).hasSize(1);
+  }
+
+  @Test
   void receiptWithoutALogOfTheContractGivesNoNumber() {
     assertThatThrownBy(() -> send().topic(Members.wallet(2), 1))
         .hasMessageContaining("wrote no log");

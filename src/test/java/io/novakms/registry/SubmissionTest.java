@@ -281,4 +281,28 @@ class SubmissionTest {
         "eth_getTransactionReceipt", RpcDouble.result(receipt.deepCopy().putNull("status")));
     assertPending();
   }
+
+  @Test
+  void transactionThatOffersTheMostIsNotReplaced() {
+    ObjectNode dear = RpcDouble.JSON.createObjectNode();
+    dear.put("baseFeePerGas", Numeric.encodeQuantity(gwei(5_000)));
+    answers.put("eth_getBlockByNumber", RpcDouble.result(dear));
+    assertPending();
+    ticker.advance(RESUBMIT_AFTER);
+
+    assertThat(chain.submit(HASH).detail()).contains("offers the most that this node pays");
+    assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsOnly(gwei(2_000));
+  }
+
+  @Test
+  void nonceThatAnotherTransactionTookIsFollowedByTheNext() {
+    answers.put("eth_sendRawTransaction", RpcDouble.error(-32000, "nonce too low", ""));
+    assertThat(chain.submit(HASH).detail()).contains("another transaction of this wallet");
+
+    nonce(8);
+    answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
+    assertPending();
+
+    assertThat(sentNonces()).containsExactly(7L, 8L);
+  }
 }

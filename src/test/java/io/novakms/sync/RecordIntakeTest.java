@@ -4,7 +4,9 @@ import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.message.RecordData;
+import io.novakms.message.StoredRecord;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.registry.RegisteredApps.Standing;
@@ -58,6 +60,19 @@ class RecordIntakeTest {
     assertThat(stats.ofUnknownApps()).isEqualTo(2);
     assertThat(stats.withoutRoom()).isZero();
     assertThat(stats.merged()).isOne();
+  }
+
+  @Test
+  void singleRecordIsReadOnlyAsOneOfItsApp() {
+    RecordIntake intake = intake(Replica.ALL_APPS, () -> {});
+    JsonNode record =
+        StoredRecord.toJson(
+            sender.store.under(Replica.SECRET.hash()).record(APP, "a").orElseThrow());
+
+    assertThat(intake.read(Replica.SECRET, APP, record).key()).isEqualTo("a");
+    assertThatThrownBy(() -> intake.read(Replica.SECRET, AppId.of(8), record))
+        .isInstanceOf(KmsException.class)
+        .hasMessageStartingWith("the record is refused: ");
   }
 
   private RecordIntake intake(RecordIntake.Apps apps, Runnable durable) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
+import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerException;
@@ -355,6 +356,27 @@ class SnapshotPullTest {
 
     assertThat(joining.contents()).hasSize(95);
     assertThat(joining.get("of the future")).isNull();
+  }
+
+  @Test
+  void snapshotOfAppsThatTheRegistryDidNotTellOfIsTakenOnceItDoes() {
+    joining.registryAnswers = false;
+    assertThat(missing().orElseThrow()).contains("the registry did not say");
+
+    joining.registryAnswers = true;
+
+    assertThat(missing()).isEmpty();
+    assertThat(joining.contents()).hasSize(95);
+  }
+
+  @Test
+  void snapshotThatDidNotReachTheDiskIsNone() {
+    joining.disk =
+        () -> {
+          throw new KmsException(KmsException.Kind.UNAVAILABLE, "the disk failed");
+        };
+
+    assertThat(missing().orElseThrow()).contains("it gave records, and the disk failed");
   }
 
   @Test
