@@ -240,7 +240,7 @@ public final class JsonRpc implements AutoCloseable {
       throw new ChainException("this node is too busy to ask the chain", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ChainException("interrupted while asking " + name, e);
+      throw interrupted(e);
     }
   }
 
@@ -294,7 +294,7 @@ public final class JsonRpc implements AutoCloseable {
       scheduler.await(over, time.plus(timeout));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ChainException("interrupted while asking " + name, e);
+      throw interrupted(e);
     } catch (ExecutionException | TimeoutException e) {
       throw new ChainException("this node is too busy to ask the chain", e);
     } finally {
@@ -330,7 +330,7 @@ public final class JsonRpc implements AutoCloseable {
         return each.get();
       }
     }
-    throw failed(failure);
+    throw Thread.currentThread().isInterrupted() ? interrupted(failure) : failed(failure);
   }
 
   private void count(List<RpcResponse> answers) {
@@ -354,6 +354,10 @@ public final class JsonRpc implements AutoCloseable {
         failure instanceof InterruptedIOException
             || failure instanceof UnreachableException unreachable && unreachable.isTimedOut();
     return isTimedOut ? Outcome.TIMED_OUT : Outcome.UNREACHABLE;
+  }
+
+  private ChainException interrupted(Exception cause) {
+    return new ChainException("interrupted while asking " + name, cause);
   }
 
   private ChainException failed(Throwable cause) {

@@ -27,6 +27,7 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -409,5 +410,42 @@ class JsonRpcTest {
   void noCallsTakeNoRequest() {
     assertThat(rpc.call(List.of()).requests()).isZero();
     assertThat(node.requests()).isZero();
+  }
+
+  @Test
+  void interruptedRequestIsNotTakenForAProviderThatIsLate() {
+    Thread.currentThread().interrupt();
+
+    assertEndsByInterrupt(() -> rpc.call(calls(3)));
+  }
+
+  @Test
+  void interruptEndsTheWaitForPartsAndStays() {
+    settings.maxBatch = 2;
+    // Its clock is read last when the first part has been answered.
+    Ticker interrupting =
+        () -> {
+          if (node.requests() == 1) {
+            Thread.currentThread().interrupt();
+          }
+          return System.nanoTime();
+        };
+    use(settings, task -> {}, interrupting);
+
+    assertEndsByInterrupt(() -> rpc.call(calls(3)));
+  }
+
+  @Test
+  void interruptEndsAPauseAndStays() {
+    Thread.currentThread().interrupt();
+
+    assertEndsByInterrupt(() -> rpc.pause(Duration.ofMinutes(1)));
+  }
+
+  private static void assertEndsByInterrupt(ThrowingCallable wait) {
+    ChainException failure = catchThrowableOfType(ChainException.class, wait);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(failure).hasMessageContaining("interrupted");
   }
 }
