@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Locks of this process that threads wait for as if they were never released. For one thread at a
@@ -23,13 +24,19 @@ final class AbandonedLocks {
   private static final String LOCKS = "java.util.concurrent.locks.Reentrant";
 
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+  private final Supplier<long[]> watched;
   private Map<Wait, Long> waits = Map.of();
+
+  /** Those that the threads wait for whose ids {@code watched} gives. */
+  AbandonedLocks(Supplier<long[]> watched) {
+    this.watched = watched;
+  }
 
   /** One wait of a thread: it is over where the thread waited once more since. */
   private record Wait(long thread, long number, int lock) {}
 
   /**
-   * Looks at all threads.
+   * Looks at the threads.
    *
    * @param now a monotonic time in nanoseconds
    * @return the name of a thread that has waited for one lock for {@link #FOR_EVER}, as far as
@@ -38,7 +45,7 @@ final class AbandonedLocks {
   Optional<String> threadThatWaits(long now) {
     Map<Wait, Long> waiting = new HashMap<>();
     Optional<String> longest = Optional.empty();
-    for (ThreadInfo thread : threads.getThreadInfo(threads.getAllThreadIds())) {
+    for (ThreadInfo thread : threads.getThreadInfo(watched.get())) {
       if (isForLock(thread)) {
         Wait wait =
             new Wait(

@@ -11,6 +11,7 @@ import io.novakms.wiring.NodeScoped;
 import io.novakms.wiring.World;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,7 +32,8 @@ public class LockWatchdog {
   private final Ticker ticker;
   private final BooleanSupplier mayEnd;
   private final Optional<Runnable> end;
-  private final AbandonedLocks locks = new AbandonedLocks();
+  private final AbandonedLocks locks =
+      new AbandonedLocks(ManagementFactory.getThreadMXBean()::getAllThreadIds);
   private final AtomicBoolean watches = new AtomicBoolean();
   private boolean hasReported;
 

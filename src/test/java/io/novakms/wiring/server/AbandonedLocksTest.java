@@ -13,8 +13,10 @@ class AbandonedLocksTest {
   private static final long FOR_EVER = AbandonedLocks.FOR_EVER.toNanos();
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final AbandonedLocks locks = new AbandonedLocks();
   private final Thread waiting = new Thread(this::lockForAMoment, WAITING);
+
+  /** By the test's time, any other thread that waits for a moment would do so for ever. */
+  private final AbandonedLocks locks = new AbandonedLocks(() -> new long[] {waiting.getId()});
 
   @AfterEach
   void release() throws InterruptedException {
