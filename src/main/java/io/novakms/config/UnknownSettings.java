@@ -66,7 +66,11 @@ final class UnknownSettings {
     return !OF_SERVERS.contains(name)
         && !typed.endsWith("PROXY")
         && !typed.contains(".")
-        && known.stream().anyMatch(near -> distance(typed, near) * SURE <= typed.length());
+        && known.stream().anyMatch(near -> isWithin(typed.length() / SURE, typed, near));
+  }
+
+  private static boolean isWithin(int letters, String a, String b) {
+    return Math.abs(a.length() - b.length()) <= letters && distance(a, b) <= letters;
   }
 
   /** Names count only as they are written, though shells and editors of files have other habits. */

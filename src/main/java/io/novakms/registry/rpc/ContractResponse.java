@@ -52,7 +52,11 @@ final class ContractResponse {
   }
 
   private static boolean isHex(String text) {
-    return text.startsWith(EMPTY)
-        && text.chars().skip(EMPTY.length()).allMatch(HexFormat::isHexDigit);
+    for (int i = EMPTY.length(); i < text.length(); i++) {
+      if (!HexFormat.isHexDigit(text.charAt(i))) {
+        return false;
+      }
+    }
+    return text.startsWith(EMPTY);
   }
 }
