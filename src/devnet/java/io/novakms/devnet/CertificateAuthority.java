@@ -38,8 +38,8 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
- * The authority whose certificates the nodes of one local network show. It incarnations in memory
- * only; what it leaves on disk is its certificate, for clients to trust.
+ * The authority whose certificates the nodes of one local network show. Its key is in memory only;
+ * what it leaves on disk is its certificate, for clients to trust.
  */
 public final class CertificateAuthority {
   /** The password of every key store it writes: they hold keys of this machine's nodes only. */

@@ -57,7 +57,7 @@ class PeerCacheTest {
   }
 
   @Test
-  void instanceThatTheRegistryIsNotCaughtUpForIsNone() {
+  void instanceThatTheRegistryHasNotVerifiedIsNone() {
     Wallet contradicted = wallet(99);
 
     PeerSet peers =
