@@ -127,7 +127,7 @@ final class RepairMain {
     return answer;
   }
 
-  /** As long as what nodes of this kind send with every request and answer. */
+  /** As long as what nodes send with every request and answer. */
   private static ObjectNode bound() {
     return JsonNodeFactory.instance
         .objectNode()

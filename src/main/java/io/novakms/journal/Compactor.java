@@ -98,7 +98,7 @@ final class Compactor {
       release();
     } else if (frame.kind() == FrameKind.ENTRY) {
       keepIfCurrent(frame, current);
-    } else if (frame.kind() == FrameKind.LIFE) {
+    } else if (frame.kind() == FrameKind.INCARNATION) {
       writer.keepIncarnation(segment.number());
     }
     offset = frame.end();

@@ -16,7 +16,7 @@ enum FrameKind {
   /** Behind the seal: the journal was opened again, and the next segment follows. */
   OPENED,
   /** The incarnation of the node ({@link IncarnationMark}). */
-  LIFE,
+  INCARNATION,
   /** As {@link #CLOSED}, in the place of a torn tail, which was cut. */
   CUT;
 

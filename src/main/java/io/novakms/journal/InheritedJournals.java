@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * <p>A journal goes once its records are in the present one, and its wallet has been no member for
  * two minutes: another node that shares the directory may be alive. Nothing is ever written to one.
  *
- * <p>One that is so old that members may have forgotten deletions that it never heard of is not
+ * <p>One that is so old that members may have forgotten deletions that it never received is not
  * read where a later one had everything. Where it has what is held no more, it is set aside in the
  * place of being deleted.
  */
@@ -148,7 +148,7 @@ final class InheritedJournals {
     }
   }
 
-  /** Whether members may have forgotten deletions that it never heard of. */
+  /** Whether members may have forgotten deletions that it never received. */
   private boolean isOld(SegmentHistory one) {
     long most = succession.retention().toMillis() / MARGIN * (MARGIN - 1);
     return setup.clock().millis() - one.latestMs() > most;

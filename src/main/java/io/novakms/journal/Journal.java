@@ -119,7 +119,7 @@ public final class Journal {
    * DataRecord)}, but in what is left of a full disk, too.
    */
   public CompletableFuture<Void> append(IncarnationMark incarnation) {
-    return writer.append(FrameKind.LIFE, incarnation.encoded(), true).copy();
+    return writer.append(FrameKind.INCARNATION, incarnation.encoded(), true).copy();
   }
 
   /** The last incarnation of a former process that wrote to this journal; empty where none did. */

@@ -174,7 +174,8 @@ final class SegmentHistory {
     byte[] plaintext = codec.open(frame);
     switch (frame.kind()) {
       case RELEASED -> released = Math.max(released, ByteBuffer.wrap(plaintext).getLong());
-      case LIFE -> noteMark(segment, codec.decode(frame, plaintext, IncarnationMark::decode));
+      case INCARNATION ->
+          noteMark(segment, codec.decode(frame, plaintext, IncarnationMark::decode));
       default ->
           noteTime(codec.decode(frame, plaintext, EntryCodec::decode).record().updatedAtMs());
     }

@@ -84,7 +84,7 @@ final class WriteQueue {
     pending.add(frame);
     pendingBytes += frame.size();
     lastAppended = durable;
-    if (kind == FrameKind.LIFE) {
+    if (kind == FrameKind.INCARNATION) {
       incarnation = plaintext;
       incarnationSegment = tail.segment().number();
     }
@@ -95,7 +95,7 @@ final class WriteQueue {
    */
   void keepIncarnation(long number) {
     if (incarnationSegment == number) {
-      take(FrameKind.LIFE, incarnation, true, new CompletableFuture<>());
+      take(FrameKind.INCARNATION, incarnation, true, new CompletableFuture<>());
     }
   }
 

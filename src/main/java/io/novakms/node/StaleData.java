@@ -29,7 +29,7 @@ import java.util.function.Function;
 /**
  * Keeps a node from bringing deleted values back. Members remember a deletion until every member
  * has acknowledged it, and for {@code TOMBSTONE_RETENTION_MS} at least; so they may have forgotten
- * those that this node, or the journal that it finds, never heard of:
+ * those that this node, or the journal that it finds, never received:
  *
  * <ul>
  *   <li>The registry did not have this node for longer than that. What it has is set aside once
@@ -141,7 +141,7 @@ public final class StaleData {
       LOG.log(
           Level.WARNING,
           "out of the registry since {0}: other members may forget deletions that this node never"
-              + " heard of; what it has is set aside",
+              + " received; what it has is set aside",
           since());
       leave();
     }
@@ -209,8 +209,8 @@ public final class StaleData {
     parts.journal().ifPresent(journal -> journal.setAside(secret.hash()));
     LOG.log(
         Level.WARNING,
-        "{0}: this node begins empty, as others may have forgotten deletions that it never heard"
-            + " of. A journal is set aside in KMS_DATA_DIR",
+        "{0}: this node begins empty, as others may have forgotten deletions that it never"
+            + " received. A journal is set aside in KMS_DATA_DIR",
         why);
     return Optional.empty();
   }

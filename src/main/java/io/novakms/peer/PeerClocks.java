@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class PeerClocks {
   /** Older readings are dropped, since clocks drift. */
-  private static final Duration LIFE = Duration.ofMinutes(10);
+  private static final Duration MAX_AGE = Duration.ofMinutes(10);
 
   /** An answer that took longer is too inexact. */
   private static final Duration SLOW = Duration.ofSeconds(5);
@@ -75,7 +75,7 @@ public final class PeerClocks {
     long nowMs = clock.millis();
     latest.keySet().removeIf(wallet -> peers.peer(wallet).isEmpty());
     return latest.values().stream()
-        .filter(reported -> now - reported.nanos() <= LIFE.toNanos())
+        .filter(reported -> now - reported.nanos() <= MAX_AGE.toNanos())
         .map(
             reported ->
                 Duration.ofMillis(

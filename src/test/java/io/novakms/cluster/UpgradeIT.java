@@ -131,7 +131,7 @@ class UpgradeIT {
   private void awaitReady(OperatedNode node) {
     await().atMost(Clusters.DEADLINE).until(node::isHealthy);
     AppClient client = new AppClient(app, node.contact(), http);
-    // Nodes of the first release say nothing of vouching.
+    // Nodes of the first release do not say whether they have caught up.
     boolean tellsLate = isCaughtUp(node).isEmpty();
     serving.put(node, new CheckedLoad.Node(node.toString(), client, tellsLate));
   }

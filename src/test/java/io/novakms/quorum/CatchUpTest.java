@@ -227,7 +227,7 @@ class CatchUpTest {
   }
 
   @Test
-  void aMemberOfAnotherKindHasToBePulledFrom() {
+  void aLegacyMemberHasToBePulledFrom() {
     catchUp.begin(SECRET, true, false);
     catchUp.know(new Members(Set.of(B), Set.of(C)));
     merged(B, true);

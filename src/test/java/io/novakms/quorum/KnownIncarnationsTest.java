@@ -93,7 +93,7 @@ class KnownIncarnationsTest {
   }
 
   @Test
-  void memberOfAnotherKindHasNoIncarnation() {
+  void legacyMemberHasNoIncarnation() {
     incarnations.learn(IncarnationView.ofLegacyMember(PEER));
 
     assertThat(incarnations.others()).isEqualTo(Incarnations.NONE);

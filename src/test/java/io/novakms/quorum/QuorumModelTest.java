@@ -66,7 +66,7 @@ class QuorumModelTest {
   }
 
   /**
-   * Member 1 acknowledges, forgets, and recovers from members that have not heard of the record;
+   * Member 1 acknowledges, forgets, and recovers from members that have not received the record;
    * one of those stores it then, and says what it knows of member 1.
    */
   @Test
@@ -127,7 +127,7 @@ class QuorumModelTest {
   }
 
   @Test
-  void aMemberOfAnotherKindCountsByItsWord() {
+  void aLegacyMemberCountsByItsWord() {
     IncarnationView self = view(0, 5);
 
     assertThat(holders(self, List.of(ofLegacyMember(WALLETS.get(1))))).hasSize(2);

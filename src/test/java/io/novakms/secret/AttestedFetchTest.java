@@ -84,7 +84,7 @@ class AttestedFetchTest {
   }
 
   @Test
-  void memberOfAnotherKindIsAskedAsEverAndItsSecretIsTakenWhereNothingIsDemanded() {
+  void legacyMemberIsAskedAsEverAndItsSecretIsTakenWhereNothingIsDemanded() {
     Wire wire = new Wire(giver("observe", IMAGE));
     wire.protocol = "[]";
 

@@ -40,7 +40,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * A member of the cluster that is no node of this kind: it proves itself as each member has to, and
+ * A member of the cluster that runs another program: it proves itself as each member has to, and
  * what it says is up to its {@link Conduct}. It listens once it has the cluster's secret.
  */
 final class LegacyMember implements Network.Host {

@@ -5,7 +5,8 @@ import java.time.Duration;
 /**
  * What the nodes under test promise.
  *
- * @param isAbsenceProven whether an open node says 404 only where a majority vouches for it
+ * @param isAbsenceProven whether an open node says 404 only where a majority has caught up and has
+ *     no value
  */
 record Promises(boolean isAbsenceProven) {
   /** Those of the nodes as they are built now. */

@@ -76,7 +76,7 @@ class ConvergencePropertiesTest {
     TestCluster cluster = new TestCluster(REPLICAS, SETTINGS);
     for (int i = 0; i < REPLICAS; i++) {
       cluster.get(i).clock.offset(Duration.ofSeconds(offsets.get(i)));
-      cluster.get(i).ofThisKind = kinds.get(i);
+      cluster.get(i).isLegacy = kinds.get(i);
     }
     List<Written> kept = new ArrayList<>();
 
@@ -99,7 +99,7 @@ class ConvergencePropertiesTest {
       case WRITE -> {
         if (replica.up) {
           // A legacy node gets nothing that has expired by the time that it is pushed.
-          boolean mayExpire = cluster.replicas.stream().allMatch(r -> r.ofThisKind);
+          boolean mayExpire = cluster.replicas.stream().noneMatch(r -> r.isLegacy);
           int seconds = mayExpire && step.number() % 3 == 0 ? step.number() : 0;
           Duration ttl = Duration.ofSeconds(seconds);
           kept.add(new Written(replica, replica.put(APP, key, "v" + step.number(), ttl)));

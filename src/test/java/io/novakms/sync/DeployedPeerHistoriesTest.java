@@ -20,8 +20,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
 /**
- * Two nodes of this kind beside one of the kind that is deployed, which pushes a write once or
- * never, and takes theirs or not.
+ * Two current nodes beside a native one, which pushes a write once or never, and takes theirs or
+ * not.
  */
 class DeployedPeerHistoriesTest {
   private static final int STEPS = 40;

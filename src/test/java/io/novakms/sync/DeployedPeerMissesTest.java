@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What two nodes of this kind say to be absent beside one of the kind that is deployed. */
+/** What two current nodes say to be absent beside a native one. */
 class DeployedPeerMissesTest {
   private static final String TOO_LARGE = "too large for it";
 
@@ -148,7 +148,7 @@ class DeployedPeerMissesTest {
   void majorityDecidesWhileItDoesNotAnswerAndItIsPulledFromOnceItDoes() {
     host.up = false;
     assertThat(a.find("k")).isEmpty();
-    cluster.pass(Replica.PROBE_LIFE);
+    cluster.pass(Replica.PROBE_TTL);
     deployed.delete(APP, "old");
     writeThatReachesNoOther("k", "v");
     host.up = true;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes of this kind beside one of the kind that is deployed. */
+/** Current nodes beside a native one. */
 class DeployedPeerTest {
   private final TestCluster cluster = new TestCluster(2);
   private final Replica a = cluster.get(0);
@@ -44,7 +44,7 @@ class DeployedPeerTest {
   }
 
   /** The deployed node takes a value, and its pushes to these nodes are lost. */
-  private void writeUnheard(String value, Replica... those) {
+  private void writeUnpushed(String value, Replica... those) {
     deployed.put(APP, "k", value);
     for (Replica to : those) {
       deployed.push(to.wallet, body -> false);
@@ -162,11 +162,11 @@ class DeployedPeerTest {
   @Test
   void snapshotIsPulledAfterItWasUnreachable() {
     host.up = false;
-    cluster.pass(Replica.PROBE_LIFE.multipliedBy(2));
-    writeUnheard("1", a);
+    cluster.pass(Replica.PROBE_TTL.multipliedBy(2));
+    writeUnpushed("1", a);
     host.up = true;
 
-    cluster.pass(Replica.PROBE_LIFE.plus(TICK));
+    cluster.pass(Replica.PROBE_TTL.plus(TICK));
 
     assertThat(a.get("k")).isEqualTo("1");
   }
@@ -175,7 +175,7 @@ class DeployedPeerTest {
   void snapshotIsPulledAfterItWasClosed() {
     deployed.closed = true;
     cluster.pass(TICK.multipliedBy(2));
-    writeUnheard("1", a);
+    writeUnpushed("1", a);
     deployed.closed = false;
 
     cluster.pass(TICK.multipliedBy(2));
@@ -189,7 +189,7 @@ class DeployedPeerTest {
     push(a);
     push(b);
     later();
-    writeUnheard("2", a, b);
+    writeUnpushed("2", a, b);
 
     cluster.pass(Replica.INTERVAL.plus(TICK));
 
@@ -201,7 +201,7 @@ class DeployedPeerTest {
   void pullThatFailsIsTriedAgain() {
     cluster.network.set(a, host, Weather.HANG);
     a.reopen();
-    writeUnheard("1", a);
+    writeUnpushed("1", a);
     cluster.pass(Duration.ofSeconds(30));
     cluster.network.allFine();
 
@@ -229,7 +229,7 @@ class DeployedPeerTest {
   @Test
   void snapshotOfAppsThatTheRegistryDidNotTellOfIsPulledAgainSoon() {
     a.registryAnswers = false;
-    writeUnheard("1", a, b);
+    writeUnpushed("1", a, b);
     a.reopen();
     cluster.pass(TICK);
     a.registryAnswers = true;

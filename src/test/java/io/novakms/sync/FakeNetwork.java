@@ -71,7 +71,7 @@ public final class FakeNetwork {
 
   private record Way(Wallet from, Wallet to) {}
 
-  /** A node on this network, of this kind or another. */
+  /** A node on this network, which may be a legacy one. */
   public interface Host {
     Wallet wallet();
 

@@ -137,7 +137,7 @@ class FormerPeerTest {
   @Test
   void whatOneTookWhileItWasCutOffIsFoundAsSoonAsItIsBack() {
     oneHost.up = false;
-    cluster.pass(Replica.PROBE_LIFE.multipliedBy(2));
+    cluster.pass(Replica.PROBE_TTL.multipliedBy(2));
     one.put(APP, "k", "v", 0);
     oneHost.up = true;
 

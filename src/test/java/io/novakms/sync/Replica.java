@@ -62,7 +62,7 @@ public final class Replica implements FakeNetwork.Host {
   public static final StoredValues VALUES = new StoredValues(CryptoProviders.available());
   public static final Duration INTERVAL = Duration.ofSeconds(60);
   public static final Duration REQUEST_TIME = Duration.ofSeconds(10);
-  public static final Duration PROBE_LIFE = Duration.ofSeconds(30);
+  public static final Duration PROBE_TTL = Duration.ofSeconds(30);
   public static final Duration SKEW = Duration.ofSeconds(30);
   public static final KmsConfig.Sync SETTINGS = settings(500, 50L << 20);
   public static final KmsConfig.Store LIMITS =
@@ -84,7 +84,7 @@ public final class Replica implements FakeNetwork.Host {
               "PEER_REQUEST_TIMEOUT_SECONDS",
               Long.toString(REQUEST_TIME.toSeconds()),
               "PEER_CACHE_TTL_SECONDS",
-              Long.toString(PROBE_LIFE.toSeconds())));
+              Long.toString(PROBE_TTL.toSeconds())));
 
   /** Whether the registry answers it; if so, it has every app. */
   public boolean registryAnswers = true;
@@ -126,8 +126,8 @@ public final class Replica implements FakeNetwork.Host {
   /** Whether its operator drained it: it serves other nodes only. */
   public boolean drained;
 
-  /** Whether it is a node of this kind, which tells its epoch and gives pages. */
-  public boolean ofThisKind = true;
+  /** Whether it is a legacy node, which tells no epoch and gives no pages. */
+  public boolean isLegacy;
 
   /** Whether it compares digests. */
   public boolean compares = true;
@@ -308,8 +308,8 @@ public final class Replica implements FakeNetwork.Host {
         serving,
         SecretState.SEEDED,
         true,
-        ofThisKind ? Optional.of(store.feed().epoch().toString()) : Optional.empty(),
-        ofThisKind ? protocol() : List.of(),
+        isLegacy ? Optional.empty() : Optional.of(store.feed().epoch().toString()),
+        isLegacy ? List.of() : protocol(),
         details());
   }
 

@@ -110,7 +110,7 @@ class ReplicationTest {
     c.put("from-c", "3");
     cluster.settle();
     if (!tellsEpoch) {
-      c.ofThisKind = false;
+      c.isLegacy = true;
       cluster.pass(INTERVAL);
     }
 

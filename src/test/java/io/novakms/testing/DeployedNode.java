@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * A model of the node that is deployed today, as a peer of a node of this kind: what it does better
- * or worse than the protocol asks, and nothing of how. It has no threads, no sockets and no time of
+ * A model of the node that is deployed today, as a peer of a current node: what it does better or
+ * worse than the protocol asks, and nothing of how. It has no threads, no sockets and no time of
  * its own, so that any harness can move it.
  *
  * <ul>

@@ -20,7 +20,7 @@ class LegacyPeerTest {
   private static final long NOW = -7;
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
-  private static final long LIFE = 3;
+  private static final long INCARNATION = 3;
   private static final int KEYS = 10;
 
   private final LegacyPeer peer = look(status(true, KEYS), null, KEYS).orElseThrow();
@@ -36,7 +36,8 @@ class LegacyPeerTest {
 
   private void succeeded(Set<AppId> refused) {
     OptionalLong refusals = OptionalLong.of(0);
-    peer.succeeded(Optional.empty(), Optional.empty(), LIFE, refused, KEYS, refusals, MINUTE, NOW);
+    peer.succeeded(
+        Optional.empty(), Optional.empty(), INCARNATION, refused, KEYS, refusals, MINUTE, NOW);
   }
 
   @Test
@@ -91,10 +92,10 @@ class LegacyPeerTest {
   @Test
   void oneIsDueInAnotherIncarnationOfTheNode() {
     pull(Duration.ZERO);
-    peer.lookIn(LIFE);
+    peer.lookIn(INCARNATION);
     assertThat(peer.isDue(NOW)).isFalse();
 
-    peer.lookIn(LIFE + 1);
+    peer.lookIn(INCARNATION + 1);
 
     assertThat(peer.isDue(NOW)).isTrue();
   }

@@ -148,7 +148,7 @@ class AbsentReadsTest {
     // It comes back with nothing, as a process does.
     away.up = true;
     restart(away);
-    cluster.pass(Replica.PROBE_LIFE.plus(TICK.multipliedBy(3)));
+    cluster.pass(Replica.PROBE_TTL.plus(TICK.multipliedBy(3)));
     cluster.replicas.forEach(this::assertCaughtUp);
     for (Replica open : cluster.replicas) {
       keys.forEach(key -> assertThat(held(open, key)).as(key).isPresent());
@@ -202,7 +202,7 @@ class AbsentReadsTest {
   @Test
   void aMemberThatCanNotBeAskedIsLeftOut() {
     TestCluster mixed = TestCluster.immediate(3);
-    mixed.get(2).ofThisKind = false;
+    mixed.get(2).isLegacy = true;
     mixed.pass(TICK.multipliedBy(4));
 
     assertThat(mixed.get(0).catchUp.members().orElseThrow().legacy())

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** When one node pushes what to whom. */
 class DeltaPushTest {
   /** By when a probe has seen a change. */
-  private static final Duration SOON = Replica.PROBE_LIFE.plus(TICK).plus(TICK);
+  private static final Duration SOON = Replica.PROBE_TTL.plus(TICK).plus(TICK);
 
   private final TestCluster cluster = new TestCluster(3).withoutRepair();
   private final FakeNetwork network = cluster.network;
@@ -79,7 +79,7 @@ class DeltaPushTest {
   @Test
   void bodyIsThatOfTheProtocol() {
     warmUp();
-    b.ofThisKind = false;
+    b.isLegacy = true;
     tick(INTERVAL);
     a.put("k", "1");
     tick(INTERVAL);
@@ -371,10 +371,10 @@ class DeltaPushTest {
   @Test
   void peerThatTellsNoEpochGetsEverythingAgainAfterAnOutageThatNoProbeSaw() {
     cluster.members.remove(c);
-    b.ofThisKind = false;
+    b.isLegacy = true;
     a.put("old", "1");
     cluster.settle(a, b);
-    tick(Replica.PROBE_LIFE);
+    tick(Replica.PROBE_TTL);
     cluster.network.set(a, b, Weather.DROP);
     a.put("new", "2");
     a.push.flush(WriteConcern.LOCAL, Duration.ZERO);

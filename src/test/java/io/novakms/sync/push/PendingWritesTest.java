@@ -84,8 +84,8 @@ class PendingWritesTest {
   }
 
   @Test
-  void acknowledgementOfAMemberOfAnotherKindCounts() {
-    b.ofThisKind = false;
+  void acknowledgementOfALegacyMemberCounts() {
+    b.isLegacy = true;
     cluster.pass(Replica.INTERVAL);
     cluster.network.setTo(Weather.DROP, c);
 
@@ -96,10 +96,10 @@ class PendingWritesTest {
 
   /** They can't be asked for it, so a majority of the others could miss it. */
   @Test
-  void membersOfAnotherKindAreNoMajorityByThemselves() {
+  void legacyMembersAreNoMajorityByThemselves() {
     TestCluster mixed = new TestCluster(5);
-    mixed.get(3).ofThisKind = false;
-    mixed.get(4).ofThisKind = false;
+    mixed.get(3).isLegacy = true;
+    mixed.get(4).isLegacy = true;
     mixed.pass(Replica.INTERVAL);
     mixed.network.setTo(Weather.DROP, mixed.get(1), mixed.get(2));
     PendingWrite write = write(mixed.get(0), "k", WriteConcern.MAJORITY);
@@ -167,7 +167,7 @@ class PendingWritesTest {
 
     b.restart();
     cluster.network.setTo(Weather.DELAY, b);
-    cluster.tickAfter(Replica.PROBE_LIFE, a);
+    cluster.tickAfter(Replica.PROBE_TTL, a);
     cluster.tick(a);
     assertThat(a.push.holders(write)).startsWith("1 of the 3");
     cluster.deliver();
@@ -259,7 +259,7 @@ class PendingWritesTest {
     fresh.get(1).up = true;
     Duration waited = Duration.ZERO;
     // No tick: what waits for the write is enough. The retries run on a real clock, too.
-    while (!write.result().isDone() && waited.compareTo(Replica.PROBE_LIFE) < 0) {
+    while (!write.result().isDone() && waited.compareTo(Replica.PROBE_TTL) < 0) {
       Duration step = Duration.ofMillis(250);
       fresh.time.advance(step);
       waited = waited.plus(step);

@@ -68,8 +68,8 @@ class ReplicatedWritesTest {
   @Test
   void valueThatTooFewMembersCanTakeIsRefusedBeforeItIsStored() {
     writes.requireTakers("k", WriteConcern.MAJORITY, 1 << 20);
-    cluster.get(1).ofThisKind = false;
-    cluster.pass(Replica.PROBE_LIFE.multipliedBy(2));
+    cluster.get(1).isLegacy = true;
+    cluster.pass(Replica.PROBE_TTL.multipliedBy(2));
 
     writes.requireTakers("k", WriteConcern.MAJORITY, 522_000);
     assertRefusedAs(Kind.TOO_LARGE, () -> writes.requireTakers("k", WriteConcern.MAJORITY, 530_000))
@@ -77,7 +77,7 @@ class ReplicatedWritesTest {
 
     // Of three members the other two are enough.
     cluster.add(Replica.SETTINGS);
-    cluster.pass(Replica.PROBE_LIFE.multipliedBy(2));
+    cluster.pass(Replica.PROBE_TTL.multipliedBy(2));
     writes.requireTakers("k", WriteConcern.MAJORITY, 1 << 20);
   }
 

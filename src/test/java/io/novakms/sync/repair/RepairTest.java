@@ -118,7 +118,9 @@ class RepairTest {
     three.get(2).disk = RepairTest::failedDisk;
     writer.store.delete(APP, "k");
 
-    three.pass(Replica.LIMITS.tombstoneRetention().plus(INTERVAL), INTERVAL.dividedBy(2));
+    three.pass(INTERVAL.multipliedBy(5));
+    three.pass(Replica.LIMITS.tombstoneRetention(), Duration.ofMinutes(10));
+    three.pass(INTERVAL.multipliedBy(5));
 
     assertThat(three.get(2).get("k")).isNull();
     assertThat(three.get(1).contents()).containsKey("7/k");
@@ -330,8 +332,8 @@ class RepairTest {
   }
 
   @Test
-  void nodeOfAnotherKindIsNeverComparedWith() {
-    b.ofThisKind = false;
+  void legacyNodeIsNeverComparedWith() {
+    b.isLegacy = true;
 
     cluster.pass(INTERVAL.multipliedBy(3));
 

@@ -56,7 +56,7 @@ class SnapshotOnDemandTest {
 
   @Test
   void peerThatGivesNoPagesIsAskedForAllAtOnce() throws Exception {
-    b.ofThisKind = false;
+    b.isLegacy = true;
     b.fill(25);
 
     assertThat(pull().records()).isEqualTo(25);

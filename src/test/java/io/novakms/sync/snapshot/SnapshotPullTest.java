@@ -77,8 +77,8 @@ class SnapshotPullTest {
 
   @Test
   void peerThatDoesNotNamePagesIsAskedForAllAtOnce() {
-    b.ofThisKind = false;
-    c.ofThisKind = false;
+    b.isLegacy = true;
+    c.isLegacy = true;
 
     assertThat(missing()).isEmpty();
 
