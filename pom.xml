@@ -44,6 +44,8 @@
     <npm.directory>${project.build.directory}/npm</npm.directory>
     <solidity.directory>${project.build.directory}/solidity</solidity.directory>
     <solidity.skip>false</solidity.skip>
+    <!-- For programs of the build that run for a second or two. -->
+    <short.jvm>-XX:TieredStopAtLevel=1</short.jvm>
     <library.marks>${project.build.directory}/library-marks</library.marks>
     <payara.micro.jar>${project.build.directory}/server/payara-micro.jar</payara.micro.jar>
   </properties>
@@ -289,6 +291,7 @@
               <skip>${solidity.skip}</skip>
               <executable>${java.home}/bin/java</executable>
               <arguments>
+                <argument>${short.jvm}</argument>
                 <argument>src/build/java/SolidityBuild.java</argument>
                 <argument>${project.basedir}</argument>
                 <argument>${npm.directory}</argument>
@@ -307,6 +310,7 @@
               <executable>${java.home}/bin/java</executable>
               <classpathScope>compile</classpathScope>
               <arguments>
+                <argument>${short.jvm}</argument>
                 <argument>-classpath</argument>
                 <classpath />
                 <argument>src/build/java/OpenApiJson.java</argument>
@@ -328,6 +332,7 @@
               <executable>${java.home}/bin/java</executable>
               <classpathScope>runtime</classpathScope>
               <arguments>
+                <argument>${short.jvm}</argument>
                 <argument>src/build/java/LibraryMarks.java</argument>
                 <argument>${library.marks}</argument>
                 <argument>${project.build.outputTimestamp}</argument>

@@ -16,8 +16,8 @@
     <pitest.version>1.30.2</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
 
-    <!-- Tags of tests: -Plong runs "long" too, -Psoak both. -->
-    <kms.excluded>long | soak</kms.excluded>
+    <!-- Tags of tests: -Pci runs "ci" too, in the place of "subset"; -Plong also "long"; -Psoak also "soak". -->
+    <kms.excluded>ci | long | soak</kms.excluded>
     <!-- How often a property is tried that says no number of its own. -->
     <kms.tries>1000</kms.tries>
     <!-- How many JVMs run classes of tests side by side. -->
@@ -28,7 +28,9 @@
     <!-- Only a fuzzer that looks for new inputs needs them in every class. -->
     <kms.fuzz.hooks>false</kms.fuzz.hooks>
     <!-- The same for tests on servers, which wait for much of their time. -->
-    <kms.server.forks>3</kms.server.forks>
+    <kms.server.forks>4</kms.server.forks>
+    <!-- The large servers are then set up while the others wait for Payara Micro to be prepared. -->
+    <kms.server.order>alphabetical</kms.server.order>
     <skipTests>false</skipTests>
 
     <!-- What mvn -Pmutation mutates: a room with its sub-rooms; or fewer classes of it. -->
@@ -68,10 +70,20 @@
 
   <profiles>
     <profile>
-      <!-- With the tests that take long, every server in full among them: mvn -Plong verify. -->
+      <!-- What CI runs for each change, with every server in full: mvn -Pci verify. -->
+      <id>ci</id>
+      <properties>
+        <kms.excluded>subset | long | soak</kms.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With the tests that take long, before a release: mvn -Plong verify. -->
       <id>long</id>
       <properties>
-        <kms.excluded>soak</kms.excluded>
+        <kms.excluded>subset | soak</kms.excluded>
+        <!-- Its clusters are larger; and in this order, servers with a wrong clock, which mostly wait, do so one at a time. -->
+        <kms.server.forks>3</kms.server.forks>
+        <kms.server.order>reversealphabetical</kms.server.order>
       </properties>
     </profile>
     <profile>
@@ -79,7 +91,9 @@
       <id>soak</id>
       <properties>
         <kms.fuzz.hooks>true</kms.fuzz.hooks>
-        <kms.excluded />
+        <kms.excluded>subset</kms.excluded>
+        <kms.server.forks>3</kms.server.forks>
+        <kms.server.order>reversealphabetical</kms.server.order>
         <kms.unit.jvm />
         <kms.tries>20000</kms.tries>
       </properties>

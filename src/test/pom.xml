@@ -126,7 +126,7 @@
         </dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId>
-          <artifactId>archunit-junit5</artifactId>
+          <artifactId>archunit</artifactId>
           <version>${archunit.version}</version>
           <scope>test</scope>
         </dependency>
@@ -250,7 +250,6 @@
                 <googleJavaFormat>
                   <version>1.28.0</version>
                 </googleJavaFormat>
-                <removeUnusedImports />
               </java>
               <pom>
                 <includes>
@@ -299,6 +298,8 @@
             <version>3.5.4</version>
             <configuration>
               <forkCount>${kms.forks}</forkCount>
+              <!-- What nodes log in tests: tens of thousands of lines. -->
+              <redirectTestOutputToFile>true</redirectTestOutputToFile>
               <!-- Classes that take long are then not the last. -->
               <runOrder>reversealphabetical</runOrder>
               <argLine>${kms.unit.jvm} ${argLine}</argLine>
@@ -478,8 +479,7 @@
                 </goals>
                 <configuration>
                   <forkCount>${kms.server.forks}</forkCount>
-                  <!-- In this order, servers with a wrong clock, which mostly wait, do so one at a time. -->
-                  <runOrder>reversealphabetical</runOrder>
+                  <runOrder>${kms.server.order}</runOrder>
                   <argLine>${kms.test.jvm} ${argLine}</argLine>
                   <excludedGroups>${kms.excluded}</excludedGroups>
                   <systemPropertyVariables>

@@ -5,10 +5,12 @@ import static io.novakms.testing.TestApp.text;
 import static io.novakms.testing.TestApp.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an operator does with the node, and sees of it. */
 interface OperationContract extends NodeContract {
+  @Tag("long")
   @Test
   default void applicationThatIsDeployedAnewServesAgain() {
     app().call("PUT", DATA, value("before", "the redeployment"));

@@ -1,8 +1,10 @@
 package io.novakms.acceptance;
 
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
 /** The WAR on Payara Server, by what this server does in its own way. */
+@Tag("subset")
 class PayaraServerIT extends ServerContract {
   PayaraServerIT() {
     super(Optional.of(Jdks.ofThisTest()), PayaraServer::new);

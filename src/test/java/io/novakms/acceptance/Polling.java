@@ -2,6 +2,9 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -29,8 +32,11 @@ final class Polling {
     CompletableFuture<Void> client =
         CompletableFuture.runAsync(
             () -> {
+              int status = 0;
               do {
-                seen.add(node.get(key).map(HttpResponse::statusCode).orElse(0));
+                boolean mayAnswer = status != 0 || listens(key);
+                status = mayAnswer ? node.get(key).map(HttpResponse::statusCode).orElse(0) : 0;
+                seen.add(status);
                 LockSupport.parkNanos(PACE.toNanos());
               } while (!over.get());
             });
@@ -41,5 +47,14 @@ final class Polling {
       client.join();
     }
     assertThat(seen).isNotEmpty().doesNotContain(404);
+  }
+
+  /** Costs a small part of what an HTTPS client spends on a port that is closed. */
+  private static boolean listens(URI server) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+      return socket.isConnected();
+    } catch (IOException e) {
+      return false;
+    }
   }
 }

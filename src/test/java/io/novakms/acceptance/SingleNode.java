@@ -44,6 +44,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLContext;
 
 /**
  * A cluster of one node: a chain with the contracts, the node's TEE, and the server under test with
@@ -70,6 +71,10 @@ public final class SingleNode implements AutoCloseable {
   private final ServerPlan plan;
   private final ServerUnderTest server;
   private final HttpClient http;
+
+  /** One for all requests, so that they resume their sessions. */
+  private final SSLContext tls;
+
   private LiveAnswers answers;
 
   private SingleNode(
@@ -83,9 +88,10 @@ public final class SingleNode implements AutoCloseable {
     this.capsule = capsule;
     this.plan = plan;
     this.server = server;
+    this.tls = authority.trustingContext();
     this.http =
         HttpClient.newBuilder()
-            .sslContext(authority.trustingContext())
+            .sslContext(tls)
             .connectTimeout(CALL)
             .version(HttpClient.Version.HTTP_1_1)
             .build();
@@ -265,7 +271,7 @@ public final class SingleNode implements AutoCloseable {
     if (answers == null) {
       answers = new LiveAnswers(json("/openapi.json"));
     }
-    return new RawHttp(server.url(), authority.trustingContext(), answers);
+    return new RawHttp(server.url(), tls, answers);
   }
 
   /** What is answered to {@code GET url}; empty where there is no answer. */

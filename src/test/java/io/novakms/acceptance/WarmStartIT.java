@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that answers requests of its own before it opens, on a real server. */
+@Tag("ci")
 class WarmStartIT {
   /** With its secret at hand, as after a restart, a node is ready before its server listens. */
   private static final Map<String, String> SETTINGS =

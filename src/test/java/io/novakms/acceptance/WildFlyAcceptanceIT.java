@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The WAR on WildFly in full, prepared to start fast, with custodians of its secret. */
-@Tag("long")
-class WildFlyAcceptanceIT extends AcceptanceContract {
+@Tag("ci")
+class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract {
   private final TestCustodians custodians = new TestCustodians();
 
   WildFlyAcceptanceIT() {
@@ -38,6 +38,7 @@ class WildFlyAcceptanceIT extends AcceptanceContract {
     assertThat(((WildFly) node().server()).usesArchive()).isTrue();
   }
 
+  @Tag("long")
   @Test
   void twoCustodiansBringTheSecretBackThatNoProcessHasAnyMore() {
     String key = derived();

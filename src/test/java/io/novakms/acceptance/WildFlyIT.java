@@ -1,33 +1,12 @@
 package io.novakms.acceptance;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import java.net.URI;
-import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 
 /** The WAR on WildFly, by what this server does in its own way. */
-class WildFlyIT extends ServerContract {
+@Tag("subset")
+class WildFlyIT extends ServerContract implements WildFlyContract {
   WildFlyIT() {
     super(Optional.of(Jdks.ofThisTest()), WildFly::new);
-  }
-
-  @Test
-  void serverThatRunsIsNeitherSetUpNorTakenBack() {
-    WildFly server = (WildFly) node().server();
-
-    assertThatThrownBy(() -> server.configure(Map.of())).hasMessageContaining("stop the server");
-    assertThatThrownBy(server::restore).hasMessageContaining("stop the server");
-    assertThat(node().get("/health").statusCode()).isEqualTo(200);
-  }
-
-  @Test
-  void managementPortAnswersHealthWithoutAPasswordButNoMetrics() {
-    URI health = node().server().healthUrl("live");
-
-    assertThat(node().get(health).orElseThrow().statusCode()).isEqualTo(200);
-    assertThat(node().get(health.resolve("/metrics")).orElseThrow().statusCode()).isEqualTo(401);
   }
 }

@@ -6,6 +6,6 @@
  * ...Contract} interfaces. {@link io.novakms.acceptance.ServerContract} implements those of what
  * servers do each in their own way, and runs on all of them in each build; {@link
  * io.novakms.acceptance.AcceptanceContract} implements all, and runs in each build on Payara Micro,
- * elsewhere with the tests that have the tag {@code long}.
+ * elsewhere with the tests that have the tag {@code ci}.
  */
 package io.novakms.acceptance;

@@ -25,10 +25,12 @@ import javax.management.remote.JMXConnectorServerFactory;
 import javax.management.remote.JMXServiceURL;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tool for shells at a node of the first release, which tells less and can do less. */
+@Tag("ci")
 class FormerNodeControlTest {
   private static final Shown<Object> STORE =
       new Fields<>()

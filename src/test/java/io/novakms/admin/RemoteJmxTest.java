@@ -14,10 +14,12 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may see and steer a node through the JDK's own JMX connector, in a process of its own. */
+@Tag("ci")
 class RemoteJmxTest {
   @TempDir static Path directory;
 

@@ -9,6 +9,7 @@ import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.nio.file.Files;
@@ -47,22 +48,19 @@ final class RemoteProcess {
     Path passwords = ownersOnly("jmxremote.password", "ops " + PASSWORD, "watcher " + PASSWORD);
     Path access = ownersOnly("jmxremote.access", "ops readwrite", "watcher readonly");
     this.process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-Djavax.management.builder.initial=" + beans.getName(),
-                "-Djava.rmi.server.hostname=127.0.0.1",
-                "-Dcom.sun.management.jmxremote.host=127.0.0.1",
-                "-Dcom.sun.management.jmxremote.port=" + port,
-                "-Dcom.sun.management.jmxremote.rmi.port=" + port,
-                "-Dcom.sun.management.jmxremote.ssl=false",
-                "-Dcom.sun.management.jmxremote.authenticate=true",
-                "-Dcom.sun.management.jmxremote.password.file=" + passwords,
-                "-Dcom.sun.management.jmxremote.access.file=" + access,
-                "-cp",
-                System.getProperty("java.class.path"),
-                RemoteNode.class.getName())
+        Jvm.of(
+                List.of(
+                    "-Xmx128m",
+                    "-Djavax.management.builder.initial=" + beans.getName(),
+                    "-Djava.rmi.server.hostname=127.0.0.1",
+                    "-Dcom.sun.management.jmxremote.host=127.0.0.1",
+                    "-Dcom.sun.management.jmxremote.port=" + port,
+                    "-Dcom.sun.management.jmxremote.rmi.port=" + port,
+                    "-Dcom.sun.management.jmxremote.ssl=false",
+                    "-Dcom.sun.management.jmxremote.authenticate=true",
+                    "-Dcom.sun.management.jmxremote.password.file=" + passwords,
+                    "-Dcom.sun.management.jmxremote.access.file=" + access),
+                RemoteNode.class)
             .redirectErrorStream(true)
             .redirectOutput(printed.toFile())
             .start();

@@ -7,8 +7,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -62,11 +60,7 @@ class DeadCodeTest {
   private static final List<String> CALLED_FROM_OUTSIDE =
       List.of("jakarta.", "com.fasterxml.jackson.", "org.eclipse.microprofile.");
 
-  private final JavaClasses product =
-      new ClassFileImporter()
-          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-          .withImportOption(location -> location.contains("/target/classes/"))
-          .importPackages("io.novakms");
+  private final JavaClasses product = Product.CLASSES;
 
   @Test
   void everyMemberIsCalledByTheProduct() {

@@ -7,8 +7,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,11 +72,7 @@ class RoomOrderTest {
   private static final Pattern IMPORT =
       Pattern.compile("^import (?:static )?io\\.novakms\\.([a-z.]+)\\.[A-Z]", Pattern.MULTILINE);
 
-  private static final JavaClasses PRODUCT =
-      new ClassFileImporter()
-          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-          .withImportOption(location -> location.contains("/target/classes/"))
-          .importPackages("io.novakms");
+  private static final JavaClasses PRODUCT = Product.CLASSES;
 
   @Test
   void everyClassLivesInAKnownRoom() {

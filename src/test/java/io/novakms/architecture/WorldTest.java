@@ -9,8 +9,6 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Scheduler;
 import java.net.InetAddress;
@@ -52,11 +50,8 @@ class WorldTest {
       "io\\.novakms\\.(transport|wiring\\.server|http|health|timer|admin|tool|custodian|registrar)(\\..*)?";
 
   private static final JavaClasses NODE =
-      new ClassFileImporter()
-          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-          .withImportOption(location -> location.contains("/target/classes/"))
-          .importPackages("io.novakms")
-          .that(describe("are part of a node", type -> !type.getPackageName().matches(OUTSIDE)));
+      Product.CLASSES.that(
+          describe("are part of a node", type -> !type.getPackageName().matches(OUTSIDE)));
 
   @TestFactory
   Stream<DynamicTest> clocksAreTheWorlds() {

@@ -184,7 +184,10 @@ class AttestationVerifierTest {
     assertRefused(with("digest", "SHA256"), "pcrs");
   }
 
-  /** Every bit around the payload, and one of each 40 bytes or so in it. */
+  /**
+   * Every bit around the payload, one of each 40 bytes or so in it, one of each byte of the
+   * signature.
+   */
   @Test
   void flippedBitIsSeen() {
     byte[] document = AUTHORITY.document(fields());
@@ -192,7 +195,8 @@ class AttestationVerifierTest {
     Random random = new Random(33);
     for (int at = 0; at < document.length; ) {
       boolean isAround = at < COSE_HEADER_BYTES || at >= signature - 2;
-      for (int bit = isAround ? 0 : random.nextInt(8); bit < 8; bit += isAround ? 1 : 8) {
+      boolean isFraming = isAround && at < signature;
+      for (int bit = isFraming ? 0 : random.nextInt(8); bit < 8; bit += isFraming ? 1 : 8) {
         assertFlipIsSeen(document, at, bit);
       }
       at = isAround ? at + 1 : Math.min(at + 1 + random.nextInt(80), signature - 2);

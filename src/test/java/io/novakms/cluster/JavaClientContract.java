@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.devnet.Devnet;
 import io.novakms.testing.ClientJars;
+import io.novakms.testing.Jvm;
 import io.novakms.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,12 +39,9 @@ interface JavaClientContract {
         Files.readAllLines(settings).stream()
             .map(line -> line.split("=", 2))
             .collect(Collectors.toMap(line -> line[0], line -> line[1]));
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> line = Jvm.line(List.of("-cp", "*", "Example.java"));
 
-    assertThat(
-            new Program(List.of(java, "-cp", "*", "Example.java"), empty, environment)
-                .run(Clusters.DEADLINE)
-                .lines())
+    assertThat(new Program(line, empty, environment).run(Clusters.DEADLINE).lines())
         .hasSize(2)
         .startsWith("hello")
         .last()

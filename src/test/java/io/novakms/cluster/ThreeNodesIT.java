@@ -179,6 +179,7 @@ class ThreeNodesIT implements MonitoringContract, PythonClientContract, JavaClie
   }
 
   /** {@link AnsweredWritesIT} does it to nodes that are cut off, and to several. */
+  @Tag("ci")
   @Test
   void killedNodeLosesNothingThatItAnsweredAndComesBackWithTheSecretOfTheOthers() {
     String signature = signature(app.get(0));

@@ -17,9 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The kit sees through clients that are wrong, in each of its scenes. */
+@Tag("ci")
 class KitTest {
   private static final Patience LITTLE =
       new Patience(Duration.ofSeconds(30), Duration.ofMillis(500), Duration.ofMillis(500));

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * -Dkms.python=FILE} names a Python with the latter, as {@code clients/python/README.md} installs
  * it; without that, its test is skipped.
  */
+@Tag("ci")
 class OwnClientsTest {
   /** A loaded machine may answer late, and that is no fault of the client. */
   private static final Patience FAIR =

@@ -2,9 +2,10 @@ package io.novakms.crypto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.Jvm;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,18 +26,8 @@ class NativeLibrariesTest {
   @Test
   void killedProcessLeavesNoUnpackedLibraryBehind(@TempDir Path temporary)
       throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Djava.io.tmpdir=" + temporary,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Killed.class.getName())
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+    String printed = Jvm.output(List.of("-Djava.io.tmpdir=" + temporary), Killed.class);
 
-    assertThat(process.waitFor()).isZero();
     assertThat(printed).isEqualTo("true true");
     assertThat(temporary).isEmptyDirectory();
   }

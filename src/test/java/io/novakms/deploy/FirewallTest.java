@@ -3,6 +3,7 @@ package io.novakms.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.novakms.testing.Jvm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,7 @@ class FirewallTest {
             "-c",
             SCENE,
             ServerConfig.ROOT.resolve("nftables/nova-kms.nft").toString(),
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            Jvm.JAVA,
             "-cp",
             Path.of("target", "test-classes").toString(),
             Connections.class.getName(),

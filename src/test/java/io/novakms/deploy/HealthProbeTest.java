@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.novakms.devnet.CertificateAuthority;
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,10 +14,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the health check of a container says of a server. */
+@Tag("ci")
 class HealthProbeTest {
   @Test
   void serverThatIsWellIsHealthyWhateverItsCertificate(@TempDir Path directory) throws Exception {
@@ -67,7 +70,7 @@ class HealthProbeTest {
 
   private static Tool.Outcome probe(String url) throws IOException, InterruptedException {
     return Tool.run(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        Jvm.JAVA,
         "-XX:TieredStopAtLevel=1",
         ServerConfig.ROOT.resolve("tools/HealthProbe.java").toString(),
         url);

@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What the {@code configure.sh} of both servers makes of a {@code server.env} and of the key store
  * in it. The tools of the servers only print the commands that they are given.
  */
+@Tag("ci")
 class ServerEnvTest {
   private static final String PASSWORD = "changed_it";
 

@@ -2,6 +2,7 @@ package io.novakms.devnet;
 
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.UnixDomainSocketAddress;
@@ -52,7 +53,7 @@ public final class ContainerWays implements AutoCloseable {
                   "-c",
                   "ip link set lo up; exec \"$@\"",
                   "ways",
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                  Jvm.JAVA,
                   "-Xmx32m",
                   "-XX:TieredStopAtLevel=1",
                   "-cp",

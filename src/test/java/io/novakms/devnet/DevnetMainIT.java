@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.model.Ticker;
+import io.novakms.testing.Jvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command that a developer runs. */
+@Tag("ci")
 class DevnetMainIT {
   private static final Path DIRECTORY = Path.of("target", "clusters").toAbsolutePath();
   private static final List<String> PASSED_ON =
@@ -123,18 +125,15 @@ class DevnetMainIT {
 
   private static Process start(Path directory, Path log) throws IOException {
     Files.createDirectories(DIRECTORY);
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    List<String> options = new ArrayList<>();
     for (String name : PASSED_ON) {
       if (System.getProperty(name) != null) {
-        command.add("-D" + name + "=" + System.getProperty(name));
+        options.add("-D" + name + "=" + System.getProperty(name));
       }
     }
-    command.add("-Ddevnet.directory=" + directory);
-    command.addAll(List.of("-Ddevnet.exit=true", "-Ddevnet.nodes=1", "-Ddevnet.timeout=300"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add(DevnetMain.class.getName());
-    return new ProcessBuilder(command)
+    options.add("-Ddevnet.directory=" + directory);
+    options.addAll(List.of("-Ddevnet.exit=true", "-Ddevnet.nodes=1", "-Ddevnet.timeout=300"));
+    return Jvm.of(options, DevnetMain.class)
         .redirectErrorStream(true)
         .redirectOutput(log.toFile())
         .start();

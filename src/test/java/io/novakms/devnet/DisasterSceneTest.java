@@ -12,11 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The disaster fails where a part of it did not go as it should. */
+@Tag("ci")
 class DisasterSceneTest {
   /** What a loaded machine needs for a few writes by another thread. */
   private static final Duration SPREADING = Duration.ofSeconds(3);

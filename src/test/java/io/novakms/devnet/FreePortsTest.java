@@ -2,12 +2,12 @@ package io.novakms.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
@@ -59,17 +59,6 @@ class FreePortsTest {
   }
 
   private static String inAnotherJvm(int port) throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                OtherJvm.class.getName(),
-                Integer.toString(port))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    assertThat(process.waitFor()).isZero();
-    return printed;
+    return Jvm.output(List.of(), OtherJvm.class, port);
   }
 }

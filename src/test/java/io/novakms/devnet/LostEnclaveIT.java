@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * middle of writes, starts with new keys, and two custodians and its journal bring back all that it
  * had answered. {@link DisasterIT} does this to a whole cluster.
  */
+@Tag("ci")
 class LostEnclaveIT {
   private static final Path DIRECTORY = Path.of("target", "clusters", "enclave").toAbsolutePath();
   private static final Duration PATIENCE = Duration.ofMinutes(5);

@@ -3,10 +3,11 @@ package io.novakms.devnet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.testing.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Scanner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -18,14 +19,7 @@ class OrphanGuardTest {
 
   @Test
   void whatAKilledJvmLeftBehindIsKilledAndWhatItTookOffTheListIsNot() throws IOException {
-    Process jvm =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Parent.class.getName())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+    Process jvm = Jvm.of(List.of(), Parent.class).start();
     ProcessHandle guarded;
     ProcessHandle dropped;
     try (BufferedReader out = jvm.inputReader();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The client in the docs, which is not written in Java, on its command line and on the page about
  * apps. What it believes, {@code OwnClientsTest} shows.
  */
+@Tag("ci")
 class ExampleClientTest extends ServedNode {
   @TempDir private Path folder;
 

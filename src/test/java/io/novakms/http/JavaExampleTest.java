@@ -7,6 +7,7 @@ import io.novakms.registry.ScriptedRegistry;
 import io.novakms.registry.Structs;
 import io.novakms.registry.Structs.InstanceFields;
 import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.testing.Jvm;
 import io.novakms.testing.Program;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The example of the Java client's page, as it stands: it finds a node in the registry, and has the
  * enclave sign and seal.
  */
+@Tag("ci")
 class JavaExampleTest extends ServedNode {
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
 
@@ -47,10 +50,8 @@ class JavaExampleTest extends ServedNode {
               "NOVA_KMS_CLIENT_REGISTRY", registry.apps.address().address(),
               "NOVA_KMS_CLIENT_KMS_APP_ID", ScriptedRegistry.KMS.toString(),
               "NOVA_KMS_CLIENT_CAPSULE_URL", enclave.url().toString());
-      String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       String classPath = absolute(System.getProperty("java.class.path"));
-      List<String> line =
-          List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, "Example.java");
+      List<String> line = Jvm.line(List.of("-cp", classPath, "Example.java"));
 
       List<String> printed =
           new Program(line, folder, settings).run(Duration.ofMinutes(2)).lines().toList();

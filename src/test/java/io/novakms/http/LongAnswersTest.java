@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole snapshots on their way take no more of the memory than is allowed. */
+@Tag("ci")
 class LongAnswersTest extends ServedNode {
   private static final int MAX_PAYLOAD = 20_000_000;
 

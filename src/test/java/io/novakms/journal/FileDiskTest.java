@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.novakms.testing.Jvm;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,25 +99,9 @@ class FileDiskTest {
   }
 
   private static boolean lockedByAnotherProcess(Path directory) throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LockMain.class.getName(),
-                directory.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    try {
-      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      String reported =
-          new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      assertThat(reported).isIn("locked", "refused");
-      return reported.equals("locked");
-    } finally {
-      process.destroyForcibly();
-    }
+    String reported = Jvm.output(List.of(), LockMain.class, directory);
+    assertThat(reported).isIn("locked", "refused");
+    return reported.equals("locked");
   }
 
   /** A process that takes the lock of a directory, says whether it got it, and ends. */

@@ -3,18 +3,22 @@ package io.novakms.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.store.DataRecord;
+import io.novakms.testing.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that is killed while it writes to a journal on the real disk. */
+@Tag("ci")
 class KillTest {
   private static final int KILLS = Integer.getInteger("kms.journal.kills", 4);
   private static final int MOST_LINES = 600;
@@ -34,18 +38,7 @@ class KillTest {
 
   private void writeUntilKilled(long first, int lines, Map<String, Long> acknowledged)
       throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                JournalWriterMain.class.getName(),
-                directory.toString(),
-                Long.toString(first))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+    Process process = Jvm.of(List.of(), JournalWriterMain.class, directory, first).start();
     try (BufferedReader reported = process.inputReader()) {
       String line = reported.readLine();
       for (int i = 0; i < lines && line != null; i++) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is left when the power fails, or a process ends, between any two operations of the disk. */
+@Tag("ci")
 class PowerFailureTest {
   private static final int STEPS = 150;
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.Exposition;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** That what holds expressions against a node finds their faults. */
+@Tag("ci")
 class ExpressionsTest {
   @Test
   void whatNoNodeShowsIsFoundAndWhatOneShowsIsNot() {

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.testing.Program;
 import java.io.File;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,10 +19,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What Prometheus itself says of the files, where its tool is there. */
+@Tag("ci")
 class PromtoolTest {
   private static final String ADVICE =
       "the alert rules were NOT tested: there is no promtool on the PATH; install it (Debian: in the"
@@ -39,7 +44,9 @@ class PromtoolTest {
       if ("required".equals(System.getProperty("kms.promtool"))) {
         Assertions.fail(ADVICE);
       }
-      System.err.println("\n*** " + ADVICE + " ***\n");
+      // System.err goes into the report's files.
+      new PrintStream(new FileOutputStream(FileDescriptor.err), true)
+          .println("\n*** " + ADVICE + " ***\n");
       Assumptions.abort(ADVICE);
     }
     promtool = found.orElseThrow();
@@ -81,6 +88,7 @@ class PromtoolTest {
   private static void assertSucceeds(String... arguments) throws Exception {
     List<String> line = new ArrayList<>(List.of(promtool.toString()));
     line.addAll(List.of(arguments));
-    new Program(line, Path.of(""), Map.of()).run(Duration.ofMinutes(5));
+    // It spends much of its time collecting garbage otherwise.
+    new Program(line, Path.of(""), Map.of("GOGC", "800")).run(Duration.ofMinutes(5));
   }
 }

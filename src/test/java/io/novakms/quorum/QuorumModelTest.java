@@ -46,6 +46,7 @@ class QuorumModelTest {
     assertThat(firstViolation(size, Broken.NOTHING, size, 1_200)).isEmpty();
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource(
       value = Broken.class,

@@ -2,10 +2,12 @@ package io.novakms.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,18 +20,7 @@ class HeapDumpTest {
 
   @Test
   void whatWasForgottenIsNotReachableAnyMore() throws Exception {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                HeapDump.class.getName(),
-                directory.toString())
-            .inheritIO()
-            .start();
-    assertThat(process.waitFor()).isZero();
+    Jvm.output(List.of("-Xmx128m"), HeapDump.class, directory);
 
     String before = read("before.hprof");
     assertThat(occurrences(before, HeapDump.secret())).isPositive();

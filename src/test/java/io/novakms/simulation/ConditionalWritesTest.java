@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,10 +67,20 @@ class ConditionalWritesTest {
     assertConflict(put(2, value("k", "1").put("if_absent", true).put("id", "b")), created);
   }
 
-  /** A page of claims ends after 1 MiB, or after 256 keys. */
-  @ParameterizedTest
-  @CsvSource({"5, 300000", "260, 1"})
-  void repeatedRequestIsKnownAfterEachNodeHasRestarted(int keys, int bytes) {
+  /** A page of claims ends after 256 keys. */
+  @Test
+  void repeatedRequestIsKnownAfterEachNodeHasRestarted() {
+    repeatAfterRestarts(260, 1);
+  }
+
+  /** A page of claims ends after 1 MiB, too. */
+  @Tag("long")
+  @Test
+  void repeatedRequestWithALongValueIsKnownAfterEachNodeHasRestarted() {
+    repeatAfterRestarts(5, 300_000);
+  }
+
+  private void repeatAfterRestarts(int keys, int bytes) {
     List<ObjectNode> creations =
         IntStream.range(0, keys)
             .mapToObj(i -> value("k" + (1000 + i), new byte[bytes]).put("if_absent", true))

@@ -16,12 +16,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whole nodes whose TEE makes new keys at each start, as in an enclave. What outlives them is what
  * is on their disks, and the custodians.
  */
+@Tag("ci")
 class LostEnclavesTest {
   private static final int NODES = 3;
   private static final int VALUES = 12;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.simulation.RegisterHistory.Call;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many writers create one key at once, at three nodes. */
+@Tag("ci")
 class OneWinsTest {
   private static final int WRITERS = 100;
 

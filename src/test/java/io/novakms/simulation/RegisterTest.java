@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Conditional writes, plain writes and strong reads under faults: one order explains all. */
+@Tag("ci")
 class RegisterTest {
   private static final int KEYS = 25;
 

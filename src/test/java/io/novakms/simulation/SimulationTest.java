@@ -3,6 +3,7 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.devnet.OrphanGuard;
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the simulation in a JVM of its own, as {@code mvn -Psimulate} does. */
+@Tag("ci")
 class SimulationTest {
-  /** In half a minute the optimizing compiler takes as much time as it saves. */
-  private static final String QUICK = "-XX:TieredStopAtLevel=1";
+  /** The optimizing compiler saves more time than it takes in runs of over half a minute. */
+  private static final String OPTIMIZED = "-XX:TieredStopAtLevel=4";
 
   private static final String MIXED = "-Dsim.releases=true";
 
@@ -26,39 +28,38 @@ class SimulationTest {
   void sameSeedGivesTheSameTraceInTwoProcesses() throws Exception {
     Path one = directory.resolve("one");
     Path other = directory.resolve("other");
-    simulated(QUICK, "-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + one);
-    simulated(QUICK, "-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + other);
+    simulated("-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + one);
+    simulated("-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + other);
     assertThat(other).hasSameBinaryContentAs(one);
     assertThat(Files.size(one)).isGreaterThan(10_000);
   }
 
   @Test
   void noPromiseIsBrokenUnderKnownSeeds() throws Exception {
-    assertThat(simulated(QUICK, "-Dsim.first=1", "-Dsim.seeds=2", "-Dsim.hours=0.25"))
+    assertThat(simulated("-Dsim.first=1", "-Dsim.seeds=2", "-Dsim.hours=0.25"))
         .contains("violating seeds    []");
   }
 
   @Tag("long")
   @Test
   void noPromiseIsBrokenUnderMoreKnownSeeds() throws Exception {
-    assertThat(simulated("-Dsim.first=3", "-Dsim.seeds=14", "-Dsim.hours=0.25"))
+    assertThat(simulated(OPTIMIZED, "-Dsim.first=3", "-Dsim.seeds=14", "-Dsim.hours=0.25"))
         .contains("violating seeds    []");
-    assertThat(simulated(QUICK, MIXED, "-Dsim.first=2", "-Dsim.seeds=2", "-Dsim.hours=0.05"))
+    assertThat(simulated(MIXED, "-Dsim.first=2", "-Dsim.seeds=2", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 
   @Tag("long")
   @Test
   void noPromiseIsBrokenUnderFreshSeeds() throws Exception {
-    assertThat(simulated(QUICK, "-Dsim.seeds=3", "-Dsim.hours=0.25"))
-        .contains("violating seeds    []");
-    assertThat(simulated(QUICK, MIXED, "-Dsim.seeds=3", "-Dsim.hours=0.05"))
+    assertThat(simulated("-Dsim.seeds=3", "-Dsim.hours=0.25")).contains("violating seeds    []");
+    assertThat(simulated(MIXED, "-Dsim.seeds=3", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 
   @Test
   void noPromiseIsBrokenAmongMixedReleases() throws Exception {
-    assertThat(simulated(QUICK, MIXED, "-Dsim.first=1", "-Dsim.seeds=1", "-Dsim.hours=0.05"))
+    assertThat(simulated(MIXED, "-Dsim.first=1", "-Dsim.seeds=1", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
 
@@ -66,25 +67,18 @@ class SimulationTest {
   @Test
   void noPromiseIsBrokenInTwoHundredClustersOfMixedReleases() throws Exception {
     for (int i = 0; i < 10; i++) {
-      assertThat(simulated(MIXED, "-Dsim.seeds=20", "-Dsim.hours=0.05"))
+      assertThat(simulated(OPTIMIZED, MIXED, "-Dsim.seeds=20", "-Dsim.hours=0.05"))
           .contains("violating seeds    []");
     }
   }
 
   /** What is printed, whether or not a promise was broken. */
   private String simulated(String... options) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+UseSerialGC"));
-    command.addAll(List.of(options));
-    command.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), SimulationMain.class.getName()));
+    List<String> all = new ArrayList<>(List.of(options));
+    all.add("-Xmx512m");
     Path printed = Files.createTempFile(directory, "printed", ".txt");
     java.lang.Process process =
-        new ProcessBuilder(command)
+        Jvm.of(all, SimulationMain.class)
             .redirectErrorStream(true)
             .redirectOutput(printed.toFile())
             .start();

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * runtime, which knows nothing of conditional writes. Some crash between two steps, and may come
  * back. {@code -Dkms.races=NUMBER} sets how often, {@code -Dkms.seed=NUMBER} how they go.
  */
+@Tag("ci")
 class WalletRacesTest {
   private static final int NODES = 3;
   private static final int MOST_INSTANCES = 5;

@@ -2,10 +2,10 @@ package io.novakms.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.Jvm;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,19 +20,7 @@ class FootprintTest {
 
   @BeforeAll
   static void measure() throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Footprint.class.getName())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    assertThat(process.waitFor()).isZero();
-    MEASURED.load(new StringReader(printed));
+    MEASURED.load(new StringReader(Jvm.output(List.of("-Xmx512m"), Footprint.class)));
   }
 
   @ParameterizedTest

@@ -28,6 +28,7 @@ import net.jqwik.api.constraints.Size;
  * was made on a replica which kept its memory. All of it takes less time than a deletion is
  * remembered.
  */
+@Tag("ci")
 class ConvergencePropertiesTest {
   private static final int REPLICAS = 3;
 

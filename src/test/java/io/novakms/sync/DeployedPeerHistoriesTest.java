@@ -18,11 +18,13 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Two current nodes beside a native one, which pushes a write once or never, and takes theirs or
  * not.
  */
+@Tag("ci")
 class DeployedPeerHistoriesTest {
   private static final int STEPS = 40;
 

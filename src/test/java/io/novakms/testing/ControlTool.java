@@ -67,10 +67,7 @@ public final class ControlTool {
 
   /** Runs {@code java} with these arguments. */
   public static Run java(Map<String, String> environment, List<String> arguments) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> line = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
-    line.addAll(arguments);
-    ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+    ProcessBuilder builder = new ProcessBuilder(Jvm.line(arguments)).redirectErrorStream(true);
     builder.environment().putAll(environment);
     try {
       Process process = builder.start();

@@ -27,7 +27,7 @@ final class AbandonedLocks {
   private final Supplier<long[]> watched;
   private Map<Wait, Long> waits = Map.of();
 
-  /** Those that the threads wait for whose ids {@code watched} gives. */
+  /** Looks only at the threads whose ids {@code watched} gives. */
   AbandonedLocks(Supplier<long[]> watched) {
     this.watched = watched;
   }

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One order explains all answers of each history. */
+@Tag("ci")
 class RegisterExplorationTest {
   @Test
   void oneOrderExplainsEachOfSomeHundredHistories() {
