@@ -52,7 +52,7 @@ public final class KmsConfigLoader {
         .map(profile -> PROFILE + ": nothing is set under '" + profile + "'; is `prod` meant?")
         .forEach(warnings::add);
     mistypedAddresses(values).forEach(warnings::add);
-    new Places(config, values).describe(effective, warnings);
+    new RelativePaths(config, values).describe(effective, warnings);
     return new LoadedConfig(loaded, effective, warnings);
   }
 

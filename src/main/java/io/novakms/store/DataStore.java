@@ -46,7 +46,7 @@ public final class DataStore {
   private final Clock forgetting;
   private final ChangeFeed feed;
   private final RecordLog log;
-  private final NodePool pool = new NodePool();
+  private final WalletPool pool = new WalletPool();
   private final FormerStores former = new FormerStores();
   private final StoreBudget budget;
   private final StoreTotals totals;

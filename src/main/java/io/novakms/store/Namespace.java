@@ -24,7 +24,7 @@ final class Namespace {
   private final AppId app;
   private final ChangeFeed feed;
   private final RecordLog log;
-  private final NodePool pool;
+  private final WalletPool pool;
   private final StoreDigest digest;
   private final BooleanSupplier closed;
   private final LocalWriteClock own;
@@ -46,7 +46,7 @@ final class Namespace {
       StoreLimits limits,
       ChangeFeed feed,
       RecordLog log,
-      NodePool pool,
+      WalletPool pool,
       AppUsage usage,
       StoreDigest digest,
       BooleanSupplier closed) {

@@ -6,7 +6,7 @@ import java.util.Collection;
 
 /**
  * The wallets that a vector clock has entries for: sorted, without duplicates, immutable. Millions
- * of clocks name the same few nodes, so they share one instance (see {@link NodePool}) and keep
+ * of clocks name the same few nodes, so they share one instance (see {@link WalletPool}) and keep
  * only their counters each.
  */
 final class NodeSet {
@@ -81,7 +81,7 @@ final class NodeSet {
   }
 
   /** An equal set whose wallets are the shared instances of {@code pool}. */
-  NodeSet pooled(NodePool pool) {
+  NodeSet pooled(WalletPool pool) {
     return new NodeSet(Arrays.stream(wallets).map(pool::shared).toArray(Wallet[]::new));
   }
 

@@ -37,7 +37,7 @@ class DeadCodeTest {
           "http.exchange.MemoryBudget.owners()",
           "http.exchange.MemoryBudget.taken()",
           "model.Permits.waiting()",
-          "store.NodePool.size()",
+          "store.WalletPool.size()",
           // That both providers of cryptography compute the same; benchmarks, too.
           "crypto.CryptoProviders.portable()",
           // That documents say what the code does.

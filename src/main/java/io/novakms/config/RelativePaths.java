@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
 
 /** Says where relative paths lead, which depends on the directory that the server runs in. */
-final class Places {
+final class RelativePaths {
   /** The system properties in which Payara and WildFly say where they are installed. */
   private static final List<String> INSTALLATIONS =
       List.of("com.sun.aas.installRoot", "jboss.home.dir");
@@ -14,7 +14,7 @@ final class Places {
   private final Config config;
   private final SettingValues values;
 
-  Places(Config config, SettingValues values) {
+  RelativePaths(Config config, SettingValues values) {
     this.config = config;
     this.values = values;
   }

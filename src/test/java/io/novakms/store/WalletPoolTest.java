@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.Wallet;
 import org.junit.jupiter.api.Test;
 
-class NodePoolTest {
-  private final NodePool pool = new NodePool();
+class WalletPoolTest {
+  private final WalletPool pool = new WalletPool();
 
   @Test
   void equalClocksShareTheirNodes() {
@@ -28,10 +28,10 @@ class NodePoolTest {
 
   @Test
   void itStaysBoundedWhileNodesComeAndGo() {
-    for (int i = 1; i <= 3 * NodePool.CAPACITY; i++) {
+    for (int i = 1; i <= 3 * WalletPool.CAPACITY; i++) {
       VectorClock clock = clock(Samples.wallet(i), i);
       assertThat(pool.shared(clock)).isEqualTo(clock);
     }
-    assertThat(pool.size()).isBetween(1, 2 * NodePool.CAPACITY);
+    assertThat(pool.size()).isBetween(1, 2 * WalletPool.CAPACITY);
   }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentMap;
  * many records name them. It is bounded: when changes of membership fill it, it starts empty again,
  * which costs some sharing and nothing else. Thread-safe.
  */
-final class NodePool {
+final class WalletPool {
   /** How many sets, and how many wallets, are kept. */
   static final int CAPACITY = 8192;
 
