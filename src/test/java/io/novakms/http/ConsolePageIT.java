@@ -188,8 +188,9 @@ class ConsolePageIT {
     int before = console.asked();
     await().during(Duration.ofSeconds(4)).atMost(SOON).until(() -> console.asked() - before <= 3);
 
-    console.status = 200;
+    // First: the page may ask by itself at any moment, and then takes the button away.
     browser.run("document.getElementById('retry').focus()");
+    console.status = 200;
     browser.press(Keys.ENTER);
     await().atMost(SOON).until(() -> browser.text("#gate-word").equals("Open"));
     assertThat(browser.run("return document.activeElement.id")).isEqualTo("main");
