@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** What an operator does with the node, and sees of it. */
 interface OperationContract extends NodeContract {
-  @Tag("long")
+  @Tag("ci")
   @Test
   default void applicationThatIsDeployedAnewServesAgain() {
     app().call("PUT", DATA, value("before", "the redeployment"));

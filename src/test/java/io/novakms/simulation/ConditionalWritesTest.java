@@ -74,7 +74,7 @@ class ConditionalWritesTest {
   }
 
   /** A page of claims ends after 1 MiB, too. */
-  @Tag("long")
+  @Tag("ci")
   @Test
   void repeatedRequestWithALongValueIsKnownAfterEachNodeHasRestarted() {
     repeatAfterRestarts(5, 300_000);
