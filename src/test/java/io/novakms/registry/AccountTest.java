@@ -2,6 +2,7 @@ package io.novakms.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,6 +33,7 @@ class AccountTest {
 
   private final Map<String, ObjectNode> answers = new ConcurrentHashMap<>();
   private final AtomicLong nanos = new AtomicLong();
+  private Runnable whileItWaits = () -> {};
   @AutoClose private final RpcDouble node = RpcDouble.answering(this::answer);
 
   @AutoClose
@@ -43,7 +45,7 @@ class AccountTest {
           rpc,
           WalletKey.generate(CryptoProviders.available()),
           new ExecutorScheduler(THREADS),
-          () -> nanos.addAndGet(Duration.ofSeconds(3).toNanos()));
+          this::nanos);
 
   /** A chain without a history of fees, on which the account has one ether. */
   AccountTest() {
@@ -122,6 +124,22 @@ class AccountTest {
   void receiptWithoutALogOfTheContractGivesNoNumber() {
     assertThatThrownBy(() -> send().topic(Members.wallet(2), 1))
         .hasMessageContaining("wrote no log");
+  }
+
+  @Test
+  void interruptEndsTheWaitForATransactionAndStays() {
+    answers.put(RECEIPT, RpcDouble.nullResult());
+    whileItWaits = Thread.currentThread()::interrupt;
+
+    Throwable failure = catchThrowable(this::send);
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(failure).hasMessageContaining("interrupted while a transaction was waited for");
+  }
+
+  private long nanos() {
+    whileItWaits.run();
+    return nanos.addAndGet(Duration.ofSeconds(3).toNanos());
   }
 
   private Account.Receipt send() {

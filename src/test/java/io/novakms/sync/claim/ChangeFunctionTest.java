@@ -19,6 +19,7 @@ import io.novakms.sync.claim.ConditionalWrite.SealedValue;
 import io.novakms.sync.claim.Found.Answer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +117,19 @@ class ChangeFunctionTest {
   void plainWriteThatWasReplacedIsNotSaidToBeThere() {
     Step step = decide(new ChangeFunction.Replace(old), found(answer(later, 0), answer(later, 0)));
     assertThat(step).isEqualTo(new End(new ChangeFunction.Unknown()));
+  }
+
+  @Test
+  void writeThatMembersMayHaveForgottenIsNotDoneAgain() {
+    RecentWrites since50 = new RecentWrites(50, Map.of());
+    Answer answer =
+        new Answer(
+            Optional.empty(), new Proposal(new Ballot(60, 1), Optional.empty(), since50), 60);
+    Found found = found(answer, answer);
+
+    assertThat(create("id").decide(found, NOW, VectorClock.EMPTY, 50))
+        .isEqualTo(new End(new ChangeFunction.Unknown()));
+    assertThat(create("id").decide(found, NOW, VectorClock.EMPTY, 51)).isInstanceOf(Propose.class);
   }
 
   @Test

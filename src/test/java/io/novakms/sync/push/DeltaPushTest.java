@@ -439,6 +439,19 @@ class DeltaPushTest {
     assertThat(flush).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(false);
   }
 
+  @Test
+  void interruptEndsAFlushAndStays() {
+    warmUp();
+    network.set(a, b, Weather.HANG);
+    a.put("k", "1");
+    Thread.currentThread().interrupt();
+
+    boolean isFlushed = a.push.flush(WriteConcern.LOCAL, Duration.ofMinutes(1));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(isFlushed).isFalse();
+  }
+
   /** A flush waits, so that its tasks have to run in another thread. */
   private boolean flush() {
     CompletableFuture<Boolean> flush =

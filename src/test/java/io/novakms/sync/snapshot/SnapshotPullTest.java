@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -367,6 +368,24 @@ class SnapshotPullTest {
 
     assertThat(missing()).isEmpty();
     assertThat(joining.contents()).hasSize(95);
+  }
+
+  @Test
+  void secondAttemptDoesNotRunBesideTheFirst() {
+    AtomicReference<SnapshotPull> pull = new AtomicReference<>();
+    List<Optional<String>> beside = new ArrayList<>();
+    ScriptedPeers.Answers slow =
+        (to, request, mac, time) -> {
+          if (beside.isEmpty()) {
+            beside.add(CompletableFuture.supplyAsync(() -> missing(pull.get())).join());
+          }
+          return truth.sync(to, request, mac, time);
+        };
+    pull.set(pull(slow, Duration.ofMillis(50), () -> 0));
+
+    missing(pull.get());
+
+    assertThat(beside.get(0).orElseThrow()).contains("an earlier tick still runs");
   }
 
   @Test
