@@ -2,16 +2,16 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Builds the WAR and, with -Pdevnet, runs it in a local network. What tests need is in the parent, and
-       what measures, simulates, fuzzes and mutates in the parent's: src/build/pom.xml. -->
+  <!-- Builds and tests the WAR and, with -Pdevnet, runs it in a local network. The parent holds the
+       profiles for longer test runs, benchmarks, the simulation, fuzzing and mutation testing. -->
   <parent>
     <groupId>io.novakms</groupId>
-    <artifactId>nova-kms-tests</artifactId>
+    <artifactId>nova-kms-parent</artifactId>
     <version>1</version>
-    <relativePath>src/test/pom.xml</relativePath>
+    <relativePath>src/build/pom.xml</relativePath>
   </parent>
   <artifactId>nova-kms</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>war</packaging>
 
   <name>Nova KMS</name>
@@ -20,7 +20,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
 
     <jakartaee.version>10.0.0</jakartaee.version>
     <microprofile.config.version>3.0.3</microprofile.config.version>
@@ -30,6 +30,8 @@
     <wildfly.version>39.0.1.Final</wildfly.version>
 
     <web3j.version>4.13.0</web3j.version>
+    <okhttp.version>4.12.0</okhttp.version>
+    <okio.version>3.6.0</okio.version>
     <bouncycastle.version>1.86</bouncycastle.version>
     <accp.version>2.5.0</accp.version>
     <secp256k1.version>0.23.0</secp256k1.version>
@@ -39,6 +41,9 @@
     <bucket4j.version>8.19.0</bucket4j.version>
     <micrometer.version>1.17.2</micrometer.version>
     <prometheus.client.version>1.7.0</prometheus.client.version>
+    <picocli.version>4.7.7</picocli.version>
+    <tomcat.version>10.1.48</tomcat.version>
+    <jersey.version>3.1.11</jersey.version>
 
     <!-- Where npm's packages (anvil, solc) and the compiled contracts go. -->
     <npm.directory>${project.build.directory}/npm</npm.directory>
@@ -48,6 +53,43 @@
     <short.jvm>-XX:TieredStopAtLevel=1</short.jvm>
     <library.marks>${project.build.directory}/library-marks</library.marks>
     <payara.micro.jar>${project.build.directory}/server/payara-micro.jar</payara.micro.jar>
+
+    <!-- Tests. -->
+    <junit.version>5.14.1</junit.version>
+    <assertj.version>3.27.7</assertj.version>
+    <jazzer.version>0.30.0</jazzer.version>
+    <jqwik.version>1.9.3</jqwik.version>
+    <fray.version>0.9.2</fray.version>
+    <asm.version>9.9.1</asm.version>
+    <fray.kotlin.version>2.2.21</fray.kotlin.version>
+    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.3.0</awaitility.version>
+    <selenium.version>4.52.0</selenium.version>
+    <kubernetes.version>25.0.0</kubernetes.version>
+    <gson.version>2.13.1</gson.version>
+    <arquillian.version>1.10.2.Final</arquillian.version>
+    <arquillian.jakarta.version>10.0.0.Final</arquillian.jakarta.version>
+    <arquillian.payara.version>3.1</arquillian.payara.version>
+    <json.schema.version>1.5.9</json.schema.version>
+    <smallrye.config.version>3.14.1</smallrye.config.version>
+    <smallrye.health.version>4.2.0</smallrye.health.version>
+
+    <wildfly.home>${project.build.directory}/server/wildfly-${wildfly.version}</wildfly.home>
+    <payara.server.home>${project.build.directory}/server/payara6</payara.server.home>
+    <!-- The JDK of the tests on the newest Java: the newest under /usr/lib/jvm where none is named. -->
+    <kms.jdk.newest />
+    <argLine />
+    <kms.vectors />
+    <!-- "required" lets the build fail, instead of skipping tests, where there is no Chromium. -->
+    <kms.browser />
+    <!-- As above, for libfaketime, by which tests shift a server's clock; and where it is. -->
+    <kms.faketime />
+    <kms.faketime.library />
+    <!-- As above, for promtool and the tests of the alert rules. -->
+    <kms.promtool />
+    <!-- As above, for nginx and the tests of the front; and where it is, if not on the PATH. -->
+    <kms.nginx />
+    <kms.nginx.program />
   </properties>
 
   <dependencyManagement>
@@ -135,6 +177,16 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>com.squareup.okhttp3</groupId>
+      <artifactId>okhttp</artifactId>
+      <version>${okhttp.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.squareup.okio</groupId>
+      <artifactId>okio-jvm</artifactId>
+      <version>${okio.version}</version>
+    </dependency>
+    <dependency>
       <groupId>fr.acinq.secp256k1</groupId>
       <artifactId>secp256k1-kmp-jvm</artifactId>
       <version>${secp256k1.version}</version>
@@ -157,6 +209,14 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
@@ -207,19 +267,41 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- The local network. -->
+    <!-- For the nova-kms command, and not in the WAR. Tests of the HTTP routes run on Tomcat and Jersey, too. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+      <version>${picocli.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.tomcat.embed</groupId>
+      <artifactId>tomcat-embed-core</artifactId>
+      <version>${tomcat.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.glassfish.jersey.containers</groupId>
+      <artifactId>jersey-container-servlet-core</artifactId>
+      <version>${jersey.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.glassfish.jersey.inject</groupId>
+      <artifactId>jersey-hk2</artifactId>
+      <version>${jersey.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 
   <build>
     <finalName>nova-kms</finalName>
-    <!-- The tests stand beside it: src/test/pom.xml. -->
-    <testSourceDirectory>src/devnet/java</testSourceDirectory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -261,14 +343,15 @@
         <version>3.6.1</version>
         <executions>
           <execution>
-            <!-- The devnet calls its nodes by the library that apps install. -->
-            <id>client</id>
+            <!-- The local network, which tests use, too. -->
+            <id>devnet-sources</id>
             <goals>
               <goal>add-test-source</goal>
             </goals>
             <phase>generate-test-sources</phase>
             <configuration>
               <sources>
+                <source>src/devnet/java</source>
                 <source>clients/java/src/main/java</source>
               </sources>
             </configuration>
@@ -391,6 +474,8 @@
         <configuration>
           <failOnMissingWebXml>false</failOnMissingWebXml>
           <attachClasses>false</attachClasses>
+          <!-- The nova-kms command is packaged separately. -->
+          <packagingExcludes>WEB-INF/classes/io/novakms/cli/,WEB-INF/classes/io/novakms/dev/,WEB-INF/classes/io/novakms/caller/</packagingExcludes>
           <webResources>
             <resource>
               <directory>${library.marks}</directory>
@@ -410,12 +495,417 @@
 
   <profiles>
     <profile>
+      <!-- Everything that only tests need. The profiles below switch it off, so they download none of it. -->
+      <id>tests</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>org.junit</groupId>
+            <artifactId>junit-bom</artifactId>
+            <version>${junit.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+          <dependency>
+            <groupId>org.jboss.arquillian</groupId>
+            <artifactId>arquillian-bom</artifactId>
+            <version>${arquillian.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+          <dependency>
+            <groupId>org.jboss.arquillian.jakarta</groupId>
+            <artifactId>arquillian-jakarta-bom</artifactId>
+            <version>${arquillian.jakarta.version}</version>
+            <type>pom</type>
+            <scope>import</scope>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <version>${assertj.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Feeds parsers with bytes that a fuzzer finds: in short in each build, for long in -Pfuzz. -->
+        <dependency>
+          <groupId>com.code-intelligence</groupId>
+          <artifactId>jazzer-junit</artifactId>
+          <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>net.jqwik</groupId>
+          <artifactId>jqwik</artifactId>
+          <version>${jqwik.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.fasterxml.jackson.dataformat</groupId>
+          <artifactId>jackson-dataformat-yaml</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit</artifactId>
+          <version>${archunit.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <version>${awaitility.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.smallrye.config</groupId>
+          <artifactId>smallrye-config</artifactId>
+          <version>${smallrye.config.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.smallrye</groupId>
+          <artifactId>smallrye-health</artifactId>
+          <version>${smallrye.health.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- Kubernetes' own models, which know every field of a manifest, and a reader of YAML. Of what the
+             client needs to talk to a cluster nothing is used. -->
+        <dependency>
+          <groupId>io.kubernetes</groupId>
+          <artifactId>client-java-api</artifactId>
+          <version>${kubernetes.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.google.code.gson</groupId>
+          <artifactId>gson</artifactId>
+          <version>${gson.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- The console in a real browser. -->
+        <dependency>
+          <groupId>org.seleniumhq.selenium</groupId>
+          <artifactId>selenium-chrome-driver</artifactId>
+          <version>${selenium.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- Whether answers are as /openapi.json says. -->
+        <dependency>
+          <groupId>com.networknt</groupId>
+          <artifactId>json-schema-validator</artifactId>
+          <version>${json.schema.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- The WAR in a real server. -->
+        <dependency>
+          <groupId>org.jboss.arquillian.junit5</groupId>
+          <artifactId>arquillian-junit5-container</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>fish.payara.arquillian</groupId>
+          <artifactId>arquillian-payara-micro-managed</artifactId>
+          <version>${arquillian.payara.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <!-- JNDI look-ups in tests: unused, and not there in this version of Arquillian. -->
+            <exclusion>
+              <groupId>org.jboss.arquillian.testenricher</groupId>
+              <artifactId>arquillian-testenricher-initialcontext</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- Runs tests of what threads share under many schedules. Last, so that it decides no version. -->
+        <dependency>
+          <groupId>org.pastalab.fray</groupId>
+          <artifactId>fray-junit</artifactId>
+          <version>${fray.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <version>2.46.1</version>
+            <configuration>
+              <java>
+                <includes>
+                  <include>src/*/java/**/*.java</include>
+                  <include>server-config/tools/*.java</include>
+                  <include>clients/java/**/*.java</include>
+                </includes>
+                <googleJavaFormat>
+                  <version>1.28.0</version>
+                </googleJavaFormat>
+              </java>
+              <pom>
+                <includes>
+                  <include>pom.xml</include>
+                  <include>src/*/pom.xml</include>
+                  <include>clients/*/pom.xml</include>
+                </includes>
+                <sortPom>
+                  <expandEmptyElements>false</expandEmptyElements>
+                  <spaceBeforeCloseEmptyElement>true</spaceBeforeCloseEmptyElement>
+                  <predefinedSortOrder>custom_1</predefinedSortOrder>
+                </sortPom>
+              </pom>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>validate</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <version>3.5.4</version>
+            <configuration>
+              <forkCount>${kms.forks}</forkCount>
+              <!-- What nodes log in tests: tens of thousands of lines. -->
+              <redirectTestOutputToFile>true</redirectTestOutputToFile>
+              <!-- Classes that take long are then not the last. -->
+              <runOrder>reversealphabetical</runOrder>
+              <argLine>${kms.unit.jvm} ${argLine}</argLine>
+              <excludedGroups>${kms.excluded}</excludedGroups>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>io.reactivex.rxjava2:rxjava</classpathDependencyExclude>
+                <classpathDependencyExclude>org.reactivestreams:reactive-streams</classpathDependencyExclude>
+              </classpathDependencyExcludes>
+              <systemPropertyVariables>
+                <kms.vectors>${kms.vectors}</kms.vectors>
+                <kms.jdk.newest>${kms.jdk.newest}</kms.jdk.newest>
+                <kms.npm>${npm.directory}</kms.npm>
+                <kms.solidity>${solidity.directory}</kms.solidity>
+                <kms.promtool>${kms.promtool}</kms.promtool>
+                <kms.nginx>${kms.nginx}</kms.nginx>
+                <kms.nginx.program>${kms.nginx.program}</kms.nginx.program>
+                <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
+                <jqwik.tries.default>${kms.tries}</jqwik.tries.default>
+                <jazzer.hooks>${kms.fuzz.hooks}</jazzer.hooks>
+                <!-- Without it each answer of a server in a test waits 40 ms for the acknowledgement
+                     of its own headers. -->
+                <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <!-- Of which a test makes the Java that runs threads under schedules of Fray. -->
+              <execution>
+                <id>fray-modules</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>process-test-resources</phase>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.pastalab.fray.instrumentation</groupId>
+                      <artifactId>fray-instrumentation-jdk</artifactId>
+                      <version>${fray.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.pastalab.fray.instrumentation</groupId>
+                      <artifactId>fray-instrumentation-base</artifactId>
+                      <version>${fray.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.pastalab.fray.instrumentation</groupId>
+                      <artifactId>fray-instrumentation-agent</artifactId>
+                      <version>${fray.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.pastalab.fray</groupId>
+                      <artifactId>fray-runtime</artifactId>
+                      <version>${fray.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.ow2.asm</groupId>
+                      <artifactId>asm</artifactId>
+                      <version>${asm.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.ow2.asm</groupId>
+                      <artifactId>asm-tree</artifactId>
+                      <version>${asm.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.ow2.asm</groupId>
+                      <artifactId>asm-commons</artifactId>
+                      <version>${asm.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.ow2.asm</groupId>
+                      <artifactId>asm-analysis</artifactId>
+                      <version>${asm.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.ow2.asm</groupId>
+                      <artifactId>asm-util</artifactId>
+                      <version>${asm.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.jetbrains.kotlin</groupId>
+                      <artifactId>kotlin-stdlib</artifactId>
+                      <version>${fray.kotlin.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.jetbrains.kotlin</groupId>
+                      <artifactId>kotlin-reflect</artifactId>
+                      <version>${fray.kotlin.version}</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/fray/modules</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
+                <id>fray-agent</id>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <phase>process-test-resources</phase>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.pastalab.fray</groupId>
+                      <artifactId>fray-jvmti-linux-x8664</artifactId>
+                      <version>${fray.version}</version>
+                      <includes>*.so</includes>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/fray/agent</outputDirectory>
+                </configuration>
+              </execution>
+              <!-- Late, since no more than the tests on servers needs them; once after each clean. -->
+              <execution>
+                <id>full-servers-under-test</id>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <phase>integration-test</phase>
+                <configuration>
+                  <skip>${skipTests}</skip>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>fish.payara.distributions</groupId>
+                      <artifactId>payara</artifactId>
+                      <version>${payara.version}</version>
+                      <type>zip</type>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.wildfly</groupId>
+                      <artifactId>wildfly-dist</artifactId>
+                      <version>${wildfly.version}</version>
+                      <type>zip</type>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/server</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <version>3.9.1</version>
+            <executions>
+              <execution>
+                <!-- The library that apps install is a project of its own; tests on servers use its jar. -->
+                <id>java-client</id>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <phase>pre-integration-test</phase>
+                <configuration>
+                  <pom>clients/java/pom.xml</pom>
+                  <localRepositoryPath>${settings.localRepository}</localRepositoryPath>
+                  <logDirectory>${project.build.directory}/java-client</logDirectory>
+                  <skipInvocation>${skipTests}</skipInvocation>
+                  <goals>
+                    <goal>install</goal>
+                  </goals>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <version>3.5.4</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <forkCount>${kms.server.forks}</forkCount>
+                  <runOrder>${kms.server.order}</runOrder>
+                  <argLine>${kms.test.jvm} ${argLine}</argLine>
+                  <excludedGroups>${kms.excluded}</excludedGroups>
+                  <systemPropertyVariables>
+                    <kms.vectors>${kms.vectors}</kms.vectors>
+                    <kms.npm>${npm.directory}</kms.npm>
+                    <kms.solidity>${solidity.directory}</kms.solidity>
+                    <kms.war>${project.build.directory}/${project.build.finalName}.war</kms.war>
+                    <kms.jdk.newest>${kms.jdk.newest}</kms.jdk.newest>
+                    <payara.micro.jar>${payara.micro.jar}</payara.micro.jar>
+                    <payara.server.home>${payara.server.home}</payara.server.home>
+                    <wildfly.home>${wildfly.home}</wildfly.home>
+                    <kms.browser>${kms.browser}</kms.browser>
+                    <kms.faketime>${kms.faketime}</kms.faketime>
+                    <kms.faketime.library>${kms.faketime.library}</kms.faketime.library>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- What users get (docs/release.md): mvn -Prelease package. -->
       <id>release</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <solidity.skip>true</solidity.skip>
-        <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
         <plugins>
@@ -477,6 +967,21 @@
       <build>
         <defaultGoal>pre-integration-test</defaultGoal>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compileSourceRoots>
+                    <compileSourceRoot>${project.basedir}/src/devnet/java</compileSourceRoot>
+                    <compileSourceRoot>${project.basedir}/clients/java/src/main/java</compileSourceRoot>
+                  </compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>

@@ -2,13 +2,13 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- What runs tests in other ways: in their long forms, as benchmarks, simulation, fuzzers and mutants. -->
+  <!-- The profiles for longer test runs, benchmarks, the simulation, fuzzing and mutation testing. -->
   <groupId>io.novakms</groupId>
-  <artifactId>nova-kms-tools</artifactId>
+  <artifactId>nova-kms-parent</artifactId>
   <version>1</version>
   <packaging>pom</packaging>
 
-  <name>Nova KMS: tools</name>
+  <name>Nova KMS: parent</name>
 
   <properties>
     <jmh.version>1.37</jmh.version>
