@@ -1,5 +1,6 @@
 package io.novakms.registrar;
 
+import io.novakms.tool.ClusterSettings;
 import io.novakms.config.TypedPath;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;

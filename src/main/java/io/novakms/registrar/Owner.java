@@ -1,12 +1,10 @@
 package io.novakms.registrar;
 
+import io.novakms.tool.OwnerKeyFile;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
-import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.tx.Account;
@@ -28,9 +26,7 @@ import java.util.Optional;
  * and agreed to.
  */
 final class Owner implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration PATIENCE = Duration.ofMinutes(10);
-  private static final int BATCH = 10;
 
   private final Terminal terminal;
   private final Arguments arguments;
@@ -46,22 +42,7 @@ final class Owner implements AutoCloseable {
     this.terminal = terminal;
     this.arguments = arguments;
     World world = Machine.world(arguments.path("--ca"));
-    // The addresses and the app count for nodes only.
-    KmsConfig.Chain config =
-        new KmsConfig.Chain(
-            List.of(provider),
-            Wallet.NOBODY,
-            Wallet.NOBODY,
-            AppId.of(1),
-            0,
-            Duration.ZERO,
-            TIMEOUT,
-            BATCH,
-            TIMEOUT,
-            TIMEOUT);
-    this.rpc =
-        JsonRpc.toAll(config, world.chain(), world.scheduler(), world.ticker(), ChainListener.NONE)
-            .get(0);
+    this.rpc = Machine.provider(world, provider);
     this.account =
         arguments
             .path("--key")

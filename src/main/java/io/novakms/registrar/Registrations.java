@@ -1,5 +1,6 @@
 package io.novakms.registrar;
 
+import io.novakms.tool.ClusterSettings;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,5 +1,7 @@
 package io.novakms.registrar;
 
+import io.novakms.tool.OwnerKeyFile;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
@@ -112,7 +114,7 @@ public final class RegistryTool {
         }
       }
       case "enroll", "register", "update", "remove", "list", "fund" -> {
-        ClusterSettings cluster = ClusterSettings.of(arguments, environment);
+        ClusterSettings cluster = ClusterSettings.of(arguments.path("--settings"), arguments.value("--rpc").map(given -> arguments.url("--rpc")), environment);
         try (Owner owner = new Owner(terminal, arguments, cluster.rpc(), crypto)) {
           new Registrations(owner, arguments, cluster, crypto).run(command);
         }

@@ -12,6 +12,7 @@ import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.testing.SavedText;
 import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.math.BigInteger;

@@ -1,4 +1,4 @@
-package io.novakms.registrar;
+package io.novakms.tool;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -8,8 +8,6 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
-import io.novakms.tool.ToolException;
-import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -27,7 +25,7 @@ import org.web3j.utils.Numeric;
  * An account's private key in a file: encrypted as wallets and chain nodes keep it (Web3 Secret
  * Storage, version 3), or bare, in 64 hex digits. What is in it is never shown.
  */
-final class OwnerKeyFile {
+public final class OwnerKeyFile {
   /** As little as a password may have. */
   static final int LEAST_PASSWORD = 12;
 
@@ -44,7 +42,7 @@ final class OwnerKeyFile {
   private final CryptoProviders crypto;
 
   /** The file at {@code path}. */
-  OwnerKeyFile(Path path, CryptoProviders crypto) {
+  public OwnerKeyFile(Path path, CryptoProviders crypto) {
     this.path = path;
     this.crypto = crypto;
   }
@@ -55,7 +53,7 @@ final class OwnerKeyFile {
    * @throws ToolException where the file is there already or can't be written, or the password is
    *     too short
    */
-  WalletKey create(char[] password) {
+  public WalletKey create(char[] password) {
     if (password.length < LEAST_PASSWORD) {
       throw new ToolException("a password has " + LEAST_PASSWORD + " characters at least");
     }
@@ -83,7 +81,7 @@ final class OwnerKeyFile {
    * @param password asked for where the key is encrypted
    * @throws ToolException where there is none, or the password is another; it says which
    */
-  WalletKey read(Supplier<char[]> password) {
+  public WalletKey read(Supplier<char[]> password) {
     String text = TypedText.of(ToolFiles.readKey(path));
     Matcher bare = BARE.matcher(TypedText.unquoted(text));
     byte[] secret = bare.matches() ? Hex.decode(bare.group(1)) : decrypted(text, password);

@@ -1,0 +1,78 @@
+package io.novakms.cli;
+
+import io.novakms.config.TypedPath;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Machine;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that locate a cluster. A subcommand includes them as a picocli mixin. */
+public final class ClusterOptions {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--settings",
+      paramLabel = "FILE",
+      description =
+          "The cluster's settings file. Default: the file in NOVA_KMS_SETTINGS, else the settings"
+              + " in the environment.")
+  private Path file;
+
+  @Option(
+      names = "--rpc",
+      paramLabel = "URL",
+      description = "The chain's JSON-RPC provider. Default: NODE_URL of the settings.")
+  private URI rpc;
+
+  @Option(
+      names = "--ca",
+      paramLabel = "FILE",
+      description =
+          "Certificate authorities to trust besides Java's, in PEM. Default: KMS_CA_FILE of the"
+              + " settings.")
+  private Path authorities;
+
+  /** Returns the settings file that the option or the environment names. */
+  public Optional<Path> file() {
+    return Optional.ofNullable(file).or(() -> pathIn(shell(), "NOVA_KMS_SETTINGS"));
+  }
+
+  /**
+   * Returns the cluster's settings. A missing setting is reported only when it is used.
+   *
+   * @throws ToolException if the settings file can't be read
+   */
+  public ClusterSettings settings() {
+    return ClusterSettings.of(file(), Optional.ofNullable(rpc), shell().environment());
+  }
+
+  /** Returns the PEM file of additional certificate authorities. */
+  public Optional<Path> authorities() {
+    return Optional.ofNullable(authorities).or(() -> settings().authorities());
+  }
+
+  /** Opens the chain's provider. The caller closes it. */
+  public JsonRpc provider() {
+    return Machine.provider(Machine.world(authorities()), settings().rpc());
+  }
+
+  /** Returns the path in an environment variable. */
+  static Optional<Path> pathIn(Shell shell, String variable) {
+    try {
+      return shell.variable(variable).map(TypedPath::parse);
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(variable + " is not a valid path: " + e.getMessage());
+    }
+  }
+
+  private Shell shell() {
+    return NovaKmsCommand.of(command).shell();
+  }
+}

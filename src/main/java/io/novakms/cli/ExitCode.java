@@ -1,0 +1,29 @@
+package io.novakms.cli;
+
+/** The exit codes of {@code nova-kms}. Scripts rely on their numbers. */
+public enum ExitCode {
+  OK(0, "The command succeeded."),
+  REFUSED(1, "A node refused the request, or a check found a problem."),
+  FAILED(2, "The command was not carried out, for example because an option or file is wrong."),
+  UNAVAILABLE(3, "A node or provider did not answer. A change may or may not have taken effect."),
+  NOT_FOUND(4, "The key, secret or policy does not exist."),
+  INTERNAL(70, "An unexpected error occurred in nova-kms.");
+
+  private final int number;
+  private final String meaning;
+
+  ExitCode(int number, String meaning) {
+    this.number = number;
+    this.meaning = meaning;
+  }
+
+  /** Returns the exit status of the process. */
+  public int number() {
+    return number;
+  }
+
+  /** Returns the sentence that the help shows for this code. */
+  public String meaning() {
+    return meaning;
+  }
+}

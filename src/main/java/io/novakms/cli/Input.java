@@ -1,0 +1,114 @@
+package io.novakms.cli;
+
+import io.novakms.config.TypedText;
+import io.novakms.tool.ToolException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Reads secrets and confirmations. A secret comes from a file, standard input or a prompt, never
+ * from an argument, which other users of the machine can see.
+ */
+public final class Input {
+  private static final Path STANDARD_INPUT = Path.of("-");
+  private static final int MAX_PASSWORD_BYTES = 4096;
+
+  private final Shell shell;
+
+  Input(Shell shell) {
+    this.shell = shell;
+  }
+
+  /**
+   * Returns the exact bytes of {@code file}, or of standard input if it is {@code -}.
+   *
+   * @throws ToolException if they can't be read, or there are more than {@code maxBytes}
+   */
+  public byte[] bytes(Path file, int maxBytes) {
+    boolean isPiped = file.equals(STANDARD_INPUT);
+    String source = isPiped ? "standard input" : file.toString();
+    // A named pipe has no size, so the limit applies while reading.
+    try (InputStream opened = isPiped ? null : Files.newInputStream(file)) {
+      byte[] bytes = (isPiped ? shell.in() : opened).readNBytes(maxBytes + 1);
+      if (bytes.length > maxBytes) {
+        throw new ToolException(source + " is longer than the limit of " + maxBytes + " bytes");
+      }
+      return bytes;
+    } catch (NoSuchFileException e) {
+      throw new ToolException(source + " does not exist");
+    } catch (IOException e) {
+      throw new ToolException(source + " can't be read");
+    }
+  }
+
+  /**
+   * Returns a secret value: the exact bytes of {@code file} if it is given, else a line typed at a
+   * hidden prompt if there is a terminal, else the exact bytes of standard input.
+   */
+  public byte[] secret(Optional<Path> file, String question, int maxBytes) {
+    if (file.isEmpty() && shell.prompt().isPresent()) {
+      return hidden(question, "No value was typed").getBytes(StandardCharsets.UTF_8);
+    }
+    return bytes(file.orElse(STANDARD_INPUT), maxBytes);
+  }
+
+  /**
+   * Returns a password from {@code file}, else from the environment {@code variable}, else from a
+   * hidden prompt. A byte order mark and a final line break are not part of it.
+   */
+  public char[] password(Optional<Path> file, String variable) {
+    return saved(file, variable)
+        .orElseGet(() -> hidden("Password of the key file: ", missing(variable)))
+        .toCharArray();
+  }
+
+  /** As {@link #password}, but a typed password must be typed twice. */
+  public char[] newPassword(Optional<Path> file, String variable) {
+    Optional<String> saved = saved(file, variable);
+    if (saved.isPresent()) {
+      return saved.get().toCharArray();
+    }
+    char[] first = hidden("Password for the new key file: ", missing(variable)).toCharArray();
+    if (!Arrays.equals(first, hidden("Repeat the password: ", missing(variable)).toCharArray())) {
+      throw new ToolException("The two passwords differ. Nothing was written");
+    }
+    return first;
+  }
+
+  /**
+   * Asks {@code question} and returns whether the user typed "yes".
+   *
+   * @throws ToolException if there is no terminal
+   */
+  public boolean confirms(String question) {
+    return shell
+        .prompt()
+        .orElseThrow(() -> new ToolException("There is no terminal to confirm at. Add --yes"))
+        .ask(question + " Type yes: ", false)
+        .filter(answer -> answer.strip().equalsIgnoreCase("yes"))
+        .isPresent();
+  }
+
+  private Optional<String> saved(Optional<Path> file, String variable) {
+    return file.map(path -> TypedText.of(bytes(path, MAX_PASSWORD_BYTES)))
+        .or(() -> Optional.ofNullable(shell.environment().get(variable)))
+        .map(TypedText::ofPassword);
+  }
+
+  private String hidden(String question, String otherwise) {
+    return shell
+        .prompt()
+        .flatMap(prompt -> prompt.ask(question, true))
+        .orElseThrow(() -> new ToolException(otherwise));
+  }
+
+  private static String missing(String variable) {
+    return "A password is required. Use --password-file, set " + variable + ", or use a terminal";
+  }
+}

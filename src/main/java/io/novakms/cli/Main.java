@@ -1,0 +1,134 @@
+package io.novakms.cli;
+
+import io.novakms.config.TypedAddress;
+import io.novakms.config.TypedPath;
+import io.novakms.config.TypedUrl;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.logging.LogManager;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The entry point of {@code nova-kms}: parses the command line and maps failures to exit codes. */
+public final class Main {
+  private static final int HELP_WIDTH = 100;
+
+  private Main() {}
+
+  /** Runs one command and exits with its {@link ExitCode}. */
+  public static void main(String[] args) {
+    // Users should see the command's output, and not the log of its libraries.
+    LogManager.getLogManager().reset();
+    System.setProperty("slf4j.internal.verbosity", "ERROR");
+    System.exit(run(Shell.ofProcess(), args));
+  }
+
+  /** Runs one command in {@code shell} and returns its exit status. */
+  public static int run(Shell shell, String... args) {
+    // Mail programs and word processors turn two hyphens into a dash.
+    String[] typed =
+        Stream.of(args)
+            .map(word -> word.replaceFirst("^[\\x{2013}\\x{2014}](?=[a-z-]{2,}(=|$))", "--"))
+            .toArray(String[]::new);
+    return commandLine(shell).execute(typed);
+  }
+
+  /** Builds the command tree. */
+  static CommandLine commandLine(Shell shell) {
+    CommandLine line =
+        new CommandLine(new NovaKmsCommand(shell))
+            .registerConverter(Path.class, converter(TypedPath::parse))
+            .registerConverter(URI.class, converter(TypedUrl::parse))
+            .registerConverter(Wallet.class, converter(TypedAddress::parse))
+            .registerConverter(AppId.class, converter(AppId::parse))
+            .setExpandAtFiles(false)
+            .setCaseInsensitiveEnumValuesAllowed(true)
+            .setUsageHelpWidth(HELP_WIDTH)
+            .setOut(new PrintWriter(shell.out(), true))
+            .setErr(new PrintWriter(shell.err(), true))
+            .setParameterExceptionHandler((e, args) -> misused(e))
+            .setExecutionExceptionHandler((e, failed, parsed) -> failed(e, failed.getErr()));
+    Map<String, String> codes = new LinkedHashMap<>();
+    Stream.of(ExitCode.values()).forEach(code -> codes.put("  " + code.number(), code.meaning()));
+    line.getCommandSpec().usageMessage().exitCodeListHeading("%nExit codes:%n").exitCodeList(codes);
+    addHeadings(line);
+    return line;
+  }
+
+  private static void addHeadings(CommandLine command) {
+    command
+        .getCommandSpec()
+        .usageMessage()
+        .abbreviateSynopsis(true)
+        .sortOptions(false)
+        .descriptionHeading("%n")
+        .parameterListHeading("%nArguments:%n")
+        .optionListHeading("%nOptions:%n")
+        .commandListHeading("%nCommands:%n")
+        .footerHeading("%nExamples:%n");
+    command.getSubcommands().values().forEach(Main::addHeadings);
+  }
+
+  /** The message leaves out the value, because a provider's URL often contains an API key. */
+  private static <T> ITypeConverter<T> converter(Function<String, T> parser) {
+    return text -> {
+      try {
+        return parser.apply(text);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    };
+  }
+
+  private static int misused(ParameterException e) {
+    CommandLine command = e.getCommandLine();
+    PrintWriter err = command.getErr();
+    if (!command.getSubcommands().isEmpty() && !(e instanceof UnmatchedArgumentException)) {
+      err.println(Terminal.shown(e.getMessage()));
+      command.usage(err);
+    } else {
+      err.println(Terminal.shown(e.getMessage()));
+      UnmatchedArgumentException.printSuggestions(e, err);
+      err.println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
+    }
+    return ExitCode.FAILED.number();
+  }
+
+  private static int failed(Exception e, PrintWriter err) {
+    ExitCode code = codeOf(e);
+    if (code == ExitCode.INTERNAL) {
+      // The message of a library's exception may quote a secret.
+      err.println("Unexpected " + e.getClass().getName() + ". Please report it with these lines:");
+      Stream.of(e.getStackTrace()).forEach(frame -> err.println("  at " + frame));
+    } else {
+      e.getMessage().lines().map(Terminal::shown).forEach(err::println);
+    }
+    return code.number();
+  }
+
+  private static ExitCode codeOf(Exception e) {
+    if (e instanceof CommandException known) {
+      return known.code();
+    }
+    if (e instanceof ChainException) {
+      return ExitCode.UNAVAILABLE;
+    }
+    return e instanceof ToolException || e instanceof KmsException
+        ? ExitCode.FAILED
+        : ExitCode.INTERNAL;
+  }
+}

@@ -1,0 +1,66 @@
+package io.novakms.cli;
+
+import io.novakms.diagnostics.BuildVersion;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The root of the command tree, with the options that every subcommand accepts. */
+@Command(
+    name = "nova-kms",
+    description = "Runs, operates and uses Nova KMS.",
+    versionProvider = NovaKmsCommand.Version.class,
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      CompletionCommand.class,
+    },
+    footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})
+final class NovaKmsCommand {
+  private final Shell shell;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "Show this help.")
+  private boolean help;
+
+  @Option(
+      names = {"-V", "--version"},
+      versionHelp = true,
+      description = "Show the version.")
+  private boolean version;
+
+  @Option(
+      names = "--json",
+      scope = ScopeType.INHERIT,
+      description = "Print the result as one line of JSON.")
+  private boolean json;
+
+  NovaKmsCommand(Shell shell) {
+    this.shell = shell;
+  }
+
+  /** Returns the root of the tree that {@code command} belongs to. */
+  static NovaKmsCommand of(CommandSpec command) {
+    return (NovaKmsCommand) command.root().userObject();
+  }
+
+  Shell shell() {
+    return shell;
+  }
+
+  Output output() {
+    return new Output(shell, json);
+  }
+
+  /** Supplies the text of {@code --version}. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"nova-kms " + BuildVersion.VERSION};
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.novakms.cli;
+
+import java.io.Console;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The surroundings of one run of the command. Tests supply their own.
+ *
+ * @param in standard input
+ * @param out standard output, for results only
+ * @param err standard error, for progress and errors
+ * @param environment the environment variables
+ * @param prompt the user's terminal; empty in a pipeline or a service
+ */
+public record Shell(
+    InputStream in,
+    PrintStream out,
+    PrintStream err,
+    Map<String, String> environment,
+    Optional<Prompt> prompt) {
+
+  /** Asks the user a question. */
+  public interface Prompt {
+    /** Returns the line that the user typed, without echo if {@code hidden}; empty at EOF. */
+    Optional<String> ask(String question, boolean hidden);
+  }
+
+  /** Copies the environment. */
+  public Shell {
+    environment = Map.copyOf(environment);
+  }
+
+  /** Returns the surroundings of this process. */
+  static Shell ofProcess() {
+    Optional<Prompt> prompt = Optional.ofNullable(System.console()).map(Shell::promptAt);
+    return new Shell(System.in, System.out, System.err, System.getenv(), prompt);
+  }
+
+  /** Returns an environment variable; empty if it is unset or blank. */
+  public Optional<String> variable(String name) {
+    return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+  }
+
+  /** Leaves out the environment, which may hold passwords. */
+  @Override
+  public String toString() {
+    return "Shell";
+  }
+
+  private static Prompt promptAt(Console console) {
+    return (question, hidden) ->
+        hidden
+            ? Optional.ofNullable(console.readPassword("%s", question)).map(String::new)
+            : Optional.ofNullable(console.readLine("%s", question));
+  }
+}

@@ -1,0 +1,64 @@
+package io.novakms.cli;
+
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.WalletKey;
+import io.novakms.tool.OwnerKeyFile;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that load a person's wallet. A subcommand includes them as a picocli mixin. */
+public final class WalletOptions {
+  /** The environment variable that may hold the password of the key file. */
+  static final String PASSWORD_VARIABLE = "KMS_OWNER_PASSWORD";
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
+  @Option(
+      names = "--key",
+      paramLabel = "FILE",
+      description =
+          "Your wallet: an Ethereum key store (JSON, version 3), or a file with 64 hex digits."
+              + " Default: the file in NOVA_KMS_KEY_FILE.")
+  private Path file;
+
+  @Option(
+      names = "--password-file",
+      paramLabel = "FILE",
+      description =
+          "A file with the key store's password, or - for standard input. Default: "
+              + PASSWORD_VARIABLE
+              + ", else a prompt.")
+  private Path passwordFile;
+
+  /** Returns the key file that the option or the environment names. */
+  public Optional<Path> file() {
+    return Optional.ofNullable(file).or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_KEY_FILE"));
+  }
+
+  /**
+   * Loads the wallet. Asks for a password only if the file is encrypted.
+   *
+   * @throws ToolException if no key file is named, or it can't be opened
+   */
+  public WalletKey load() {
+    Path path =
+        file()
+            .orElseThrow(
+                () -> new ToolException("A wallet is required. Name its key file with --key FILE"));
+    return new OwnerKeyFile(path, CryptoProviders.available()).read(this::password);
+  }
+
+  /** Returns the password of the key file. */
+  char[] password() {
+    return new Input(shell()).password(Optional.ofNullable(passwordFile), PASSWORD_VARIABLE);
+  }
+
+  private Shell shell() {
+    return NovaKmsCommand.of(command).shell();
+  }
+}

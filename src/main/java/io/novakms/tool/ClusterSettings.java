@@ -1,0 +1,122 @@
+package io.novakms.tool;
+
+import io.novakms.config.TypedAddress;
+import io.novakms.config.TypedPath;
+import io.novakms.config.TypedText;
+import io.novakms.config.TypedUrl;
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The chain, contracts and app of a cluster, under the names that these settings have on a node.
+ * They come from a settings file, else from the environment.
+ */
+public final class ClusterSettings {
+  private static final String RPC = "NODE_URL";
+  private static final String APP_REGISTRY = "NOVA_APP_REGISTRY_ADDRESS";
+  private static final String KMS_REGISTRY = "KMS_REGISTRY_ADDRESS";
+  private static final String APP = "KMS_APP_ID";
+  private static final String CA_FILE = "KMS_CA_FILE";
+
+  private final Map<String, String> values;
+  private final Path directory;
+  private final String source;
+
+  private ClusterSettings(Map<String, String> values, Path directory, String source) {
+    this.values = values;
+    this.directory = directory;
+    this.source = source;
+  }
+
+  /**
+   * Returns the settings in {@code file}, with {@code environment} for those that it lacks.
+   *
+   * @param rpc a provider to use instead of the one in the settings
+   * @throws ToolException if the file can't be read
+   */
+  public static ClusterSettings of(
+      Optional<Path> file, Optional<URI> rpc, Map<String, String> environment) {
+    Map<String, String> saved = file.map(SettingsFile::read).orElse(Map.of());
+    Map<String, String> values = new HashMap<>(environment);
+    values.putAll(saved);
+    rpc.ifPresent(url -> values.put(RPC, url.toString()));
+    return new ClusterSettings(
+        values,
+        saved.containsKey(CA_FILE) ? file.orElseThrow().toAbsolutePath().getParent() : Path.of(""),
+        file.map(path -> "it is not in " + path)
+            .orElse("name the file that deploy wrote by --settings FILE"));
+  }
+
+  /** Returns the content of a cluster's settings file. */
+  public static String text(URI rpc, Wallet appRegistry, Wallet kmsRegistry, AppId app) {
+    return String.join(
+        "\n",
+        RPC + "=" + rpc,
+        APP_REGISTRY + "=" + appRegistry,
+        KMS_REGISTRY + "=" + kmsRegistry,
+        APP + "=" + app,
+        "");
+  }
+
+  /** Returns the chain's provider: the first one, if the settings list several. */
+  public URI rpc() {
+    return get(RPC, text -> TypedUrl.parse(text.split(",")[0]));
+  }
+
+  /** Returns the address of {@code NovaAppRegistry}. */
+  public Wallet appRegistry() {
+    return get(APP_REGISTRY, TypedAddress::parse);
+  }
+
+  /** Returns the address of {@code KMSRegistry}. */
+  public Wallet kmsRegistry() {
+    return get(KMS_REGISTRY, TypedAddress::parse);
+  }
+
+  /** Returns the KMS's own app. */
+  public AppId app() {
+    return get(APP, AppId::parse);
+  }
+
+  /**
+   * Returns the PEM file of additional certificate authorities. A relative path in a settings file
+   * is relative to that file.
+   */
+  public Optional<Path> authorities() {
+    return values.getOrDefault(CA_FILE, "").isBlank()
+        ? Optional.empty()
+        : Optional.of(directory.resolve(get(CA_FILE, TypedPath::parse)));
+  }
+
+  /**
+   * Parses an address from the command line.
+   *
+   * @throws ToolException if {@code text} is not an address
+   */
+  public static Wallet typed(String text) {
+    try {
+      return TypedAddress.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(text + " is no address: " + e.getMessage());
+    }
+  }
+
+  private <T> T get(String name, Function<String, T> parser) {
+    String text = values.get(name);
+    if (text == null || text.isBlank()) {
+      throw new ToolException(name + " is needed: " + source);
+    }
+    try {
+      return parser.apply(TypedText.unquoted(text));
+    } catch (IllegalArgumentException e) {
+      // The value is left out because a provider's URL often contains an API key.
+      throw new ToolException(name + " is not what it has to be: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.crypto.StrictJson;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.stream.Stream;
+
+/** Runs {@code nova-kms} in the test's process, with a scripted environment and user. */
+public final class TestShell {
+  private final Map<String, String> environment = new HashMap<>();
+  private byte[] input = new byte[0];
+  private Optional<Shell.Prompt> prompt = Optional.empty();
+
+  /** The exit status and the output of one command. */
+  public record Result(int status, String out, String err) {
+    /** Checks that the command succeeded. */
+    public Result ok() {
+      assertThat(status).as("exit status; standard error: %s", err).isZero();
+      return this;
+    }
+
+    /** Checks that the command succeeded, and parses its standard output. */
+    public JsonNode json() {
+      return StrictJson.value(ok().out());
+    }
+  }
+
+  /** Sets an environment variable. */
+  public TestShell with(String name, Object value) {
+    environment.put(name, value.toString());
+    return this;
+  }
+
+  /** Sets standard input. */
+  public TestShell piping(String text) {
+    input = text.getBytes(StandardCharsets.UTF_8);
+    return this;
+  }
+
+  /** Adds a terminal whose user types {@code answers}, one for each prompt. */
+  public TestShell typing(String... answers) {
+    Queue<String> left = new ArrayDeque<>(List.of(answers));
+    prompt = Optional.of((question, hidden) -> Optional.ofNullable(left.poll()));
+    return this;
+  }
+
+  /** Runs one command. Each argument is converted with {@code toString}. */
+  public Result run(Object... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
+    int status = Main.run(shell(out, err), words);
+    return new Result(
+        status, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  /** Returns the surroundings that a command would get. */
+  Shell shell(ByteArrayOutputStream out, ByteArrayOutputStream err) {
+    return new Shell(
+        new ByteArrayInputStream(input),
+        new PrintStream(out, true, StandardCharsets.UTF_8),
+        new PrintStream(err, true, StandardCharsets.UTF_8),
+        environment,
+        prompt);
+  }
+}
