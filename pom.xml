@@ -298,6 +298,12 @@
       <version>${bouncycastle.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.smallrye.config</groupId>
+      <artifactId>smallrye-config</artifactId>
+      <version>${smallrye.config.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -570,12 +576,6 @@
           <groupId>org.awaitility</groupId>
           <artifactId>awaitility</artifactId>
           <version>${awaitility.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.smallrye.config</groupId>
-          <artifactId>smallrye-config</artifactId>
-          <version>${smallrye.config.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -9,6 +9,7 @@ import io.novakms.crypto.EnvelopeCipher;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.WalletKey;
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;

@@ -1,5 +1,9 @@
 package io.novakms.devnet;
 
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;

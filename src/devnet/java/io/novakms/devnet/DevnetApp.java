@@ -1,5 +1,7 @@
 package io.novakms.devnet;
 
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.AppId;
 import java.math.BigInteger;
 

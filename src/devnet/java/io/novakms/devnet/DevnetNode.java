@@ -1,6 +1,8 @@
 package io.novakms.devnet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.InstanceStatus;

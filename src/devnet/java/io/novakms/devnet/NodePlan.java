@@ -1,5 +1,6 @@
 package io.novakms.devnet;
 
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.TeePublicKey;
 import java.math.BigInteger;
 import java.util.HashMap;

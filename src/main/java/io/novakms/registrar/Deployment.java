@@ -1,12 +1,12 @@
 package io.novakms.registrar;
 
-import io.novakms.tool.ClusterSettings;
 import io.novakms.config.TypedPath;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.tx.OwnerCalls;
 import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.net.URI;

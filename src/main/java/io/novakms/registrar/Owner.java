@@ -1,6 +1,5 @@
 package io.novakms.registrar;
 
-import io.novakms.tool.OwnerKeyFile;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -11,6 +10,7 @@ import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.Account.Receipt;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.Machine;
+import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import io.novakms.wiring.World;

@@ -1,10 +1,10 @@
 package io.novakms.registrar;
 
-import io.novakms.tool.OwnerKeyFile;
-import io.novakms.tool.ClusterSettings;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.ProcessTerminal;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -114,7 +114,11 @@ public final class RegistryTool {
         }
       }
       case "enroll", "register", "update", "remove", "list", "fund" -> {
-        ClusterSettings cluster = ClusterSettings.of(arguments.path("--settings"), arguments.value("--rpc").map(given -> arguments.url("--rpc")), environment);
+        ClusterSettings cluster =
+            ClusterSettings.of(
+                arguments.path("--settings"),
+                arguments.value("--rpc").map(given -> arguments.url("--rpc")),
+                environment);
         try (Owner owner = new Owner(terminal, arguments, cluster.rpc(), crypto)) {
           new Registrations(owner, arguments, cluster, crypto).run(command);
         }

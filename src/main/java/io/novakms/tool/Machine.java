@@ -1,18 +1,18 @@
 package io.novakms.tool;
 
+import io.novakms.config.ConfigException;
+import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
-import java.net.URI;
-import java.time.Duration;
-import java.util.List;
-import io.novakms.config.ConfigException;
-import io.novakms.config.Egress;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ServerWorld;
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 

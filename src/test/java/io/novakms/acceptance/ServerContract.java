@@ -3,7 +3,7 @@ package io.novakms.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.devnet.CapsuleIdentity;
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.devnet.Directories;
 import io.novakms.http.BadInputContract;

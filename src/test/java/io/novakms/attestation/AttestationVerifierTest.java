@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.CapsuleIdentity;
-import io.novakms.devnet.Cbor;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.dev.capsule.Cbor;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.Pcr;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;

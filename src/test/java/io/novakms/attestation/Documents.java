@@ -1,7 +1,7 @@
 package io.novakms.attestation;
 
-import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.EnclaveImage;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;

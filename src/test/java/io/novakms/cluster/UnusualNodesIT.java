@@ -6,8 +6,8 @@ import static io.novakms.cluster.Clusters.awaitTicks;
 import static io.novakms.cluster.Clusters.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.devnet.AppClient;
-import io.novakms.devnet.CapsuleIdentity;
 import io.novakms.devnet.Devnet;
 import io.novakms.devnet.DevnetNode;
 import io.novakms.devnet.NodePlan;

@@ -3,7 +3,7 @@ package io.novakms.conformance;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.devnet.CapsuleIdentity;
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;

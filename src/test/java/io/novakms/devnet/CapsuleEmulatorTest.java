@@ -9,6 +9,8 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.WalletKey;
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import java.io.IOException;

@@ -1,5 +1,7 @@
 package io.novakms.devnet;
 
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.testing.Program;

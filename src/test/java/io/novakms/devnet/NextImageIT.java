@@ -3,6 +3,7 @@ package io.novakms.devnet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.Reason;
 import io.novakms.registry.InstanceStatus;
 import java.nio.file.Path;

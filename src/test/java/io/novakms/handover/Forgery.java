@@ -2,9 +2,9 @@ package io.novakms.handover;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
-import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.CapsuleAttestation;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.CapsuleAttestation;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.handover.Handovers.Terms;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;

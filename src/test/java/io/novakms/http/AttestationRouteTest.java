@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
-import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.testing.RawHttp;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -3,10 +3,10 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.custodian.CustodianTool;
-import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.CapsuleAttestation;
-import io.novakms.devnet.CapsuleIdentity;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.CapsuleAttestation;
+import io.novakms.dev.capsule.CapsuleIdentity;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ScriptedRegistry;

@@ -2,7 +2,7 @@ package io.novakms.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.devnet.CapsuleEmulator;
+import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.registry.ScriptedRegistry;
 import io.novakms.registry.Structs;
 import io.novakms.registry.Structs.InstanceFields;

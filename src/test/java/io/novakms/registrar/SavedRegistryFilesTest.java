@@ -11,8 +11,8 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.Wallet;
 import io.novakms.testing.SavedText;
-import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import net.jqwik.api.ForAll;
@@ -107,11 +108,9 @@ class SavedRegistryFilesTest {
         .lines()
         .forEach(line -> text.append(typing.change.apply(line)).append('\n'));
     Path file = save("cluster.env", text.toString(), changes, encoding);
-    Arguments arguments =
-        Arguments.parse(Set.of("--settings"), Set.of(), "--settings", file.toString());
 
     try {
-      ClusterSettings read = ClusterSettings.of(arguments, Map.of());
+      ClusterSettings read = ClusterSettings.of(Optional.of(file), Optional.empty(), Map.of());
       assertThat(read.rpc()).isEqualTo(RPC);
       assertThat(read.appRegistry()).isEqualTo(APPS);
       assertThat(read.kmsRegistry()).isEqualTo(SECRETS);

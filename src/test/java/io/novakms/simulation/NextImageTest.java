@@ -2,7 +2,7 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.Reason;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;

@@ -6,7 +6,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.crypto.SecretSealing;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.handover.Forgery;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers.Terms;

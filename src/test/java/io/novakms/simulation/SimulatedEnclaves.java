@@ -1,9 +1,9 @@
 package io.novakms.simulation;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.CapsuleAttestation;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.CapsuleAttestation;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.testing.TestSettings;
 import java.time.Clock;

@@ -1,7 +1,7 @@
 package io.novakms.simulation;
 
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.devnet.CapsuleAttestation;
+import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;

@@ -1,6 +1,6 @@
 package io.novakms.testing;
 
-import io.novakms.devnet.CapsuleAttestation;
+import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.model.TeePublicKey;
 import io.novakms.tee.EncryptedPayload;
 import io.novakms.tee.Tee;

@@ -1,8 +1,8 @@
 package io.novakms.testing;
 
-import io.novakms.devnet.AttestationAuthority;
-import io.novakms.devnet.CapsuleAttestation;
-import io.novakms.devnet.EnclaveImage;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.CapsuleAttestation;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.TeeException;

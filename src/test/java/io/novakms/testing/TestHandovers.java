@@ -3,7 +3,7 @@ package io.novakms.testing;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
-import io.novakms.devnet.AttestationAuthority;
+import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.handover.Handovers;
 import io.novakms.tee.Tee;
 import java.time.Clock;

@@ -1,4 +1,4 @@
-package io.novakms.devnet;
+package io.novakms.dev.capsule;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;

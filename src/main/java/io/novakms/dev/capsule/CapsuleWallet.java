@@ -1,4 +1,4 @@
-package io.novakms.devnet;
+package io.novakms.dev.capsule;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

@@ -1,4 +1,4 @@
-package io.novakms.devnet;
+package io.novakms.dev.capsule;
 
 import io.novakms.crypto.Sha256;
 import java.math.BigInteger;

@@ -1,4 +1,4 @@
-package io.novakms.devnet;
+package io.novakms.dev.capsule;
 
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
