@@ -1,16 +1,16 @@
 package io.novakms.devnet;
 
-import io.novakms.client.NodeException;
+import io.novakms.caller.CallException;
 
 /** What an app asked of a node did not come about. */
 public final class AppCallException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** The code where no answer came. */
-  public static final String NO_ANSWER = NodeException.NO_ANSWER;
+  public static final String NO_ANSWER = CallException.NO_ANSWER;
 
   /** The code where an answer came that can't be the node's. */
-  public static final String NOT_BELIEVED = NodeException.NOT_BELIEVED;
+  public static final String NOT_BELIEVED = CallException.NOT_BELIEVED;
 
   private final int status;
   private final String code;
@@ -26,8 +26,8 @@ public final class AppCallException extends RuntimeException {
     initCause(cause);
   }
 
-  AppCallException(NodeException refusal) {
-    this(refusal.status(), refusal.code(), refusal.said(), refusal);
+  AppCallException(CallException refusal) {
+    this(refusal.status(), refusal.code(), refusal.getMessage(), refusal);
   }
 
   /** The HTTP status of the answer; 0 where there was none. */

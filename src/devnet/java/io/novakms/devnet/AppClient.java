@@ -3,12 +3,11 @@ package io.novakms.devnet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.client.NodeClient;
-import io.novakms.client.NodeException;
+import io.novakms.caller.CallException;
+import io.novakms.caller.NodeCaller;
 import io.novakms.model.Wallet;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -17,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An app's instance that asks one node, and gets that node's own word, where {@link
- * io.novakms.client.NovaKms} would ask the next one. It can send what that would not.
+ * An app's instance that asks one node, and gets that node's own word, where the client library
+ * would ask the next one. It can send what that would not.
  *
  * <p>Every method throws {@link AppCallException}: with the status and the code that the node
  * answered, or with a code of that class's own. Safe for use by many threads.
@@ -27,13 +26,12 @@ public final class AppClient {
   private static final int UNDECIDED_RETRIES = 30;
   private static final String DATA = "/kms/data";
 
-  private final NodeClient node;
+  private final NodeCaller node;
   private final Duration timeout;
 
   /** A client with {@code keys} of {@code node}. */
   public AppClient(AppKeys keys, NodeContact node, AppHttp http) {
-    this.node =
-        new NodeClient(node.forClients(), keys.forClients(), http.client(), Clock.systemUTC());
+    this.node = NodeCaller.asApp(node.address(), keys.forCaller(), http);
     this.timeout = http.timeout();
   }
 
@@ -126,7 +124,7 @@ public final class AppClient {
   public JsonNode call(String method, String path, Optional<JsonNode> body) {
     try {
       return node.call(method, path, body.map(ObjectNode.class::cast), timeout);
-    } catch (NodeException e) {
+    } catch (CallException e) {
       throw new AppCallException(e);
     }
   }
@@ -135,7 +133,7 @@ public final class AppClient {
   public String nonce() {
     try {
       return node.nonce(timeout);
-    } catch (NodeException e) {
+    } catch (CallException e) {
       throw new AppCallException(e);
     }
   }

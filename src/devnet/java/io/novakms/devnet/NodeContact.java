@@ -1,6 +1,6 @@
 package io.novakms.devnet;
 
-import io.novakms.client.Node;
+import io.novakms.caller.NodeAddress;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.net.URI;
@@ -25,8 +25,8 @@ public record NodeContact(URI url, Wallet wallet, TeePublicKey publicKey, boolea
     return new NodeContact(node.url(), node.wallet(), node.teePublicKey());
   }
 
-  /** The same for the library that apps use. */
-  Node forClients() {
-    return new Node(url, wallet.address(), publicKey.hex(), binds);
+  /** Returns the same node for a {@link io.novakms.caller.NodeCaller}. */
+  public NodeAddress address() {
+    return new NodeAddress(url, wallet, publicKey, binds);
   }
 }

@@ -49,7 +49,7 @@ public final class CallerAuthentication {
    * @return empty where the headers would prove nothing
    */
   public Optional<Wallet> recognize(UnaryOperator<String> header) {
-    return Stream.of(CallerKind.values())
+    return Stream.of(CallerKind.APP, CallerKind.PEER)
         .filter(kind -> header.apply(kind.signatureHeader()) != null)
         .findFirst()
         .flatMap(kind -> recognize(kind, header));

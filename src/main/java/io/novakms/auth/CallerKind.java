@@ -1,11 +1,13 @@
 package io.novakms.auth;
 
-/** The two kinds of caller that prove who they are, and what tells them apart (section 5). */
+/** The kinds of caller that prove who they are, and what tells them apart (section 5). */
 public enum CallerKind {
   /** An instance of an app. */
   APP("NovaKMS:AppAuth:", "x-app-", "X-KMS-Response-Signature"),
   /** Another node. */
-  PEER("NovaKMS:Auth:", "x-kms-", "X-KMS-Peer-Signature");
+  PEER("NovaKMS:Auth:", "x-kms-", "X-KMS-Peer-Signature"),
+  /** A developer or an operator, who has a wallet but no registered TEE key. */
+  PERSON("NovaKMS:WalletAuth:", "x-wallet-", "X-KMS-Response-Signature");
 
   private final String messagePrefix;
   private final String headerPrefix;

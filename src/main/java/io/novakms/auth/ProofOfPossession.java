@@ -2,6 +2,7 @@ package io.novakms.auth;
 
 import io.novakms.auth.UnprovenException.Flaw;
 import io.novakms.crypto.Eip191;
+import io.novakms.crypto.Sha256;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -71,8 +72,13 @@ public final class ProofOfPossession {
    * @throws KmsException of kind UNAUTHORIZED where they prove nothing
    */
   public Proof verify(CallerKind kind, Credentials credentials) {
+    return verify(kind, credentials, "");
+  }
+
+  /** Verifies credentials whose signed message ends with {@code suffix}. */
+  Proof verify(CallerKind kind, Credentials credentials, String suffix) {
     Nonce nonce = nonce(kind, credentials);
-    Wallet signer = signer(kind, credentials, nonce);
+    Wallet signer = signer(kind, credentials, nonce, suffix);
     if (!nonces.use(nonce, kind, signer)) {
       throw notProven(null);
     }
@@ -86,16 +92,16 @@ public final class ProofOfPossession {
    * @throws KmsException as above
    */
   Wallet signer(CallerKind kind, Credentials credentials) {
-    return signer(kind, credentials, nonce(kind, credentials));
+    return signer(kind, credentials, nonce(kind, credentials), "");
   }
 
-  private Wallet signer(CallerKind kind, Credentials credentials, Nonce nonce) {
+  private Wallet signer(CallerKind kind, Credentials credentials, Nonce nonce, String suffix) {
     checkTimestamp(kind, credentials);
     WalletSignature signature = signature(kind, credentials);
     if (!nonces.isUsable(nonce, kind)) {
       throw notProven(null);
     }
-    Wallet signer = recovered(kind, credentials, signature);
+    Wallet signer = recovered(kind, credentials, signature, suffix);
     if (credentials.wallet().isPresent() && !claims(credentials.wallet(), signer)) {
       throw notProven(null);
     }
@@ -111,6 +117,14 @@ public final class ProofOfPossession {
    */
   public static String message(CallerKind kind, String nonce, Wallet recipient, String timestamp) {
     return kind.messagePrefix() + nonce + ":" + recipient + ":" + timestamp;
+  }
+
+  /**
+   * Returns the text that a person appends to {@link #message}. A person has no registered key that
+   * would tie the envelope to the wallet, so the signature covers the request itself.
+   */
+  public static String coveredRequest(String path, byte[] body) {
+    return ":" + path + ":" + Sha256.hexOf(body);
   }
 
   /**
@@ -166,8 +180,10 @@ public final class ProofOfPossession {
     }
   }
 
-  private Wallet recovered(CallerKind kind, Credentials credentials, WalletSignature signature) {
-    String message = message(kind, credentials.nonce(), self.get(), credentials.timestamp());
+  private Wallet recovered(
+      CallerKind kind, Credentials credentials, WalletSignature signature, String suffix) {
+    String message =
+        message(kind, credentials.nonce(), self.get(), credentials.timestamp()) + suffix;
     try {
       return signatures.recover(Eip191.hash(message.getBytes(StandardCharsets.UTF_8)), signature);
     } catch (IllegalArgumentException e) {

@@ -33,24 +33,25 @@ public interface PeerHttp extends AutoCloseable {
   /**
    * A request.
    *
+   * @param method the HTTP method
    * @param url where it goes: absolute, {@code http} or {@code https}
    * @param headers by name, one value each
-   * @param body of a POST; empty for a GET
+   * @param body empty for a GET
    */
-  record Request(URI url, Map<String, String> headers, Optional<byte[]> body) {
+  record Request(String method, URI url, Map<String, String> headers, Optional<byte[]> body) {
     /** Takes a copy of the headers that can't change. */
     public Request {
       headers = Collections.unmodifiableMap(new TreeMap<>(headers));
     }
 
+    /** Creates a POST if there is a body, and otherwise a GET. */
+    public Request(URI url, Map<String, String> headers, Optional<byte[]> body) {
+      this(body.isPresent() ? "POST" : "GET", url, headers, body);
+    }
+
     /** A GET that wants JSON. */
     public static Request get(URI url) {
       return new Request(url, Map.of("accept", "application/json"), Optional.empty());
-    }
-
-    /** GET or POST. */
-    public String method() {
-      return body.isPresent() ? "POST" : "GET";
     }
   }
 

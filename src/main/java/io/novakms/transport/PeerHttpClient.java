@@ -160,7 +160,9 @@ public final class PeerHttpClient implements PeerHttp {
             .url(HttpUrl.get(request.url().toString()))
             .header("Accept-Encoding", "identity");
     request.headers().forEach(translated::header);
-    request.body().ifPresent(body -> translated.post(RequestBody.create(body, null)));
+    request
+        .body()
+        .ifPresent(body -> translated.method(request.method(), RequestBody.create(body, null)));
     return translated.build();
   }
 

@@ -23,7 +23,6 @@ class DeadCodeTest {
   private static final Set<String> FOR_TESTS =
       Set.of(
           // The parts of a node, and a world, outside of a container.
-          "peer.PeerHttp$Request.method()",
           "store.DataStore.<init>(Wallet, StoreLimits, Clock, RandomGenerator)",
           "quorum.KnownIncarnations.<init>(Supplier, Supplier, Predicate, Clock)",
           "transport.PeerHttpClient.open(Peers, UrlPolicy, Scheduler)",
@@ -60,7 +59,7 @@ class DeadCodeTest {
   private static final List<String> CALLED_FROM_OUTSIDE =
       List.of("jakarta.", "com.fasterxml.jackson.", "org.eclipse.microprofile.");
 
-  private final JavaClasses product = Product.CLASSES;
+  private final JavaClasses product = Product.WITH_COMMAND;
 
   @Test
   void everyMemberIsCalledByTheProduct() {
@@ -92,6 +91,7 @@ class DeadCodeTest {
   private static boolean isEntry(JavaCodeUnit member) {
     JavaClass type = member.getOwner();
     return member.getModifiers().contains(JavaModifier.SYNTHETIC)
+        || JavaClass.Predicates.resideInAnyPackage(Product.COMMAND).test(type)
         || member.getName().equals("<clinit>")
         || member.getName().equals("main")
             && Set.of("CustodianTool", "RegistryTool").contains(type.getSimpleName())

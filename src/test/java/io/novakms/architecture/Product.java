@@ -1,12 +1,20 @@
 package io.novakms.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 
 /** What the WAR is made of. */
 final class Product {
-  /** Its classes; read once, which takes seconds. */
-  static final JavaClasses CLASSES = new ClassFileImporter().importPath("target/classes");
+  /** The packages of the nova-kms command, which are not in the WAR. */
+  static final String[] COMMAND = {"io.novakms.cli..", "io.novakms.dev..", "io.novakms.caller.."};
+
+  /** The classes of the WAR and of the command; read once, which takes seconds. */
+  static final JavaClasses WITH_COMMAND = new ClassFileImporter().importPath("target/classes");
+
+  /** The classes of the WAR. */
+  static final JavaClasses CLASSES = WITH_COMMAND.that(resideOutsideOfPackages(COMMAND));
 
   private Product() {}
 }

@@ -84,6 +84,16 @@ class RoomOrderTest {
         .check(PRODUCT);
   }
 
+  @Test
+  void warDoesNotDependOnTheCommandOrItsLibraries() {
+    noClasses()
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(Product.COMMAND)
+                .or(resideInAnyPackage("picocli..", "org.apache..", "org.bouncycastle.cert..")))
+        .check(PRODUCT);
+  }
+
   @TestFactory
   Stream<DynamicTest> aRoomImportsOnlyRoomsAboveIt() {
     return ROOMS.stream()

@@ -24,7 +24,7 @@ class CallerAuthenticationTest {
   private final CallerAuthentication development = new CallerAuthentication(node.proofs, true);
 
   @ParameterizedTest
-  @EnumSource(CallerKind.class)
+  @EnumSource(names = {"APP", "PEER"})
   void callerIsRecognizedWithoutUsingItsProofUp(CallerKind kind) {
     Map<String, String> headers = headers(kind);
 

@@ -1,0 +1,74 @@
+package io.novakms.caller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+
+/** A call to a node failed: the node refused it, or no trustworthy response arrived. */
+public final class CallException extends RuntimeException {
+  /** The code if no response arrived. */
+  public static final String NO_ANSWER = "no_answer";
+
+  /** The code if the response cannot be the node's response to this request. */
+  public static final String NOT_BELIEVED = "not_believed";
+
+  private static final long serialVersionUID = 1L;
+  private static final int MAX_MESSAGE_CHARS = 2_000;
+
+  private final int status;
+  private final String code;
+  private final transient JsonNode sealed;
+
+  private CallException(int status, String code, String message, JsonNode sealed, Throwable cause) {
+    super(printable(message), cause);
+    this.status = status;
+    this.code = printable(code);
+    this.sealed = sealed;
+  }
+
+  /** Reports that no response arrived. The node may still have carried out the request. */
+  public static CallException noResponse(String reason, Throwable cause) {
+    return new CallException(0, NO_ANSWER, reason, MissingNode.getInstance(), cause);
+  }
+
+  static CallException untrusted(int status, String reason, Throwable cause) {
+    return new CallException(status, NOT_BELIEVED, reason, MissingNode.getInstance(), cause);
+  }
+
+  static CallException refused(int status, JsonNode error, boolean isSealed) {
+    return new CallException(
+        status,
+        error.path("code").asText("no_code"),
+        error.path("message").asText("HTTP " + status),
+        isSealed ? error : MissingNode.getInstance(),
+        null);
+  }
+
+  /** Returns the same failure with another message. */
+  CallException withMessage(String message) {
+    return new CallException(status, code, message, sealed, this);
+  }
+
+  /** Returns the HTTP status, or 0 if there was no response. */
+  public int status() {
+    return status;
+  }
+
+  /** Returns the protocol's error code, {@link #NO_ANSWER} or {@link #NOT_BELIEVED}. */
+  public String code() {
+    return code;
+  }
+
+  /**
+   * Returns the error that the node sealed for this request, or a missing node. Anyone on the way
+   * can have written an error that is not sealed.
+   */
+  public JsonNode sealed() {
+    return sealed;
+  }
+
+  /** Text from the network must not be able to control the user's terminal. */
+  private static String printable(String text) {
+    String shown = text.length() > MAX_MESSAGE_CHARS ? text.substring(0, MAX_MESSAGE_CHARS) : text;
+    return shown.replaceAll("\\p{Cc}", " ");
+  }
+}

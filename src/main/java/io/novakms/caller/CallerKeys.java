@@ -1,0 +1,67 @@
+package io.novakms.caller;
+
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.DecryptionException;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.EnvelopeCipher;
+import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
+import io.novakms.tee.EncryptedPayload;
+import io.novakms.tee.Envelope;
+import io.novakms.tee.TeeKeys;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+
+/** A caller's wallet and envelope key. Safe for use by many threads. */
+public final class CallerKeys {
+  private static final int NONCE_BYTES = 12;
+
+  private final TeeKeys keys;
+  private final Wallet wallet;
+  private final Eip191 signatures;
+  private final EnvelopeCipher cipher;
+  private final SecureRandom random;
+
+  /** Uses {@code keys} with the given cryptography. */
+  public CallerKeys(TeeKeys keys, CryptoProviders crypto) {
+    this.keys = keys;
+    this.wallet = keys.walletKey().wallet();
+    this.signatures = new Eip191(crypto);
+    this.cipher = new EnvelopeCipher(crypto, keys.envelopeKeys());
+    this.random = crypto.random();
+  }
+
+  /** Returns the wallet's address. */
+  public Wallet wallet() {
+    return wallet;
+  }
+
+  /** Returns the public half of the envelope key. */
+  public TeePublicKey publicKey() {
+    return keys.envelopeKeys().publicKey();
+  }
+
+  String sign(String message) {
+    return signatures.sign(keys.walletKey(), message);
+  }
+
+  Wallet signerOf(String message, String signature) {
+    return signatures.recover(message, signature);
+  }
+
+  Envelope seal(TeePublicKey receiver, String text) {
+    byte[] nonce = new byte[NONCE_BYTES];
+    random.nextBytes(nonce);
+    byte[] sealed = cipher.encrypt(receiver, nonce, text.getBytes(StandardCharsets.UTF_8));
+    return new Envelope(publicKey(), new EncryptedPayload(nonce, sealed), Envelope.FIELD);
+  }
+
+  byte[] open(TeePublicKey sender, EncryptedPayload sealed) throws DecryptionException {
+    return cipher.decrypt(sender, sealed.nonce(), sealed.ciphertext());
+  }
+
+  @Override
+  public String toString() {
+    return wallet.toString();
+  }
+}

@@ -1,0 +1,96 @@
+package io.novakms.caller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Calls the nodes of a cluster in turn until one of them gives a final response: a success, or a
+ * sealed refusal that another node would repeat. A write must carry an {@code id}, so that it takes
+ * effect once however often it is sent.
+ */
+public final class ClusterCaller {
+  private static final Duration NODE_TIMEOUT = Duration.ofSeconds(15);
+  private static final int MAX_ROUNDS = 3;
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final List<NodeCaller> nodes;
+
+  /** Calls {@code nodes}, of which there must be at least one, in their order. */
+  public ClusterCaller(List<NodeCaller> nodes) {
+    if (nodes.isEmpty()) {
+      throw new IllegalArgumentException("a cluster must have at least one node");
+    }
+    this.nodes = List.copyOf(nodes);
+  }
+
+  /**
+   * Sends the same request to one node after another.
+   *
+   * @throws CallException with the final refusal, or with what each node said
+   */
+  public JsonNode call(String method, String route, Optional<ObjectNode> body) {
+    return attempt(node -> node.call(method, route, body, NODE_TIMEOUT));
+  }
+
+  /**
+   * Runs {@code request} at one node after another. It may throw a {@link CallException} to reject
+   * a node or its response.
+   */
+  public <T> T attempt(Function<NodeCaller, T> request) {
+    Map<NodeAddress, CallException> failures = new LinkedHashMap<>();
+    for (int round = 1; ; round++) {
+      for (NodeCaller node : nodes) {
+        try {
+          return request.apply(node);
+        } catch (CallException e) {
+          if (isFinal(e)) {
+            throw e;
+          }
+          failures.put(node.node(), e);
+        }
+      }
+      boolean mayPass = failures.values().stream().anyMatch(ClusterCaller::mayPass);
+      if (round == MAX_ROUNDS || !mayPass || !pause()) {
+        throw summary(failures);
+      }
+    }
+  }
+
+  private static boolean isFinal(CallException failure) {
+    return !failure.sealed().isMissingNode()
+        && (failure.status() < 500 && failure.status() != 429 || failure.status() == 507);
+  }
+
+  private static boolean mayPass(CallException failure) {
+    return failure.status() == 429 || failure.status() == 503;
+  }
+
+  /** Keeps the code of a node that responded, and names every node in the message. */
+  private static CallException summary(Map<NodeAddress, CallException> failures) {
+    CallException first = failures.values().iterator().next();
+    CallException telling =
+        failures.values().stream().filter(one -> one.status() != 0).findFirst().orElse(first);
+    return telling.withMessage(
+        failures.entrySet().stream()
+            .map(failure -> failure.getKey() + ": " + failure.getValue().getMessage())
+            .collect(Collectors.joining("; ")));
+  }
+
+  private static boolean pause() {
+    try {
+      TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.novakms.caller;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.auth.Binding;
+import io.novakms.auth.CallerKind;
+import io.novakms.auth.ProofOfPossession;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.P384;
+import io.novakms.crypto.WalletKey;
+import io.novakms.peer.PeerHttp;
+import io.novakms.tee.TeeKeys;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
+
+/**
+ * Calls one node: proves the caller's wallet, seals the request, and accepts only a response that
+ * the node signed and sealed for that request. Safe for use by many threads.
+ */
+public final class NodeCaller {
+  private static final String NEXT_NONCE = "X-KMS-Next-Nonce";
+  private static final int MAX_KEPT_NONCES = 64;
+
+  private final CallerKind kind;
+  private final NodeAddress node;
+  private final CallerKeys keys;
+  private final Transport transport;
+  private final BlockingDeque<String> nonces = new LinkedBlockingDeque<>(MAX_KEPT_NONCES);
+
+  private NodeCaller(CallerKind kind, NodeAddress node, CallerKeys keys, Transport transport) {
+    this.kind = kind;
+    this.node = node;
+    this.keys = keys;
+    this.transport = transport;
+  }
+
+  /** Returns a caller of the {@code /kms} routes, with the registered keys of an app's instance. */
+  public static NodeCaller asApp(NodeAddress node, CallerKeys keys, Transport transport) {
+    return new NodeCaller(CallerKind.APP, node, keys, transport);
+  }
+
+  /** Returns a caller of the {@code /apps} and {@code /admin} routes, with a person's wallet. */
+  public static NodeCaller asPerson(NodeAddress node, WalletKey wallet, Transport transport) {
+    CryptoProviders crypto = CryptoProviders.available();
+    CallerKeys keys = new CallerKeys(new TeeKeys(wallet, new P384(crypto).generate()), crypto);
+    return new NodeCaller(CallerKind.PERSON, node, keys, transport);
+  }
+
+  /** Returns the node that is called. */
+  public NodeAddress node() {
+    return node;
+  }
+
+  /**
+   * Sends a request and returns the plaintext of the response.
+   *
+   * @param route the encoded path and query
+   * @param body the plaintext; empty to send no body
+   * @param limit the time for the whole call
+   * @throws CallException if the node refuses, or no trustworthy response arrives
+   */
+  public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
+    long deadline = System.nanoTime() + limit.toNanos();
+    String kept = nonces.pollFirst();
+    if (kept != null) {
+      try {
+        return send(method, route, body, kept, deadline);
+      } catch (CallException e) {
+        // Nonces expire, and a node forgets them when it restarts.
+        if (e.status() != 403 || !e.code().equals("unauthorized")) {
+          throw e;
+        }
+      }
+    }
+    return send(method, route, body, nonce(timeLeft(deadline)), deadline);
+  }
+
+  /** Fetches a nonce. {@link #call} does this by itself. */
+  public String nonce(Duration limit) {
+    PeerHttp.Answer response =
+        transport.send(PeerHttp.Request.get(URI.create(node.url() + "/nonce")), limit);
+    JsonNode body = ResponseCheck.json(response.body());
+    if (response.status() != PeerHttp.Head.OK) {
+      throw CallException.refused(response.status(), body, false);
+    }
+    String nonce = body.path("nonce").asText();
+    if (!nonce.matches("[A-Za-z0-9+/=]{1,128}")) {
+      throw CallException.untrusted(response.status(), "GET /nonce returned no nonce", null);
+    }
+    return nonce;
+  }
+
+  private JsonNode send(
+      String method, String route, Optional<ObjectNode> body, String nonce, long deadline) {
+    Instant now = Instant.now();
+    String timestamp = Long.toString(now.getEpochSecond());
+    Optional<byte[]> sealed = body.map(plain -> seal(plain, method, route, now));
+    String message = ProofOfPossession.message(kind, nonce, node.wallet(), timestamp);
+    Map<String, String> headers = new HashMap<>();
+    if (kind == CallerKind.PERSON) {
+      message += ProofOfPossession.coveredRequest(route, sealed.orElseThrow());
+    } else {
+      headers.put(kind.walletHeader(), keys.wallet().address());
+    }
+    String signature = keys.sign(message);
+    headers.put("Accept", "application/json");
+    sealed.ifPresent(present -> headers.put("Content-Type", "application/json"));
+    headers.put(kind.signatureHeader(), signature);
+    headers.put(kind.nonceHeader(), nonce);
+    headers.put(kind.timestampHeader(), timestamp);
+
+    PeerHttp.Answer response =
+        transport.send(
+            new PeerHttp.Request(method, URI.create(node.url() + route), headers, sealed),
+            timeLeft(deadline));
+    ResponseCheck check =
+        new ResponseCheck(node, keys, Binding.of(method, route, signature), signature);
+    if (check.isSigned(response)) {
+      response.head().header(NEXT_NONCE).ifPresent(nonces::offerFirst);
+    }
+    return check.content(response);
+  }
+
+  private byte[] seal(ObjectNode body, String method, String route, Instant now) {
+    ObjectNode plain = body.objectNode().setAll(body);
+    ObjectNode bound =
+        plain
+            .putObject(Binding.FIELD)
+            .put("method", method)
+            .put("route", route)
+            .put("at_ms", now.toEpochMilli());
+    if (kind == CallerKind.PERSON) {
+      bound.put("signer", keys.wallet().address());
+    }
+    String envelope = keys.seal(node.publicKey(), plain.toString()).toJson().toString();
+    return envelope.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Duration timeLeft(long deadline) {
+    return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+  }
+}

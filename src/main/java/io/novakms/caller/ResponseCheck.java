@@ -1,0 +1,119 @@
+package io.novakms.caller;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.novakms.auth.Binding;
+import io.novakms.auth.CallerKind;
+import io.novakms.auth.ProofOfPossession;
+import io.novakms.crypto.DecryptionException;
+import io.novakms.model.Hex;
+import io.novakms.model.KmsException;
+import io.novakms.peer.PeerHttp;
+import io.novakms.tee.EncryptedPayload;
+import io.novakms.tee.Envelope;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Accepts a response only if the node signed and sealed it for one request.
+ *
+ * @param node the node that was called
+ * @param keys the caller's keys
+ * @param binding the request
+ * @param signature the request's signature, as it was sent
+ */
+record ResponseCheck(NodeAddress node, CallerKeys keys, Binding binding, String signature) {
+  /** Statuses that a node may send before it knows the caller. They never mean "no value". */
+  private static final Set<Integer> UNSEALED = Set.of(403, 429, 500, 502, 503, 504);
+
+  /** The transport limits the size of a response, so its texts need no limit of their own. */
+  private static final ObjectMapper JSON =
+      new ObjectMapper(
+          JsonFactory.builder()
+              .streamReadConstraints(
+                  StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+              .build());
+
+  /** Parses JSON, or returns a missing node if {@code bytes} is not JSON. */
+  static JsonNode json(byte[] bytes) {
+    try {
+      return JSON.readTree(bytes);
+    } catch (IOException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  /**
+   * Returns whether the node signed the response. Only an error may come without a signature.
+   *
+   * @throws CallException if another wallet signed it, or a success is not signed
+   */
+  boolean isSigned(PeerHttp.Answer response) {
+    Optional<String> signed = response.head().header(CallerKind.APP.responseHeader());
+    if (signed.isEmpty() && response.status() >= 400) {
+      return false;
+    }
+    String message = ProofOfPossession.responseMessage(signature, node.wallet());
+    try {
+      if (keys.signerOf(message, signed.orElse("")).equals(node.wallet())) {
+        return true;
+      }
+    } catch (KmsException e) {
+      throw CallException.untrusted(response.status(), "the response has no valid signature", e);
+    }
+    throw CallException.untrusted(
+        response.status(), "the response is not signed by the node's registered wallet", null);
+  }
+
+  /**
+   * Returns the content of a successful response.
+   *
+   * @throws CallException with the node's error otherwise
+   */
+  JsonNode content(PeerHttp.Answer response) {
+    int status = response.status();
+    JsonNode body = json(response.body());
+    if (status == PeerHttp.Head.OK) {
+      return open(status, body);
+    }
+    if (body.has("sealed")) {
+      throw CallException.refused(status, open(status, body.get("sealed")), true);
+    }
+    if (UNSEALED.contains(status) || !node.binds()) {
+      throw CallException.refused(status, body, false);
+    }
+    throw CallException.untrusted(
+        status,
+        "HTTP " + status + " without proof that the node sent it: " + body.path("message").asText(),
+        null);
+  }
+
+  private JsonNode open(int status, JsonNode envelope) {
+    JsonNode content;
+    try {
+      EncryptedPayload sealed =
+          new EncryptedPayload(
+              Hex.decode(envelope.path(Envelope.NONCE).asText()),
+              Hex.decode(envelope.path(Envelope.field(envelope)).asText()));
+      content = json(keys.open(node.publicKey(), sealed));
+    } catch (DecryptionException | IllegalArgumentException e) {
+      throw CallException.untrusted(
+          status, "the response is not sealed with the node's registered key", e);
+    }
+    JsonNode bound = content.path(Binding.FIELD);
+    boolean fits =
+        node.binds() || !bound.isMissingNode()
+            ? binding.isOfAnswerToPeer(bound, status)
+                && binding.route().equals(bound.path("route").textValue())
+            // No request has this field, so the envelope is not the request sent back.
+            : content.has("app_id");
+    if (!fits) {
+      throw CallException.untrusted(status, "the response belongs to another request", null);
+    }
+    return content;
+  }
+}
