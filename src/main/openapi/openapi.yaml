@@ -2909,8 +2909,8 @@ components:
         needed: {description: How many make the secret, type: integer, format: int32, minimum: 2}
     SignRequest:
       description: >-
-        Something to sign: one of `message`, `message_base64`, `digest`, `typed_data` and
-        `transaction`.
+        Something to sign: one of `message`, `message_base64`, `digest`, `typed_data`,
+        `transaction` and `authorization`.
       type: object
       required: [key]
       properties:
@@ -2941,13 +2941,17 @@ components:
         typed_data:
           description: >-
             Typed data of EIP-712 for secp256k1: `types`, `primaryType`, `domain` and `message`.
-            Nothing may be missing in it, and nothing be there that is not in `types`
+            Null domain members, and message members that their type does not list, are ignored
           type: object
         transaction:
           description: >-
-            A transaction for secp256k1: `chain_id`, `nonce`, `gas_limit`, `to` (null where it
-            creates a contract), `value`, `data`; `max_fee_per_gas` and `max_priority_fee_per_gas`
-            (EIP-1559), or `gas_price`; `access_list`, which may be left out
+            A transaction for secp256k1: `chain_id`, `nonce`, `gas_limit`, and either `gas_price`
+            or `max_fee_per_gas` and `max_priority_fee_per_gas`; optionally `to`, `value`, `data`,
+            `access_list`, `authorization_list`, `type` (0, 1, 2 or 4) and `from`. The field names
+            of `eth_signTransaction` are accepted as well
+          type: object
+        authorization:
+          description: "An EIP-7702 authorization for secp256k1: `chainId`, `address` and `nonce`"
           type: object
         bound:
           $ref: "#/components/schemas/BoundRequest"
@@ -2981,6 +2985,12 @@ components:
           description: The transaction's hash on the chain
           type: string
           pattern: "^0x[0-9a-f]{64}$"
+        authorization:
+          description: >-
+            The signed authorization as an entry of `authorizationList`: `chainId`, `address`,
+            `nonce`, `yParity`, `r` and `s`, all in hex with `0x`
+          type: object
+          additionalProperties: {type: string, pattern: "^0x[0-9a-f]+$"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     SnapshotPageRequest:
       description: >-

@@ -30,6 +30,7 @@ import io.novakms.tee.Tee;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +41,7 @@ import java.util.Set;
  * {@code CHAIN_TIMEOUT_SECONDS}, and every call to a few of them.
  */
 public final class Web3Chain
-    implements Chain, AppDirectory, RegisteredApps.Register, AutoCloseable {
+    implements Chain, ChainFacts, AppDirectory, RegisteredApps.Register, AutoCloseable {
   private final List<JsonRpc> rpcs;
   private final ChainSource source;
   private final PinnedReads reads;
@@ -52,6 +53,7 @@ public final class Web3Chain
   private final Permits submitting;
   private final Duration patience;
   private final Ticker ticker;
+  private final Wallet kmsRegistry;
 
   /** What the contracts last answered; null before the first reading. */
   private volatile Known known;
@@ -81,6 +83,7 @@ public final class Web3Chain
       ChainListener listener) {
     KmsRegistryContract kms = new KmsRegistryContract(config.kmsRegistry());
     this.ticker = ticker;
+    this.kmsRegistry = config.kmsRegistry();
     this.rpcs = JsonRpc.toAll(config, transports, scheduler, ticker, listener);
     this.source = source(config, scheduler);
     this.reads =
@@ -176,6 +179,7 @@ public final class Web3Chain
   }
 
   /** The chain's id (EIP-155); asked for once and remembered. */
+  @Override
   public BigInteger chainId() {
     BigInteger id = chainId;
     if (id == null) {
@@ -183,6 +187,20 @@ public final class Web3Chain
       chainId = id;
     }
     return id;
+  }
+
+  @Override
+  public Wallet kmsRegistry() {
+    return kmsRegistry;
+  }
+
+  @Override
+  public Instant newestBlockTime() {
+    Known last = known;
+    if (last == null) {
+      throw new ChainException("this node has not verified a block yet", null);
+    }
+    return last.snapshot.block().timestamp();
   }
 
   @Override

@@ -4,29 +4,28 @@ import static io.novakms.signing.StrictFields.refused;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Keccak;
-import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import org.web3j.crypto.AccessListObject;
-import org.web3j.crypto.RawTransaction;
-import org.web3j.crypto.Sign.SignatureData;
-import org.web3j.crypto.TransactionEncoder;
+import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.util.Arrays;
+import org.web3j.rlp.RlpEncoder;
+import org.web3j.rlp.RlpList;
+import org.web3j.rlp.RlpString;
+import org.web3j.rlp.RlpType;
 
-/**
- * A transaction to sign: of EIP-1559 where it has {@code max_fee_per_gas}, of EIP-2930 where it has
- * {@code gas_price} and {@code access_list}, else a legacy one with its chain id (EIP-155).
- */
-public final class EthereumTransaction {
+/** A transaction to sign, of one of the {@link TransactionType types}. Immutable. */
+public final class EthereumTransaction implements Signable {
   /** The longest that nodes of Ethereum take into their pool, signed. */
   public static final int MAX_BYTES = 128 * 1024;
 
   private static final String PATH = "transaction";
   private static final String STRUCTURED = "structured";
   private static final int WORD_BYTES = 32;
+  private static final int EIP155_OFFSET = 35;
 
   /** What a signature adds at most: y parity, r and s with their prefixes, and a longer header. */
   private static final int MAX_SIGNATURE_BYTES = 1 + 2 * (1 + WORD_BYTES) + 9;
@@ -34,77 +33,131 @@ public final class EthereumTransaction {
   private static final BigInteger MAX_UINT64 = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
 
   /** EIP-2681: an account that reached 2^64 - 1 sends nothing more. */
-  private static final BigInteger MAX_NONCE = MAX_UINT64.subtract(BigInteger.ONE);
+  static final BigInteger MAX_NONCE = MAX_UINT64.subtract(BigInteger.ONE);
 
   /** EIP-2294: v of a legacy transaction, 2 * id + 36, has to fit into 64 bits. */
   private static final BigInteger MAX_CHAIN_ID =
       MAX_UINT64.shiftRight(1).subtract(BigInteger.valueOf(36));
 
-  private static final List<String> COMMON =
-      List.of("kind", "chain_id", "nonce", "gas_limit", "to", "value", "data", "access_list");
-  private static final String GAS_PRICE = "gas_price";
-  private static final String MAX_FEE = "max_fee_per_gas";
-  private static final String PRIORITY_FEE = "max_priority_fee_per_gas";
+  /** How libraries write the recipient of a transaction that creates a contract. */
+  private static final Set<String> NO_RECIPIENT = Set.of("", "0x");
 
-  private final RawTransaction fields;
-  private final long chainId;
+  private static final List<String> KNOWN =
+      List.of(
+          "kind",
+          "type",
+          "from",
+          "chain_id",
+          "nonce",
+          "gas_limit",
+          "gas_price",
+          "max_fee_per_gas",
+          "max_priority_fee_per_gas",
+          "to",
+          "value",
+          "data",
+          "access_list",
+          "authorization_list");
+
+  private final TransactionType type;
+  private final BigInteger chainId;
+  private final BigInteger nonce;
+  private final BigInteger gasLimit;
+  private final Optional<Wallet> to;
+  private final BigInteger value;
+  private final byte[] data;
+  private final BigInteger maxPricePerGas;
+  private final Optional<Wallet> from;
+  private final List<RlpType> payload;
   private final byte[] unsigned;
 
-  private EthereumTransaction(RawTransaction fields, long chainId) {
-    this.fields = fields;
-    this.chainId = chainId;
+  private EthereumTransaction(RpcFields fields) {
+    this.type = TransactionType.of(fields);
+    this.chainId = fields.number("chain_id", BigInteger.ONE, MAX_CHAIN_ID);
+    this.nonce = fields.number("nonce", BigInteger.ZERO, MAX_NONCE);
+    this.gasLimit = fields.number("gas_limit", BigInteger.ONE, MAX_UINT64);
+    this.value = fields.has("value") ? fields.uint256("value") : BigInteger.ZERO;
+    this.data =
+        fields.has("data") ? Values.bytes(fields.path("data"), fields.get("data")) : new byte[0];
+    this.to = recipient(fields);
+    this.maxPricePerGas = fields.uint256(type.hasGasPrice() ? "gas_price" : "max_fee_per_gas");
+    this.from = fields.has("from") ? Optional.of(fields.address("from")) : Optional.empty();
+    this.payload = payload(fields);
     this.unsigned =
-        fields.getType().isLegacy()
-            ? TransactionEncoder.encode(fields, chainId)
-            : TransactionEncoder.encode(fields);
+        type == TransactionType.LEGACY
+            ? encode(chainId, BigInteger.ZERO, BigInteger.ZERO)
+            : encode();
     if (unsigned.length + MAX_SIGNATURE_BYTES > MAX_BYTES) {
-      throw new KmsException(
-          Kind.TOO_LARGE,
-          "'" + PATH + "' is over " + MAX_BYTES + " bytes, which no node of Ethereum takes");
+      throw tooLarge();
     }
   }
 
   /**
-   * Reads the fields of a transaction (protocol, section 9). All of them have to be there but
-   * {@code kind} and {@code access_list}; {@code to} is null where a contract is created.
+   * Parses a transaction whose fields are named as in the protocol (section 9) or as in {@code
+   * eth_signTransaction}. The chain id, the nonce, the gas limit and the fees are required.
    *
-   * @throws KmsException BAD_REQUEST, with the field's name, where one is unknown, missing or out
-   *     of range; TOO_LARGE where the whole is over {@link #MAX_BYTES}
+   * @throws KmsException BAD_REQUEST, with the field's name, if one is unknown, missing, ambiguous
+   *     or out of range; TOO_LARGE if the whole is over {@link #MAX_BYTES}
    */
   public static EthereumTransaction parse(JsonNode json) {
-    StrictFields fields = new StrictFields(PATH, json);
-    List<String> known = new ArrayList<>(COMMON);
-    boolean hasGasPrice = fields.has(GAS_PRICE);
-    known.addAll(hasGasPrice ? List.of(GAS_PRICE) : List.of(MAX_FEE, PRIORITY_FEE));
-    fields.only(known);
+    RpcFields fields = new RpcFields(PATH, json, KNOWN);
     if (fields.has("kind") && !STRUCTURED.equals(fields.get("kind").textValue())) {
       throw refused(fields.path("kind"), "has to be '" + STRUCTURED + "', or left out");
     }
-    long chainId = number(fields, "chain_id", BigInteger.ONE, MAX_CHAIN_ID).longValueExact();
-    BigInteger nonce = number(fields, "nonce", BigInteger.ZERO, MAX_NONCE);
-    BigInteger gasLimit = number(fields, "gas_limit", BigInteger.ONE, MAX_UINT64);
-    String to = recipient(fields);
-    BigInteger value = amount(fields, "value");
-    String data = Hex.encodePrefixed(Values.bytes(fields.path("data"), fields.get("data")));
-    if (to == null && data.length() == 2) {
-      throw refused(fields.path("to"), "may be null only where 'data' creates a contract");
+    // Encoding a list takes quadratic time, so a list that can't fit is refused first.
+    for (String list : List.of("access_list", "authorization_list")) {
+      if (fields.has(list) && minimumBytes(fields.get(list)) > MAX_BYTES) {
+        throw tooLarge();
+      }
     }
-    List<AccessListObject> accessList = accessList(fields);
-    if (!hasGasPrice) {
-      BigInteger maxFee = amount(fields, MAX_FEE);
-      BigInteger priorityFee = number(fields, PRIORITY_FEE, BigInteger.ZERO, maxFee);
-      return new EthereumTransaction(
-          RawTransaction.createTransaction(
-              chainId, nonce, gasLimit, to, value, data, priorityFee, maxFee, accessList),
-          chainId);
-    }
-    BigInteger gasPrice = amount(fields, GAS_PRICE);
-    return new EthereumTransaction(
-        fields.has("access_list")
-            ? RawTransaction.createTransaction(
-                chainId, nonce, gasPrice, gasLimit, to, value, data, accessList)
-            : RawTransaction.createTransaction(nonce, gasPrice, gasLimit, to, value, data),
-        chainId);
+    return new EthereumTransaction(fields);
+  }
+
+  @Override
+  public Kind kind() {
+    return Kind.TRANSACTION;
+  }
+
+  @Override
+  public byte[] input() {
+    return signingHash();
+  }
+
+  public TransactionType type() {
+    return type;
+  }
+
+  public BigInteger chainId() {
+    return chainId;
+  }
+
+  public BigInteger nonce() {
+    return nonce;
+  }
+
+  /** Returns the recipient; empty if the transaction creates a contract. */
+  public Optional<Wallet> to() {
+    return to;
+  }
+
+  /** Returns the amount of wei that is sent. */
+  public BigInteger value() {
+    return value;
+  }
+
+  /** Returns a copy of the call data. */
+  public byte[] data() {
+    return data.clone();
+  }
+
+  /** Returns the gas limit times the highest price per gas, in wei. */
+  public BigInteger maxFee() {
+    return gasLimit.multiply(maxPricePerGas);
+  }
+
+  /** Returns the sender that the caller expects, if it named one. It is not signed. */
+  public Optional<Wallet> from() {
+    return from;
   }
 
   /** How long it is before it is signed, in bytes. */
@@ -123,60 +176,92 @@ public final class EthereumTransaction {
    * @param signature r, s and v of {@link #signingHash}, 65 bytes, v 27 or 28
    */
   public byte[] signed(byte[] signature) {
-    SignatureData data =
-        new SignatureData(
-            signature[2 * WORD_BYTES],
-            Arrays.copyOf(signature, WORD_BYTES),
-            Arrays.copyOfRange(signature, WORD_BYTES, 2 * WORD_BYTES));
-    return TransactionEncoder.encode(
-        fields,
-        fields.getType().isLegacy()
-            ? TransactionEncoder.createEip155SignatureData(data, chainId)
-            : data);
+    SignatureParts parts = SignatureParts.of(signature);
+    BigInteger v =
+        type == TransactionType.LEGACY
+            ? chainId.shiftLeft(1).add(BigInteger.valueOf(EIP155_OFFSET)).add(parts.yParity())
+            : parts.yParity();
+    return encode(v, parts.r(), parts.s());
   }
 
-  private static String recipient(StrictFields fields) {
-    JsonNode to = fields.get("to");
-    return to.isNull() ? null : Values.address(fields.path("to"), to).address();
+  private Optional<Wallet> recipient(RpcFields fields) {
+    if (fields.has("to") && !(fields.get("to").isTextual() && isNoRecipient(fields.get("to")))) {
+      return Optional.of(fields.address("to"));
+    }
+    if (data.length == 0 || type == TransactionType.EIP7702) {
+      throw refused(
+          fields.path("to"), "is missing; only a contract creation of type 0, 1 or 2 may omit it");
+    }
+    return Optional.empty();
   }
 
-  private static List<AccessListObject> accessList(StrictFields fields) {
-    List<AccessListObject> list = new ArrayList<>();
-    if (fields.has("access_list")) {
-      String path = fields.path("access_list");
-      for (JsonNode entry : elements(path, fields.get("access_list"))) {
-        list.add(access(path + "[" + list.size() + "]", entry));
+  private static boolean isNoRecipient(JsonNode to) {
+    return NO_RECIPIENT.contains(to.textValue());
+  }
+
+  /** Returns the signed fields in the order of EIP-155, EIP-2930, EIP-1559 or EIP-7702. */
+  private List<RlpType> payload(RpcFields fields) {
+    List<RlpType> items = new ArrayList<>();
+    if (type != TransactionType.LEGACY) {
+      items.add(RlpString.create(chainId));
+    }
+    items.add(RlpString.create(nonce));
+    if (!type.hasGasPrice()) {
+      items.add(
+          RlpString.create(
+              fields.number("max_priority_fee_per_gas", BigInteger.ZERO, maxPricePerGas)));
+    }
+    items.add(RlpString.create(maxPricePerGas));
+    items.add(RlpString.create(gasLimit));
+    items.add(RlpString.create(to.map(Wallet::bytes).orElse(new byte[0])));
+    items.add(RlpString.create(value));
+    items.add(RlpString.create(data));
+    if (type != TransactionType.LEGACY) {
+      items.add(new RlpList(fields.<RlpType>list("access_list", EthereumTransaction::access)));
+    }
+    if (type == TransactionType.EIP7702) {
+      List<RlpType> entries = fields.list("authorization_list", Authorization::listEntry);
+      if (entries.isEmpty()) {
+        throw refused(fields.path("authorization_list"), "must not be empty in type 4");
       }
+      items.add(new RlpList(entries));
     }
-    return list;
+    return items;
   }
 
-  private static AccessListObject access(String path, JsonNode json) {
-    // As eth_createAccessList names it, or as the other fields here are named.
-    String keys = json.has("storageKeys") ? "storageKeys" : "storage_keys";
-    StrictFields fields = new StrictFields(path, json).only(List.of("address", keys));
-    String address = Values.address(fields.path("address"), fields.get("address")).address();
-    List<String> slots = new ArrayList<>();
-    for (JsonNode slot : elements(fields.path(keys), fields.get(keys))) {
-      String where = fields.path(keys) + "[" + slots.size() + "]";
-      slots.add(Hex.encodePrefixed(Values.bytes(where, slot, WORD_BYTES)));
+  private static RlpList access(String path, JsonNode json) {
+    RpcFields fields = new RpcFields(path, json, List.of("address", "storage_keys"));
+    if (!fields.has("storage_keys")) {
+      throw refused(fields.path("storage_keys"), "is missing");
     }
-    return new AccessListObject(address, slots);
+    List<RlpType> slots =
+        fields.list(
+            "storage_keys",
+            (where, slot) -> RlpString.create(Values.bytes(where, slot, WORD_BYTES)));
+    return new RlpList(RlpString.create(fields.address("address").bytes()), new RlpList(slots));
   }
 
-  private static JsonNode elements(String path, JsonNode array) {
-    if (!array.isArray()) {
-      throw refused(path, "has to be an array");
+  private byte[] encode(BigInteger... trailer) {
+    List<RlpType> items = new ArrayList<>(payload);
+    for (BigInteger number : trailer) {
+      items.add(RlpString.create(number));
     }
-    return array;
+    byte[] list = RlpEncoder.encode(new RlpList(items));
+    return type == TransactionType.LEGACY ? list : Arrays.prepend(list, (byte) type.number());
   }
 
-  private static BigInteger amount(StrictFields fields, String name) {
-    return number(fields, name, BigInteger.ZERO, Values.MAX_UINT256);
+  /** Each element of an array, at any depth, holds an address or a storage key. */
+  private static long minimumBytes(JsonNode json) {
+    long bytes = json.isArray() ? (long) Wallet.BYTES * json.size() : 0;
+    for (JsonNode child : json) {
+      bytes += minimumBytes(child);
+    }
+    return bytes;
   }
 
-  private static BigInteger number(
-      StrictFields fields, String name, BigInteger least, BigInteger most) {
-    return Values.number(fields.path(name), fields.get(name), least, most);
+  private static KmsException tooLarge() {
+    return new KmsException(
+        KmsException.Kind.TOO_LARGE,
+        "'" + PATH + "' is over " + MAX_BYTES + " bytes, which no node of Ethereum takes");
   }
 }

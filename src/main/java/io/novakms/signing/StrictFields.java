@@ -1,16 +1,18 @@
 package io.novakms.signing;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.Map;
 
 /**
  * The fields of a JSON object in which nothing is ignored. Every method throws a {@link
  * KmsException} of kind BAD_REQUEST that names the field where it is not as it has to be.
  */
-final class StrictFields {
+public final class StrictFields {
   private static final int SHOWN_CHARS = 100;
 
   private final String path;
@@ -21,7 +23,7 @@ final class StrictFields {
    *
    * @param path where it stands in the request, for messages
    */
-  StrictFields(String path, JsonNode object) {
+  public StrictFields(String path, JsonNode object) {
     if (!object.isObject()) {
       throw refused(path, "has to be a JSON object");
     }
@@ -29,8 +31,22 @@ final class StrictFields {
     this.object = object;
   }
 
+  /** Returns a shallow copy of an object without its null members, and any other value as is. */
+  static JsonNode withoutNulls(JsonNode json) {
+    if (!(json instanceof ObjectNode object)) {
+      return json;
+    }
+    ObjectNode copy = object.objectNode();
+    for (Map.Entry<String, JsonNode> member : object.properties()) {
+      if (!member.getValue().isNull()) {
+        copy.set(member.getKey(), member.getValue());
+      }
+    }
+    return copy;
+  }
+
   /** Checks that there are no fields but {@code known}. */
-  StrictFields only(Collection<String> known) {
+  public StrictFields only(Collection<String> known) {
     for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!known.contains(name)) {
@@ -40,12 +56,12 @@ final class StrictFields {
     return this;
   }
 
-  boolean has(String name) {
+  public boolean has(String name) {
     return object.has(name);
   }
 
   /** The field {@code name}, which has to be there. */
-  JsonNode get(String name) {
+  public JsonNode get(String name) {
     JsonNode value = object.get(name);
     if (value == null) {
       throw refused(path(name), "is missing");
@@ -54,7 +70,7 @@ final class StrictFields {
   }
 
   /** The text {@code name}, which has to be there. */
-  String text(String name) {
+  public String text(String name) {
     String text = get(name).textValue();
     if (text == null) {
       throw refused(path(name), "has to be a string");
@@ -63,12 +79,12 @@ final class StrictFields {
   }
 
   /** Where the field {@code name} stands in the request. */
-  String path(String name) {
+  public String path(String name) {
     return path + "." + name;
   }
 
   /** A refusal that names what stands at {@code path}, which a caller may have made up. */
-  static KmsException refused(String path, String why) {
+  public static KmsException refused(String path, String why) {
     String shown = path.length() > SHOWN_CHARS ? path.substring(0, SHOWN_CHARS) + "…" : path;
     return new KmsException(Kind.BAD_REQUEST, "'" + shown + "' " + why);
   }

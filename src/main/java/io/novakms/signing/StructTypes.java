@@ -39,6 +39,12 @@ final class StructTypes {
   private static final int MAX_NAME_CHARS = 100;
 
   private static final Pattern IDENTIFIER = Pattern.compile("[a-zA-Z_$][a-zA-Z_$0-9]*");
+
+  /**
+   * Some protocols put a namespace before a colon, as in {@code HyperliquidTransaction:UsdSend}.
+   */
+  private static final Pattern STRUCT_NAME = Pattern.compile("[a-zA-Z_$][a-zA-Z_$0-9:]*");
+
   private static final Pattern ATOMIC =
       Pattern.compile(
           "address|bool|string|bytes([1-9]|[12][0-9]|3[0-2])?"
@@ -83,7 +89,7 @@ final class StructTypes {
     for (Map.Entry<String, JsonNode> struct : types.properties()) {
       String name = struct.getKey();
       String where = path + "." + name;
-      if (!isIdentifier(name) || LIKE_ATOMIC.matcher(name).matches()) {
+      if (!isName(STRUCT_NAME, name) || LIKE_ATOMIC.matcher(name).matches()) {
         throw refused(where, "is no name for a struct");
       }
       List<Member> members = members(where, struct.getValue());
@@ -110,7 +116,7 @@ final class StructTypes {
       String where = path + "[" + members.size() + "]";
       StrictFields fields = new StrictFields(where, json).only(List.of("name", "type"));
       String name = fields.text("name");
-      if (!isIdentifier(name) || !names.add(name)) {
+      if (!isName(IDENTIFIER, name) || !names.add(name)) {
         throw refused(fields.path("name"), "has to be an identifier that no other member has");
       }
       members.add(new Member(name, fields.text("type")));
@@ -152,7 +158,8 @@ final class StructTypes {
         type, t -> Keccak.hash(encoded(t).getBytes(StandardCharsets.US_ASCII)));
   }
 
-  private String encoded(String type) {
+  /** Returns the {@code encodeType} string of the struct {@code type}. */
+  String encoded(String type) {
     TreeSet<String> others = new TreeSet<>();
     collect(type, others);
     others.remove(type);
@@ -180,7 +187,7 @@ final class StructTypes {
     return bracket < 0 ? type : type.substring(0, bracket);
   }
 
-  private static boolean isIdentifier(String name) {
-    return name.length() <= MAX_NAME_CHARS && IDENTIFIER.matcher(name).matches();
+  private static boolean isName(Pattern form, String name) {
+    return name.length() <= MAX_NAME_CHARS && form.matcher(name).matches();
   }
 }

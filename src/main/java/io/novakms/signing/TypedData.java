@@ -8,13 +8,17 @@ import io.novakms.model.KmsException;
 import io.novakms.signing.StructTypes.Member;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Typed data of EIP-712, as {@code eth_signTypedData_v4} takes it. web3j's encoder is not used: it
  * leaves out members that have no value, and so hashes something else than what a contract does.
  */
-public final class TypedData {
+public final class TypedData implements Signable {
   private static final String PATH = "typed_data";
   private static final int WORD_BYTES = 32;
   private static final byte[] PREFIX = {0x19, 0x01};
@@ -23,50 +27,79 @@ public final class TypedData {
   private static final int MAX_VALUES = 20_000;
 
   private final StructTypes types;
+  private final String primaryType;
+  private final Map<String, byte[]> domain;
+  private final Map<String, byte[]> message;
+  private final byte[] digest;
   private int values;
 
-  private TypedData(StructTypes types) {
-    this.types = types;
+  private TypedData(StrictFields fields) {
+    JsonNode given = StrictFields.withoutNulls(fields.get("domain"));
+    this.types = StructTypes.parse(fields.path("types"), fields.get("types"), given);
+    this.primaryType = fields.text("primaryType");
+    if (types.members(primaryType) == null || primaryType.equals(StructTypes.DOMAIN)) {
+      throw refused(fields.path("primaryType"), "has to be one of 'types', and not the domain's");
+    }
+    // A misspelled domain member would silently widen the signature, so it is not ignored.
+    new StrictFields(fields.path("domain"), given)
+        .only(types.members(StructTypes.DOMAIN).stream().map(Member::name).toList());
+    this.domain = words(fields.path("domain"), StructTypes.DOMAIN, given);
+    this.message = words(fields.path("message"), primaryType, fields.get("message"));
+    this.digest =
+        Keccak.hash(PREFIX, struct(StructTypes.DOMAIN, domain), struct(primaryType, message));
   }
 
   /**
-   * The hash that is signed for {@code {types, primaryType, domain, message}}.
+   * Parses {@code {types, primaryType, domain, message}}. Like wallets, it ignores null members of
+   * the domain, and members of the message that their type does not list.
    *
-   * @return 32 bytes
-   * @throws KmsException BAD_REQUEST, with the field's name, where one is unknown, missing, or not
-   *     of its type
+   * @throws KmsException BAD_REQUEST, with the field's name, if one is unknown, missing, or not of
+   *     its type
    */
-  public static byte[] hash(JsonNode json) {
-    StrictFields fields =
-        new StrictFields(PATH, json).only(List.of("types", "primaryType", "domain", "message"));
-    JsonNode domain = fields.get("domain");
-    StructTypes types = StructTypes.parse(fields.path("types"), fields.get("types"), domain);
-    String primary = fields.text("primaryType");
-    if (types.members(primary) == null || primary.equals(StructTypes.DOMAIN)) {
-      throw refused(fields.path("primaryType"), "has to be one of 'types', and not the domain's");
-    }
-    if (domain.isEmpty()) {
-      // It would hold on every chain and for every contract.
-      throw refused(fields.path("domain"), "has to say what the signature is for");
-    }
-    TypedData data = new TypedData(types);
-    return Keccak.hash(
-        PREFIX,
-        data.struct(fields.path("domain"), StructTypes.DOMAIN, domain),
-        data.struct(fields.path("message"), primary, fields.get("message")));
+  public static TypedData parse(JsonNode json) {
+    return new TypedData(
+        new StrictFields(PATH, json).only(List.of("types", "primaryType", "domain", "message")));
   }
 
-  private byte[] struct(String path, String type, JsonNode json) {
-    List<Member> members = types.members(type);
-    StrictFields fields =
-        new StrictFields(path, json).only(members.stream().map(Member::name).toList());
-    byte[][] words = new byte[1 + members.size()][];
-    words[0] = types.hash(type);
-    for (int i = 0; i < members.size(); i++) {
-      Member member = members.get(i);
-      words[i + 1] = word(fields.path(member.name()), member.type(), fields.get(member.name()));
+  @Override
+  public Kind kind() {
+    return Kind.TYPED_DATA;
+  }
+
+  @Override
+  public byte[] input() {
+    return digest.clone();
+  }
+
+  /** Returns the {@code encodeType} string of the primary type. */
+  public String encodedType() {
+    return types.encoded(primaryType);
+  }
+
+  /** Returns the 32 bytes that are signed for a member of the domain, if it has that member. */
+  public Optional<BigInteger> domainWord(String name) {
+    return Optional.ofNullable(domain.get(name)).map(word -> new BigInteger(1, word));
+  }
+
+  /** Returns the 32 bytes that are signed for a top-level member of the message, if it exists. */
+  public Optional<BigInteger> messageWord(String name) {
+    return Optional.ofNullable(message.get(name)).map(word -> new BigInteger(1, word));
+  }
+
+  /** Returns the encoded members of a struct, in the order of its type. */
+  private Map<String, byte[]> words(String path, String type, JsonNode json) {
+    StrictFields fields = new StrictFields(path, json);
+    Map<String, byte[]> words = new LinkedHashMap<>();
+    for (Member member : types.members(type)) {
+      String name = member.name();
+      words.put(name, word(fields.path(name), member.type(), fields.get(name)));
     }
-    return Keccak.hash(words);
+    return words;
+  }
+
+  private byte[] struct(String type, Map<String, byte[]> words) {
+    return Keccak.hash(
+        Stream.concat(Stream.of(types.hash(type)), words.values().stream()).toArray(byte[][]::new));
   }
 
   private byte[] word(String path, String type, JsonNode value) {
@@ -76,7 +109,9 @@ public final class TypedData {
     if (type.endsWith("]")) {
       return array(path, type, value);
     }
-    return types.members(type) != null ? struct(path, type, value) : atomic(path, type, value);
+    return types.members(type) != null
+        ? struct(type, words(path, type, value))
+        : atomic(path, type, value);
   }
 
   private byte[] array(String path, String type, JsonNode value) {
@@ -101,7 +136,7 @@ public final class TypedData {
       case "string":
         return Keccak.hash(Values.text(path, value));
       case "bytes":
-        return Keccak.hash(Values.bytes(path, value));
+        return Keccak.hash(Values.bytes(path, Values.prefixed(path, value)));
       case "address":
         return number(new BigInteger(1, Values.address(path, value).bytes()));
       case "bool":
@@ -118,7 +153,7 @@ public final class TypedData {
   private static byte[] sized(String path, String type, JsonNode value) {
     int size = Integer.parseInt(type.replaceAll("[a-z]", ""));
     if (type.startsWith("bytes")) {
-      return Arrays.copyOf(Values.bytes(path, value, size), WORD_BYTES);
+      return Arrays.copyOf(Values.bytes(path, Values.prefixed(path, value), size), WORD_BYTES);
     }
     boolean isSigned = type.startsWith("int");
     BigInteger end = BigInteger.TWO.pow(isSigned ? size - 1 : size);

@@ -44,7 +44,7 @@ final class Values {
     return number;
   }
 
-  private static BigInteger numberOrNull(JsonNode value) {
+  static BigInteger numberOrNull(JsonNode value) {
     if (value.isIntegralNumber()) {
       BigInteger number = value.bigIntegerValue();
       return number.abs().compareTo(DOUBTFUL) < 0 ? number : null;
@@ -72,6 +72,18 @@ final class Values {
       throw refused(path, "has to be " + length + " bytes in hex, not " + bytes.length);
     }
     return bytes;
+  }
+
+  /**
+   * Returns {@code value} unless it is text without {@code 0x}. In typed data, wallets hash such a
+   * text as UTF-8 or refuse it, so reading it as hex would sign a digest that nobody expects.
+   */
+  static JsonNode prefixed(String path, JsonNode value) {
+    String text = value.isTextual() ? value.textValue() : "";
+    if (!text.isEmpty() && !text.startsWith("0x") && !text.startsWith("0X")) {
+      throw refused(path, "must be hex that starts with 0x");
+    }
+    return value;
   }
 
   /** An address. Where it is in mixed case, its checksum has to be right (EIP-55). */

@@ -1,8 +1,8 @@
 /**
- * What Ethereum signs, read from JSON: typed data and transactions. All that is there has to be
- * understood, and all that counts has to be there: a signature of something else is money lost.
+ * What Ethereum signs, read from JSON: typed data, transactions and authorizations. Input is
+ * accepted as Ethereum libraries produce it, and refused if it is ambiguous or incomplete.
  *
- * <p>May import model, crypto, Jackson and {@code org.web3j.crypto}. Must stay out: keys, requests,
+ * <p>May import model, crypto, Jackson and {@code org.web3j.rlp}. Must stay out: keys, requests,
  * input and output.
  */
 package io.novakms.signing;

@@ -54,6 +54,7 @@ import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.AppDirectory;
+import io.novakms.registry.ChainFacts;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.registry.Web3Chain;
 import io.novakms.secret.HolderSearch;
@@ -131,6 +132,7 @@ public class NodeGraph implements AutoCloseable {
 
   // The chain.
   private final Web3Chain chain;
+  private final ChainFacts chainFacts;
   private final AppAuthorizer apps;
 
   // Callers.
@@ -216,6 +218,7 @@ public class NodeGraph implements AutoCloseable {
     this.chain =
         new Web3Chain(
             config.chain(), tee, clock, ticker, world.chain(), scheduler, metrics.chain());
+    this.chainFacts = substitutes.chainFacts(chain);
     this.apps =
         new AppAuthorizer(
             substitutes.apps(chain),
@@ -540,6 +543,13 @@ public class NodeGraph implements AutoCloseable {
   /** Asks the registry for a caller, without a cache. */
   public AppDirectory directory() {
     return chain;
+  }
+
+  /** The chain's id and time. */
+  @Produces
+  @Singleton
+  public ChainFacts chainFacts() {
+    return chainFacts;
   }
 
   /** Decides which apps may call. */

@@ -225,7 +225,10 @@ class RoomOrderTest {
         .should()
         .dependOnClassesThat(
             resideInAnyPackage("org.web3j..")
-                .and(not(resideInAnyPackage("org.web3j.crypto..", "org.web3j.utils.."))))
+                .and(
+                    not(
+                        resideInAnyPackage(
+                            "org.web3j.crypto..", "org.web3j.rlp..", "org.web3j.utils.."))))
         .check(PRODUCT);
     noClasses()
         .that()

@@ -7,6 +7,7 @@ import io.novakms.auth.RateLimits;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.KeyOperations;
 import io.novakms.http.exchange.ExchangeFilter;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.guard.Bindings;
@@ -174,12 +175,13 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> node.sync).to(SyncService.class);
                 bindFactory(InProcessServer.this::guard).to(RequestGuard.class);
                 bindFactory(InProcessServer.this::data).to(AppData.class);
+                bindFactory(InProcessServer.this::keys).to(KeyOperations.class);
               }
             });
   }
 
   private DirectRoutes routes() {
-    return new DirectRoutes(guard(), data(), node.sync, node.nonces, node.limits, node.metrics) {
+    return new DirectRoutes(guard(), data(), node.sync, node.nonces, node.limits, keys()) {
       @Override
       public Optional<Route> of(HttpServletRequest request) {
         Optional<Route> route = super.of(request).filter(any -> inPlaceOfRoutes.isEmpty());
@@ -187,6 +189,10 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         return route;
       }
     };
+  }
+
+  private KeyOperations keys() {
+    return new KeyOperations(node.graph.chainFacts(), node.metrics);
   }
 
   private AppData data() {

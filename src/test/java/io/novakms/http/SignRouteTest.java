@@ -24,8 +24,11 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestNode;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
@@ -83,6 +86,51 @@ class SignRouteTest extends ServedApp {
             .isEqualTo(vector.path(kind + "_signature"));
       }
     }
+  }
+
+  /** Requests as libraries produce them, with the digests that eth-account computes. */
+  static Stream<JsonNode> libraryInput() throws IOException {
+    return Files.readAllLines(Path.of("src/test/resources/vectors/signing.jsonl")).stream()
+        .map(StrictJson::object);
+  }
+
+  @ParameterizedTest
+  @MethodSource("libraryInput")
+  void signsTheDigestThatWalletsComputeOrRefuses(JsonNode example) {
+    TestApp.Exchange exchange = app.send("POST", SIGN, example.get("request"));
+
+    if (example.get("right").has("digest")) {
+      assertThat(app.open(exchange).get("digest")).isEqualTo(example.at("/right/digest"));
+    } else {
+      assertRefused(exchange, 400, "bad_request");
+    }
+  }
+
+  @Test
+  void acceptsTheKeysOwnAddressAsFrom() {
+    String transaction = StrictJson.object(TRANSACTION).put("from", address("k")).toString();
+
+    assertThat(sign("transaction", transaction).get("raw_transaction"))
+        .isEqualTo(sign("transaction", "{transaction}").get("raw_transaction"));
+  }
+
+  @Test
+  void authorizationComesReadyForAnAuthorizationList() {
+    String contract = "0x" + "35".repeat(20);
+    JsonNode answer =
+        sign("authorization", "{\"chainId\": 0, \"address\": \"" + contract + "\", \"nonce\": 16}");
+
+    byte[] signature = Hex.decode(answer.path("signature").textValue());
+    assertThat(signer(answer)).isEqualTo(address("k"));
+    assertThat(answer.get("authorization"))
+        .isEqualTo(
+            object()
+                .put("chainId", "0x0")
+                .put("address", contract)
+                .put("nonce", "0x10")
+                .put("yParity", "0x" + (signature[64] - 27))
+                .put("r", "0x" + new BigInteger(1, signature, 0, 32).toString(16))
+                .put("s", "0x" + new BigInteger(1, signature, 32, 32).toString(16)));
   }
 
   @Test

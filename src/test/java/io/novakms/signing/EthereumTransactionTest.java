@@ -170,8 +170,6 @@ class EthereumTransactionTest {
         "nonce",
         "gas_limit",
         "to",
-        "value",
-        "data",
         "max_fee_per_gas",
         "max_priority_fee_per_gas"
       })
@@ -183,9 +181,80 @@ class EthereumTransactionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"gas", "gasLimit", "type", "from", "gas_price ", "Nonce", "input"})
+  @ValueSource(strings = {"gas_price ", "Nonce", "maxFeePerBlobGas", "calldata"})
   void fieldThatIsUnknownIsNamed(String name) {
     assertRefused(eip1559().put(name, 1), "'transaction." + name + "'");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{\"type\": \"eip1559\"}",
+        "{\"type\": null, \"gasPrice\": null, \"accessList\": null, \"sig\": null}",
+        "{\"value\": null, \"data\": null}",
+        "{\"input\": \"0x\"}",
+        "{\"accessList\": [], \"authorizationList\": []}"
+      })
+  void nullAndRedundantFieldsChangeNothing(String more) {
+    ObjectNode fields = eip1559().setAll(StrictJson.object(more));
+
+    assertThat(EthereumTransaction.parse(fields).signingHash())
+        .isEqualTo(EthereumTransaction.parse(eip1559()).signingHash());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{\"gas\": 21000} | 'transaction.gas_limit' and 'gas' are the same field",
+        "{\"input\": \"0x01\"} | 'transaction.data' and 'input' are the same field",
+        "{\"type\": 0} | 'transaction.max_fee_per_gas' is not part of a transaction of type 0",
+        "{\"type\": 2, \"gasPrice\": 1} | 'transaction.gasPrice' is not part",
+        "{\"type\": 2, \"authorizationList\": [{}]} | 'transaction.authorizationList' is not part",
+        "{\"type\": 4, \"authorizationList\": []} | authorizationList' must not be empty",
+        "{\"type\": 4, \"to\": null, \"data\": \"0x00\"} | 'transaction.to' is missing"
+      })
+  void rejectsFieldsThatContradictEachOther(String more, String words) {
+    assertRefused(eip1559().setAll(StrictJson.object(more)), words);
+  }
+
+  @Test
+  void namedTypeDecidesBetweenLegacyAndAccessList() {
+    ObjectNode emptyList = legacy().put("type", 0);
+    emptyList.putArray("accessList");
+
+    assertThat(EthereumTransaction.parse(emptyList).type()).isEqualTo(TransactionType.LEGACY);
+    assertThat(signed(EthereumTransaction.parse(legacy().put("type", "0x1")), "5a".repeat(32)))
+        .startsWith("01");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, , true",
+    ", 1, true",
+    ", 28, true",
+    "1, 28, true",
+    "0, 28, false",
+    ", 29, false",
+    ", 2, false"
+  })
+  void authorizationGivesItsParityAsYParityOrV(Integer yParity, Integer v, boolean isAccepted) {
+    if (isAccepted) {
+      assertThat(EthereumTransaction.parse(authorizing(yParity, v)).signingHash())
+          .isEqualTo(EthereumTransaction.parse(authorizing(1, null)).signingHash())
+          .isNotEqualTo(EthereumTransaction.parse(authorizing(0, null)).signingHash());
+    } else {
+      assertRefused(authorizing(yParity, v), "'transaction.authorizationList[0].v'");
+    }
+  }
+
+  private static ObjectNode authorizing(Integer yParity, Integer v) {
+    ObjectNode fields = eip1559();
+    ObjectNode entry = fields.putArray("authorizationList").addObject();
+    entry.put("chainId", 0).put("address", TO).put("nonce", 0).put("r", 1).put("s", 2);
+    entry.put("yParity", yParity).put("v", v);
+    return fields;
   }
 
   @Test
@@ -220,14 +289,15 @@ class EthereumTransactionTest {
         "value | 1.5",
         "value | \"115792089237316195423570985008687907853269984665640564039457584007913129639936\"",
         "data | \"0x0\"",
-        "data | null",
         "data | 12",
         "to | null",
         "to | \"\"",
         "to | \"0x35\"",
         "to | \"0xCd2a3d9F938E13CD947Ec05AbC7FE734Df8DD826\"",
         "access_list | {}",
-        "access_list | null",
+        "type | 3",
+        "type | \"eip4844\"",
+        "from | \"0x35\"",
         "access_list | [{}]",
         "access_list | [[]]",
         "access_list | [{\"address\": \"0x3535353535353535353535353535353535353535\"}]",

@@ -80,6 +80,39 @@ class SignedOnChainAnvilTest {
   }
 
   @Test
+  void type4TransactionDelegatesTheAccountThatSignedItsAuthorization() {
+    SigningKey authority =
+        TestSecrets.secret(0x5a).keys().signingKey(AppId.of(49), SigningAlgorithm.SECP256K1, "eoa");
+    String chainId = chain.call("eth_chainId").textValue();
+    Authorization authorization =
+        Authorization.parse(
+            StrictJson.object("{}").put("chainId", chainId).put("address", TO).put("nonce", 0));
+    chain.call("anvil_setBalance", sender.address(), "0xde0b6b3a7640000");
+    ObjectNode fields =
+        StrictJson.object("{}")
+            .put("chainId", chainId)
+            .put("gas", 100_000)
+            .put("maxFeePerGas", "20000000000")
+            .put("maxPriorityFeePerGas", 1)
+            .put("to", TO);
+    fields.set("nonce", chain.call("eth_getTransactionCount", sender.address(), "latest"));
+    fields
+        .putArray("authorizationList")
+        .add(authorization.signed(authority.sign(authorization.input())));
+    EthereumTransaction transaction = EthereumTransaction.parse(fields);
+    byte[] raw = transaction.signed(key.sign(transaction.signingHash()));
+
+    String hash = chain.call("eth_sendRawTransaction", Hex.encodePrefixed(raw)).textValue();
+
+    JsonNode receipt =
+        await()
+            .until(() -> chain.call("eth_getTransactionReceipt", hash), mined -> !mined.isNull());
+    assertThat(receipt.path("type").textValue()).isEqualTo("0x4");
+    assertThat(chain.call("eth_getCode", authority.address().orElseThrow().address(), "latest"))
+        .hasToString("\"0xef0100" + TO.substring(2) + "\"");
+  }
+
+  @Test
   void contractFindsTheAddressInAMessagesSignature() {
     Signable message =
         Signable.message(SigningAlgorithm.SECP256K1, "hello ✓".getBytes(StandardCharsets.UTF_8));

@@ -72,7 +72,7 @@ class TypedDataTest {
 
   @Test
   void mailIsSignedAsInEip712() {
-    byte[] hash = TypedData.hash(StrictJson.object(MAIL));
+    byte[] hash = digest(StrictJson.object(MAIL));
 
     assertThat(Hex.encode(hash))
         .isEqualTo("be609aee343fb3c4b28e1df9e632fca64fcfaede20f02e86244efddf30957bd2");
@@ -84,7 +84,7 @@ class TypedDataTest {
 
   @Test
   void arraysAreHashedAsWalletsDo() {
-    byte[] hash = TypedData.hash(StrictJson.object(MAIL_WITH_ARRAYS));
+    byte[] hash = digest(StrictJson.object(MAIL_WITH_ARRAYS));
 
     assertThat(Hex.encode(hash))
         .isEqualTo("a85c2e2b118698e88db68a8105b794a8cc7cec074e89ef991cb4f5f533819cc2");
@@ -100,7 +100,7 @@ class TypedDataTest {
     ObjectNode mail = StrictJson.object(MAIL);
     mail.withObject("/types").remove("EIP712Domain");
 
-    assertThat(TypedData.hash(mail)).isEqualTo(TypedData.hash(StrictJson.object(MAIL)));
+    assertThat(digest(mail)).isEqualTo(digest(StrictJson.object(MAIL)));
   }
 
   @ParameterizedTest
@@ -124,14 +124,14 @@ class TypedDataTest {
     }
     System.arraycopy(Hex.decode(end), 0, word, 30, 2);
 
-    assertThat(TypedData.hash(one(type, value))).isEqualTo(hashOfOne(type, word));
+    assertThat(digest(one(type, value))).isEqualTo(hashOfOne(type, word));
   }
 
   @Test
   void bytesOfAFixedLengthStandAtTheLeftOfTheirWord() {
     byte[] word = Hex.decode("1122" + "00".repeat(30));
 
-    assertThat(TypedData.hash(one("bytes2", "\"0x1122\""))).isEqualTo(hashOfOne("bytes2", word));
+    assertThat(digest(one("bytes2", "\"0x1122\""))).isEqualTo(hashOfOne("bytes2", word));
   }
 
   @ParameterizedTest
@@ -155,6 +155,9 @@ class TypedDataTest {
         "string | \"\\ud800\"",
         "bytes | \"0x1\"",
         "bytes | \"text\"",
+        "bytes | \"cafe\"",
+        "bytes2 | \"cafe\"",
+        "bytes[] | [\"cafe\"]",
         "bytes4 | \"0x112233\"",
         "bytes4 | \"0x1122334455\"",
         "address | \"0x00\"",
@@ -215,10 +218,6 @@ class TypedDataTest {
   void whatNobodyAskedForIsNamed() {
     assertRefused(data.put("chainId", 1), "'typed_data.chainId'");
 
-    ObjectNode more = one("uint8", "1");
-    more.withObject("/message").put("y", 1);
-    assertRefused(more, "'typed_data.message.y'");
-
     ObjectNode domain = one("uint8", "1");
     domain.withObject("/domain").put("chainid", 1);
     assertRefused(domain, "'typed_data.domain.chainid'");
@@ -232,10 +231,31 @@ class TypedDataTest {
   }
 
   @Test
-  void domainThatSaysNothingIsRefused() {
-    data.putObject("domain");
+  void emptyDomainIsHashedAsAStructWithoutMembers() {
+    data.putObject("domain").putNull("name");
 
-    assertRefused(data, "'typed_data.domain'");
+    assertThat(digest(data))
+        .isEqualTo(
+            Keccak.hash(
+                new byte[] {0x19, 1},
+                Keccak.hash(text("EIP712Domain()")),
+                Keccak.hash(text("One(uint8 x)"), Hex.decode("00".repeat(31) + "01"))));
+  }
+
+  @Test
+  void ignoresUnlistedMembersOfNestedStructs() {
+    ObjectNode mail = StrictJson.object(MAIL);
+    mail.withObject("/message/from").put("age", 3).putNull("pet");
+
+    assertThat(digest(mail)).isEqualTo(digest(StrictJson.object(MAIL)));
+  }
+
+  @Test
+  void rejectsNullForADeclaredDomainMember() {
+    ObjectNode mail = StrictJson.object(MAIL);
+    mail.withObject("/domain").putNull("chainId");
+
+    assertRefused(mail, "'typed_data.domain.chainId' is missing");
   }
 
   @Test
@@ -278,9 +298,12 @@ class TypedDataTest {
     assertRefused(wide, "'typed_data.types'");
   }
 
+  private static byte[] digest(JsonNode data) {
+    return TypedData.parse(data).input();
+  }
+
   private static void assertRefused(JsonNode data, String words) {
-    assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> TypedData.hash(data))
-        .hasMessageContaining(words);
+    assertRefusedAs(KmsException.Kind.BAD_REQUEST, () -> digest(data)).hasMessageContaining(words);
   }
 
   /** A message with the one member x. */

@@ -111,7 +111,7 @@ record Mutant(String name, List<Edit> edits) {
             "      if (next == null) {\n        free += 0;\n      }"),
         new Mutant(
             "all apps have the same keys",
-            "http/api/DeriveResource.java",
+            "http/api/KeyOperations.java",
             "request.secret().keys().derive(app,",
             "request.secret().keys().derive(AppId.of(7),"),
         new Mutant(

@@ -3,6 +3,7 @@ package io.novakms.testing;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.KeyOperations;
 import io.novakms.http.api.StatusResource;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.exchange.RequestClient;
@@ -72,7 +73,7 @@ public final class NodeEntry {
             node.sync(),
             node.nonces(),
             node.limits(),
-            node.metrics());
+            new KeyOperations(node.chainFacts(), node.metrics()));
   }
 
   /** Answers a request from the address {@code client}. */

@@ -1,12 +1,6 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.audit.AuditEvent.Target;
-import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestGuard;
-import io.novakms.http.message.Json;
-import io.novakms.model.AppId;
-import io.novakms.registry.AppCaller;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,29 +19,23 @@ import jakarta.ws.rs.core.Response;
 @Path("/kms/derive")
 public class DeriveResource {
   private final RequestGuard guard;
+  private final KeyOperations keys;
 
   /** For the container's proxy, which calls no method of it. */
   public DeriveResource() {
-    this(null);
+    this(null, null);
   }
 
   /** A resource behind {@code guard}. */
   @Inject
-  public DeriveResource(RequestGuard guard) {
+  public DeriveResource(RequestGuard guard, KeyOperations keys) {
     this.guard = guard;
+    this.keys = keys;
   }
 
   /** Derives one key of the app: the same on every node. */
   @POST
   public Response derive(@Context HttpServletRequest request) {
-    return guard.answerApp(request, "derive", DeriveResource::answer);
-  }
-
-  private static JsonNode answer(AuthenticatedRequest<AppCaller> request) {
-    AppId app = request.caller().appId();
-    DeriveRequest asked = DeriveRequest.of(request.body());
-    request.audit().target(Target.path(asked.path()));
-    byte[] key = request.secret().keys().derive(app, asked.path(), asked.context(), asked.length());
-    return Json.tree(DeriveResponse.of(app, asked.path(), key));
+    return guard.answerApp(request, "derive", keys::derive);
   }
 }

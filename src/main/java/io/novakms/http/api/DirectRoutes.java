@@ -3,7 +3,6 @@ package io.novakms.http.api;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
 import io.novakms.http.guard.RequestGuard;
-import io.novakms.metrics.NodeMetrics;
 import io.novakms.sync.SyncService;
 import io.novakms.wiring.NodeScoped;
 import jakarta.inject.Inject;
@@ -56,13 +55,13 @@ public class DirectRoutes {
       SyncService sync,
       NonceStore nonces,
       RateLimits limits,
-      NodeMetrics metrics) {
+      KeyOperations keys) {
     NonceResource nonce = new NonceResource(nonces, limits);
     DataResource data = new DataResource(guard, values);
     add("GET", "/nonce", request -> Response.ok(nonce.nonce(request)).build());
-    add("POST", "/kms/derive", new DeriveResource(guard)::derive);
-    add("POST", "/kms/public-key", new PublicKeyResource(guard)::publicKey);
-    add("POST", "/kms/sign", new SignResource(guard, metrics)::sign);
+    add("POST", "/kms/derive", new DeriveResource(guard, keys)::derive);
+    add("POST", "/kms/public-key", new PublicKeyResource(guard, keys)::publicKey);
+    add("POST", "/kms/sign", new SignResource(guard, keys)::sign);
     add("GET", DataResource.PATH, data::get);
     add("PUT", DataResource.PATH, data::put);
     add("DELETE", DataResource.PATH, data::delete);

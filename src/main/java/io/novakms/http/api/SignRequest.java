@@ -22,7 +22,7 @@ record SignRequest(
 
   /** The fields of which a request has one. */
   static final List<String> CONTENTS =
-      List.of(MESSAGE, MESSAGE_BASE64, "digest", "typed_data", "transaction");
+      List.of(MESSAGE, MESSAGE_BASE64, "digest", "typed_data", "transaction", "authorization");
 
   /**
    * Reads the body of a request, but not yet what is in typed data and transactions.

@@ -1,10 +1,13 @@
 package io.novakms.http.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
+import io.novakms.signing.Authorization;
+import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
 import java.math.BigInteger;
 import java.util.Optional;
@@ -18,10 +21,14 @@ record SignResponse(
     String digest,
     String signature,
     String rawTransaction,
-    String transactionHash) {
+    String transactionHash,
+    JsonNode authorization) {
   /** {@code signature} of {@code signed}, for {@code app}. */
   static SignResponse of(AppId app, SignRequest asked, Signable signed, byte[] signature) {
-    Optional<byte[]> raw = signed.transaction().map(transaction -> transaction.signed(signature));
+    Optional<byte[]> raw =
+        signed instanceof EthereumTransaction transaction
+            ? Optional.of(transaction.signed(signature))
+            : Optional.empty();
     boolean isHash = asked.algorithm() != SigningAlgorithm.ED25519;
     return new SignResponse(
         app.value(),
@@ -30,6 +37,7 @@ record SignResponse(
         isHash ? Hex.encode(signed.input()) : null,
         Hex.encodePrefixed(signature),
         raw.map(Hex::encodePrefixed).orElse(null),
-        raw.map(bytes -> Hex.encodePrefixed(Keccak.hash(bytes))).orElse(null));
+        raw.map(bytes -> Hex.encodePrefixed(Keccak.hash(bytes))).orElse(null),
+        signed instanceof Authorization authorization ? authorization.signed(signature) : null);
   }
 }

@@ -4,6 +4,7 @@ import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.KeyOperations;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
@@ -53,11 +54,12 @@ public record ScratchEntry(OwnCaller caller, Tee tee, DirectRoutes routes, NodeM
             node.claims(),
             node.catchUp(),
             config);
+    KeyOperations keys = new KeyOperations(node.chainFacts(), parts.metrics());
     SyncService noSync = new SyncService(Map.of());
     return new ScratchEntry(
         caller,
         parts.tee(),
-        new DirectRoutes(guard, data, noSync, parts.nonces(), parts.limits(), parts.metrics()),
+        new DirectRoutes(guard, data, noSync, parts.nonces(), parts.limits(), keys),
         parts.metrics());
   }
 }
