@@ -249,6 +249,7 @@ public final class PeerClient implements PeerTransport {
     }
 
     private CompletableFuture<JsonNode> send(Prepared prepared) {
+      long asked = ticker.nanos();
       return steps
           .step(
               () ->
@@ -256,7 +257,15 @@ public final class PeerClient implements PeerTransport {
                       prepared.request(),
                       limits.requestTime(),
                       head -> bytesToRead(head, prepared.signed())))
-          .thenApply(answer -> answers.read(peer, answer, prepared.signed(), prepared.binds()));
+          .thenApply(answer -> read(answer, prepared, asked));
+    }
+
+    private JsonNode read(PeerHttp.Answer answer, Prepared prepared, long asked) {
+      JsonNode opened = answers.read(peer, answer, prepared.signed(), prepared.binds());
+      if (prepared.binds()) {
+        clocks.noteBound(peer.wallet(), opened, asked);
+      }
+      return opened;
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.novakms.peer;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.auth.Binding;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Clock;
@@ -30,6 +32,7 @@ public final class PeerClocks {
 
   private final Clock clock;
   private final Ticker ticker;
+  private final ClusterClock cluster;
   private final Map<Wallet, ReportedTime> latest = new ConcurrentHashMap<>();
 
   /** The peer's time at a moment of the monotonic clock. */
@@ -42,8 +45,26 @@ public final class PeerClocks {
    * @param ticker measures how long ago an answer came
    */
   public PeerClocks(Clock clock, Ticker ticker) {
+    this(clock, ticker, new ClusterClock(clock, ticker, Duration.ZERO, wallet -> false));
+  }
+
+  /** As above, and passes the times in authenticated responses on to {@code cluster}. */
+  public PeerClocks(Clock clock, Ticker ticker, ClusterClock cluster) {
     this.clock = clock;
     this.ticker = ticker;
+    this.cluster = cluster;
+  }
+
+  /**
+   * Notes the time in a response that is bound to its request.
+   *
+   * @param asked when the request was sent, on the ticker
+   */
+  void noteBound(Wallet peer, JsonNode response, long asked) {
+    JsonNode at = response.path(Binding.FIELD).path("at_ms");
+    if (at.isIntegralNumber() && at.canConvertToLong() && at.longValue() > 0) {
+      cluster.note(peer, at.longValue(), asked);
+    }
   }
 
   /**

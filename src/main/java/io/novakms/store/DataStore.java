@@ -91,6 +91,11 @@ public final class DataStore {
     this.stored = storedUnder(null);
   }
 
+  /** Returns the clock that stamps local writes and ends the validity of values. */
+  public Clock clock() {
+    return clock;
+  }
+
   /** Its limits. */
   public StoreLimits limits() {
     return limits;

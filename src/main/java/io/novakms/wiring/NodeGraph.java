@@ -39,6 +39,7 @@ import io.novakms.node.OpeningConditions;
 import io.novakms.node.ReplicationRound;
 import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
+import io.novakms.peer.ClusterClock;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerClient;
@@ -192,10 +193,16 @@ public class NodeGraph implements AutoCloseable {
     this.secret = seededOrEmpty(config.secret());
 
     Clock forgetting = new SteadyClock(clock, ticker);
+    ClusterClock agreed =
+        new ClusterClock(
+            clock,
+            ticker,
+            config.store().maxClockSkew(),
+            wallet -> peers().current().mayBePeer(wallet));
     this.log = disk.isPresent() ? DurableLog.closed(scheduler) : DurableLog.none(scheduler);
     this.store =
         new DataStore(
-            tee::wallet, StoreLimits.of(config.store()), clock, forgetting, world.random(), log);
+            tee::wallet, StoreLimits.of(config.store()), agreed, forgetting, world.random(), log);
     this.incarnations =
         new KnownIncarnations(
             tee::wallet,
@@ -263,7 +270,7 @@ public class NodeGraph implements AutoCloseable {
     this.peers =
         new PeerCache(
             tee::wallet, config.chain().kmsAppId(), urls, ticker, clock, config.tick().lease());
-    PeerClocks peerClocks = new PeerClocks(clock, ticker);
+    PeerClocks peerClocks = new PeerClocks(clock, ticker, agreed);
     this.transport =
         substitutes.peers(
             new PeerClient(

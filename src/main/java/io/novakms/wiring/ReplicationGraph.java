@@ -100,7 +100,7 @@ public final class ReplicationGraph {
       Cluster cluster,
       MasterSecretHandler secretHandler,
       NodeMetrics metrics) {
-    Clock clock = world.clock();
+    Clock clock = local.store().clock();
     Ticker ticker = world.ticker();
     Scheduler scheduler = world.scheduler();
     DataStore store = local.store();
