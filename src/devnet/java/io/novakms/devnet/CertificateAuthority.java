@@ -94,8 +94,12 @@ public final class CertificateAuthority {
    * 127.0.0.1}, under {@link #ALIAS} and {@link #PASSWORD}.
    */
   public void issue(Path keyStoreFile) {
+    issue(keyStoreFile, Instant.now().plus(LIFETIME));
+  }
+
+  /** Writes such a key store with a certificate that expires at {@code end}. */
+  public void issue(Path keyStoreFile, Instant end) {
     try (OutputStream out = Files.newOutputStream(keyStoreFile)) {
-      Instant end = Instant.now().plus(LIFETIME);
       newServer(end, "localhost", "127.0.0.1").store(out, PASSWORD.toCharArray());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

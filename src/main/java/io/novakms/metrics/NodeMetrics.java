@@ -158,6 +158,14 @@ public final class NodeMetrics implements AutoCloseable {
   /** Shows the state of the node, from one snapshot for each scrape. */
   public NodeMetrics watch(NodeObserver observer, Gate gate, KmsConfig config) {
     registry.getPrometheusRegistry().register(new NodeCollector(observer, gate, config));
+    meters.gauge(
+        "tls.certificate.expiry.timestamp.seconds",
+        "When the server's TLS certificate expires, in Unix seconds; NaN if it has none",
+        () -> Meters.seconds(observer.certificates().expiry()));
+    meters.flag(
+        "tls.reload.failed",
+        "1 if the TLS key store file could not be put into service, else 0",
+        () -> observer.certificates().reloadFailed());
     return this;
   }
 

@@ -34,6 +34,7 @@ public final class NodeObserver {
   private final KnownIncarnations incarnations;
   private final Supplier<ReplicationSnapshot> replication;
   private final Clock clock;
+  private volatile CertificateStatus certificates = CertificateStatus.NONE;
 
   /**
    * An observer of the node that has these parts.
@@ -92,6 +93,16 @@ public final class NodeObserver {
         StoreSnapshot.of(store),
         journal(),
         new ClusterSnapshot(members, health::of, push::status));
+  }
+
+  /** Returns the state of the server's TLS certificates at their latest check. */
+  public CertificateStatus certificates() {
+    return certificates;
+  }
+
+  /** Records the result of a check of the server's TLS certificates. */
+  public void setCertificates(CertificateStatus status) {
+    certificates = status;
   }
 
   /** The journal now. Cheap, so that probes can ask for it. */

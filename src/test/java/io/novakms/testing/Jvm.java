@@ -21,7 +21,9 @@ public final class Jvm {
 
   /** The command line of {@code java} with these arguments. */
   public static List<String> line(List<String> arguments) {
-    List<String> line = new ArrayList<>(List.of(JAVA, "-XX:TieredStopAtLevel=1"));
+    List<String> line =
+        new ArrayList<>(
+            List.of(JAVA, "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"));
     if (!arguments.contains("-XX:+UseG1GC")) {
       line.add("-XX:+UseSerialGC");
     }

@@ -10,12 +10,13 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
+import java.util.Optional;
 
 /**
  * {@code GET /health}: 200 where the gate is open, 503 with the reason where it is closed, and
- * where this node leaves writes to other members ({@link NodeObserver#leavesWritesToOthers}). Where
- * the server puts MicroProfile Health on the application's port, as Payara does, that answers
- * instead, with the same status.
+ * where this node leaves writes to other members ({@link NodeObserver#leavesWritesToOthers}) or its
+ * TLS certificate is not valid. Where the server puts MicroProfile Health on the application's
+ * port, as Payara does, that answers instead, with the same status.
  */
 @ApplicationScoped
 @Path("/health")
@@ -47,6 +48,11 @@ public class HealthResource {
       throw new KmsException(
           Kind.UNAVAILABLE,
           "this node answers reads, and takes no writes, which other members do: see its journal");
+    }
+    Optional<String> certificate = node.certificates().problem();
+    if (certificate.isPresent()) {
+      throw new KmsException(
+          Kind.UNAVAILABLE, "clients reject this node's TLS certificate: " + certificate.get());
     }
     return new HealthResponse("UP");
   }
