@@ -367,6 +367,38 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /kms/batch:
+    post:
+      tags: [apps]
+      operationId: batch
+      summary: Executes up to 100 operations under one proof and in one envelope
+      description: >-
+        A batch is not a transaction. Each operation has the guarantees and the audit event of its
+        single request. For rate limits, a batch counts as one request per ten operations, rounded
+        up. The request's envelope holds a `BatchRequest`, and the response's a `BatchResponse`.
+      security: [{x-app-signature: [], x-app-nonce: [], x-app-timestamp: []}, {devIdentity: []}]
+      parameters: [{$ref: "#/components/parameters/AppWallet"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/BatchRequest"}
+        required: true
+      responses:
+        "200":
+          description: The batch was executed. Each result has its own status.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/BatchResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/AppBadRequest"}
+        "403": {$ref: "#/components/responses/AppRefused"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/AppUnavailable"}
   /kms/data:
     put:
       tags: [apps]
@@ -454,6 +486,20 @@ paths:
             The key of the value, percent-encoded; any key, also an empty or a long one that a
             legacy node has stored. Missing: all keys.
           schema: {type: string}
+        - name: prefix
+          in: query
+          description: Asks for a page of the keys that start with this text.
+          schema: {type: string}
+        - name: after
+          in: query
+          description: Asks for the page after this key, usually the `next` of the previous page.
+          schema: {type: string}
+        - name: limit
+          in: query
+          description: >-
+            Asks for a page of at most this many keys. A page may be shorter to fit the response
+            size limit.
+          schema: {type: integer, minimum: 1, maximum: 10000, default: 1000}
         - name: consistent
           in: query
           description: >-
@@ -475,6 +521,7 @@ paths:
         "400": {$ref: "#/components/responses/AppBadRequest"}
         "403": {$ref: "#/components/responses/AppRefused"}
         "404": {$ref: "#/components/responses/NoValue"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
         "500": {$ref: "#/components/responses/AppInternalError"}
         "503": {$ref: "#/components/responses/AppUndecided"}
@@ -571,6 +618,7 @@ paths:
         "400": {$ref: "#/components/responses/AppBadRequest"}
         "403": {$ref: "#/components/responses/AppRefused"}
         "404": {$ref: "#/components/responses/NoValue"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
         "500": {$ref: "#/components/responses/AppInternalError"}
         "503": {$ref: "#/components/responses/AppUndecided"}
@@ -1252,6 +1300,48 @@ components:
           type: string
           format: binary
           pattern: "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$"
+    BatchRequest:
+      description: Operations to execute. A key that is written or deleted may occur only once.
+      type: object
+      required: [operations]
+      properties:
+        operations:
+          description: >-
+            Each entry has `op` and the fields of the single request: `DeriveRequest`,
+            `DataWriteRequest`, `DataDeleteRequest`, `PublicKeyRequest` or `SignRequest`. `get`
+            takes `key` and `consistent`
+          type: array
+          minItems: 1
+          maxItems: 100
+          items:
+            type: object
+            required: [op]
+            properties:
+              op:
+                description: The kind of operation
+                type: string
+                enum: [derive, get, put, delete, public_key, sign]
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    BatchResponse:
+      description: The results of a batch.
+      type: object
+      required: [app_id, results, bound]
+      properties:
+        app_id: {description: The calling app, type: integer, minimum: 0}
+        results:
+          description: >-
+            One result for each operation, in the same order. With status 200 it has the fields of
+            the single response, otherwise those of `ErrorBody`. A `get` whose value does not fit
+            the response size limit has status 413, and can be sent again
+          type: array
+          items:
+            type: object
+            required: [status]
+            properties:
+              status: {description: The HTTP status of the single request, type: integer}
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     BoundAnswer:
       description: What a sealed answer answers.
       type: object
@@ -1536,6 +1626,7 @@ components:
         - journal
         - replication
         - signatures
+        - batches
         - cluster
       properties:
         now: {description: When this was said, type: string, format: date-time}
@@ -1575,10 +1666,22 @@ components:
           $ref: "#/components/schemas/ConsoleResponse.SignaturesView"
           description: What was signed for apps since the start
           type: object
+        batches:
+          $ref: "#/components/schemas/ConsoleResponse.BatchesView"
+          description: Batches and paged lists since the start
+          type: object
         cluster:
           $ref: "#/components/schemas/ConsoleResponse.ConsoleCluster"
           description: All nodes, as this one sees them
           type: object
+    ConsoleResponse.BatchesView:
+      description: Counts of batches and paged lists.
+      type: object
+      required: [requests, operations, list_pages]
+      properties:
+        requests: {description: Executed batches, type: integer, format: int64, minimum: 0}
+        operations: {description: Their operations, type: integer, format: int64, minimum: 0}
+        list_pages: {description: Pages of key lists, type: integer, format: int64, minimum: 0}
     ConsoleResponse.ConsoleCluster:
       description: All nodes.
       type: object
@@ -1993,6 +2096,12 @@ components:
           minimum: 0
         keys: {description: "Keys that have a value, sorted", type: array, items: {type: string}}
         count: {description: How many they are, type: integer, format: int32, minimum: 0}
+        prefix:
+          description: The requested prefix, which may be empty. Present in pages only
+          type: string
+        next:
+          description: The `after` of the following page. Absent on the last page
+          type: string
         complete:
           description: >-
             Whether these are all that were acknowledged until two sync intervals ago, and what

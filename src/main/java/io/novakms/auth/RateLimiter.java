@@ -4,8 +4,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
-import io.github.bucket4j.ConsumptionProbe;
 import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -26,12 +26,14 @@ public final class RateLimiter {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final LoadingCache<Object, Bucket> buckets;
+  private final int perMinute;
   private final LongAdder refused = new LongAdder();
 
   /** Lets {@code perMinute} requests of each client through. */
   public RateLimiter(int perMinute, Ticker ticker) {
     Bandwidth limit =
         Bandwidth.builder().capacity(perMinute).refillGreedy(perMinute, MINUTE).build();
+    this.perMinute = perMinute;
     TickerMeter meter = new TickerMeter(ticker);
     this.buckets =
         Caffeine.newBuilder()
@@ -52,7 +54,7 @@ public final class RateLimiter {
    */
   public void check(ClientAddress client) {
     if (!client.isShared()) {
-      count(client.network(), "too many requests from this address");
+      checkAddress(client, 1, 1);
     }
   }
 
@@ -64,7 +66,7 @@ public final class RateLimiter {
    */
   public void checkCaller(ClientAddress client, Object caller) {
     if (client.isShared()) {
-      count(caller, "too many requests of this caller");
+      count(caller, 1, 1, "too many requests of this caller");
     }
   }
 
@@ -76,16 +78,39 @@ public final class RateLimiter {
    */
   void checkNewcomer(ClientAddress client) {
     if (client.isShared()) {
-      count(client.network(), "too many callers that this node does not know yet");
+      count(client.network(), 1, 1, "too many callers that this node does not know yet");
     }
   }
 
-  private void count(Object client, String why) {
-    ConsumptionProbe probe = buckets.get(client).tryConsumeAndReturnRemaining(1);
-    if (!probe.isConsumed()) {
+  /**
+   * Takes {@code tokens} from the bucket of {@code wallet}, for a request that costs {@code total}.
+   *
+   * @throws RateLimitedException if there are too few; it says when the total will be available
+   */
+  void checkWallet(Wallet wallet, int tokens, int total) {
+    count(wallet, tokens, total, "too many requests from this wallet");
+  }
+
+  /** Like {@link #checkWallet}, for the address of {@code client}. */
+  void checkAddress(ClientAddress client, int tokens, int total) {
+    count(client.network(), tokens, total, "too many requests from this address");
+  }
+
+  /** Returns one token to the address of {@code client}. A bucket never exceeds its capacity. */
+  void refund(ClientAddress client) {
+    if (!client.isShared()) {
+      buckets.get(client.network()).addTokens(1);
+    }
+  }
+
+  private void count(Object client, int tokens, int total, String why) {
+    // A request that costs more than the capacity takes a full bucket, or it could never pass.
+    int excess = Math.max(0, total - perMinute);
+    Bucket bucket = buckets.get(client);
+    if (tokens > excess && !bucket.tryConsume(tokens - excess)) {
       refused.increment();
-      long seconds = probe.getNanosToWaitForRefill() / NANOS_PER_SECOND + 1;
-      throw new RateLimitedException(why, Duration.ofSeconds(seconds));
+      long nanos = bucket.estimateAbilityToConsume(total - excess).getNanosToWaitForRefill();
+      throw new RateLimitedException(why, Duration.ofSeconds(nanos / NANOS_PER_SECOND + 1));
     }
   }
 

@@ -1,30 +1,79 @@
 package io.novakms.auth;
 
 import io.novakms.model.Wallet;
+import java.util.Optional;
 
 /**
  * The limits of a client.
  *
  * @param requests of the routes of apps: {@code RATE_LIMIT_PER_MINUTE}
  * @param nonces of {@code GET /nonce}: {@code NONCE_RATE_LIMIT_PER_MINUTE}
- * @param looks of what anyone may see, and what costs more the more members there are: {@code
- *     PUBLIC_RATE_LIMIT_PER_MINUTE}
+ * @param looks of what anyone may see: {@code PUBLIC_RATE_LIMIT_PER_MINUTE}
  * @param known the callers that are limited each by itself where they share an address
+ * @param wallets the limits that replace {@code requests} for registered wallets; empty if the
+ *     operator has set {@code RATE_LIMIT_PER_MINUTE}
  */
 public record RateLimits(
-    RateLimiter requests, RateLimiter nonces, RateLimiter looks, KnownCallers known) {
+    RateLimiter requests,
+    RateLimiter nonces,
+    RateLimiter looks,
+    KnownCallers known,
+    Optional<WalletRates> wallets) {
+  /** Creates limits under which registered wallets have no allowance of their own. */
+  public RateLimits(
+      RateLimiter requests, RateLimiter nonces, RateLimiter looks, KnownCallers known) {
+    this(requests, nonces, looks, known, Optional.empty());
+  }
+
   /**
-   * Counts a request whose caller has proven {@code wallet}, where the address of {@code client} is
-   * shared and did not count: for the wallet if it is known, else for all together that are not. A
-   * wallet costs nothing to make up, and to look one up costs requests to the chain.
+   * Counts a request whose caller has proven {@code wallet}, before the registry is asked. At a
+   * shared address, which did not count, all unknown wallets count together: a wallet costs nothing
+   * to make up, and to look one up costs requests to the chain.
    *
    * @throws RateLimitedException where it is one too many
    */
   public void checkProven(ClientAddress client, Wallet wallet) {
-    if (known.contains(wallet)) {
-      requests.checkCaller(client, wallet);
-    } else {
+    if (!known.contains(wallet)) {
       requests.checkNewcomer(client);
+    } else if (wallets.isPresent()) {
+      wallets.get().answered().checkWallet(wallet, 1, 1);
+    } else {
+      requests.checkCaller(client, wallet);
     }
+  }
+
+  /**
+   * Moves a request from its address's limit to that of the registered {@code wallet}. If the
+   * request is admitted, the address may also fetch one more nonce. Callers that prove nothing thus
+   * keep their limits, even at the address of a busy app.
+   *
+   * @throws RateLimitedException if the wallet is over its limit
+   */
+  public void checkRegistered(ClientAddress client, Wallet wallet) {
+    if (wallets.isPresent()) {
+      requests.refund(client);
+      wallets.get().admitted().checkWallet(wallet, 1, 1);
+      nonces.refund(client);
+    }
+  }
+
+  /**
+   * Counts an admitted request as {@code cost} requests in total.
+   *
+   * @throws RateLimitedException if that is over the limit
+   */
+  public void checkCost(ClientAddress client, Wallet wallet, int cost) {
+    if (wallets.isPresent()) {
+      wallets.get().admitted().checkWallet(wallet, cost - 1, cost);
+    } else if (client.isShared()) {
+      requests.checkWallet(wallet, cost - 1, cost);
+    } else {
+      requests.checkAddress(client, cost - 1, cost);
+    }
+  }
+
+  /** Returns how many requests of apps were refused, by address or by wallet. */
+  public long refusedRequests() {
+    return requests.refused() + wallets.map(WalletRates::refused).orElse(0L);
   }
 }

@@ -380,6 +380,8 @@ public record KmsConfig(
    * @param plainAuditNames {@code KMS_AUDIT_NAMES=plain}: whether audit events have the names of
    *     apps' keys as they are, and not as hashes ({@code sha256} in an enclave, else {@code
    *     plain})
+   * @param limitsPerWallet whether registered wallets have a rate limit of their own, which is the
+   *     case unless the operator has set {@code RATE_LIMIT_PER_MINUTE}
    */
   public record Auth(
       Duration popTimeout,
@@ -389,7 +391,8 @@ public record KmsConfig(
       int publicRateLimitPerMinute,
       List<AddressBlock> trustedProxies,
       boolean devIdentity,
-      boolean plainAuditNames) {
+      boolean plainAuditNames,
+      boolean limitsPerWallet) {
     /** Checks that limits are positive, and copies the list. */
     public Auth {
       Checks.positive(popTimeout, "the lifetime of a nonce");
@@ -454,6 +457,14 @@ public record KmsConfig(
       Checks.positive(bodyTimeout, "the time-out of a body");
       Checks.positive(answerTimeout, "the time-out of an answer");
       Checks.that(memoryBytes > 0, "the memory of requests must be positive");
+    }
+
+    /**
+     * Returns the size limit for the keys of one page and the values of one batch, in bytes of
+     * JSON: 1 MiB, or less if two such responses would exceed an app's share of the memory.
+     */
+    public int maxResponseBytes() {
+      return (int) Math.min(1 << 20, memoryBytes / 64);
     }
   }
 

@@ -146,7 +146,8 @@ public final class KmsConfigLoader {
             values.get(Settings.PUBLIC_RATE_LIMIT),
             values.find(Settings.TRUSTED_PROXIES).orElse(List.of()),
             values.get(Settings.DEV_IDENTITY),
-            values.get(Settings.AUDIT_NAMES)),
+            values.get(Settings.AUDIT_NAMES),
+            values.raw(Settings.RATE_LIMIT).filter(value -> value.origin().isSet()).isEmpty()),
         new KmsConfig.Http(
             values.get(Settings.MAX_BODY),
             values.get(Settings.CONSOLE),

@@ -229,7 +229,7 @@ final class Settings {
       Setting.of("MAX_NONCES", number(1, 1_000_000)).orPackagedDefault();
 
   static final Setting<Integer> RATE_LIMIT =
-      Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();
+      Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("120");
 
   static final Setting<Integer> NONCE_RATE_LIMIT =
       Setting.of("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();

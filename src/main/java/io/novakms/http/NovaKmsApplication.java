@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import io.novakms.http.api.AttestationResource;
+import io.novakms.http.api.BatchResource;
 import io.novakms.http.api.CustodyResource;
 import io.novakms.http.api.DataResource;
 import io.novakms.http.api.DeriveResource;
@@ -44,6 +45,7 @@ public class NovaKmsApplication extends Application {
         PublicKeyResource.class,
         SignResource.class,
         DataResource.class,
+        BatchResource.class,
         SyncResource.class,
         CustodyResource.class,
         ConsoleResource.class,

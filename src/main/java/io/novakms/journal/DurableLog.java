@@ -65,6 +65,16 @@ public final class DurableLog implements RecordLog, IncarnationLog {
     return isKept ? journal().append(mark) : CompletableFuture.completedFuture(null);
   }
 
+  /** Runs {@code stores}, which must not wait, so that the records they store share one sync. */
+  public void gather(Runnable stores) {
+    Journal journal = open;
+    if (journal == null) {
+      stores.run();
+    } else {
+      journal.gather(stores);
+    }
+  }
+
   /**
    * Completes once everything that the store holds by now is on the disk, at once where no journal
    * is kept. It fails with a {@link KmsException} where that can't be said: what was stored last

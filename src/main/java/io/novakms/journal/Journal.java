@@ -122,6 +122,11 @@ public final class Journal {
     return writer.append(FrameKind.INCARNATION, incarnation.encoded(), true).copy();
   }
 
+  /** Runs {@code appends}, which must not wait, so that their records share one sync. */
+  void gather(Runnable appends) {
+    writer.gather(appends);
+  }
+
   /** The last incarnation of a former process that wrote to this journal; empty where none did. */
   public Optional<IncarnationMark> formerIncarnation() {
     return loaded.incarnation();

@@ -5,8 +5,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +28,7 @@ final class JournalWriter {
   private final ReentrantLock lock = new ReentrantLock();
   // All guarded by the lock; the seal is of the task that makes segments.
   private final WriteQueue queue;
+  private final Set<Thread> gathering = new HashSet<>();
   private boolean writing;
   private boolean making;
   private boolean ended;
@@ -61,6 +64,19 @@ final class JournalWriter {
   /** Completes once all that was appended before is on the disk; fails as that does. */
   CompletableFuture<Void> durable() {
     return ask(queue::lastAppended);
+  }
+
+  /**
+   * Runs {@code appends}, and starts to write their frames only afterwards. Other threads are not
+   * delayed: what they append is written at once, together with everything before it.
+   */
+  void gather(Runnable appends) {
+    ask(() -> gathering.add(Thread.currentThread()));
+    try {
+      appends.run();
+    } finally {
+      change(() -> gathering.remove(Thread.currentThread()));
+    }
   }
 
   /** Takes nothing more. The result completes once all is sealed, and fails where it was not. */
@@ -146,8 +162,10 @@ final class JournalWriter {
     try {
       change.run();
       if (!writing && queue.hasBatch()) {
-        writing = true;
-        tasks.add(this::write);
+        if (!gathering.contains(Thread.currentThread())) {
+          writing = true;
+          tasks.add(this::write);
+        }
       } else if (!writing && !making && queue.isClosing() && !ended) {
         ended = true;
         tasks.add(this::end);

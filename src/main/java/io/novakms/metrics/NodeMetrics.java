@@ -62,6 +62,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final RefusalMeters refusals = new RefusalMeters(meters);
   private final SignatureMeters signatures = new SignatureMeters(meters);
   private final ExchangeMeters exchanges = new ExchangeMeters(meters);
+  private final BatchMeters batches = new BatchMeters(meters);
   private final RequestMeters requests;
 
   /** Watches no part of the node yet. */
@@ -150,6 +151,11 @@ public final class NodeMetrics implements AutoCloseable {
     return exchanges;
   }
 
+  /** Counts batches and the pages of key lists. */
+  public BatchMeters batches() {
+    return batches;
+  }
+
   /** Counts rejected requests. */
   public RefusalMeters refusals() {
     return refusals;
@@ -184,7 +190,7 @@ public final class NodeMetrics implements AutoCloseable {
     meters.gauge("nonces", "Nonces that are handed out and not used yet", nonces::size);
     String name = "rate.limited";
     String help = "Requests that were one too many of one client";
-    meters.counter(name, help, () -> limits.requests().refused(), "limit", "requests");
+    meters.counter(name, help, limits::refusedRequests, "limit", "requests");
     meters.counter(name, help, () -> limits.nonces().refused(), "limit", "nonces");
     meters.counter(name, help, () -> limits.looks().refused(), "limit", "public");
     return this;

@@ -66,7 +66,14 @@ public final class RequestMeters {
     timers
         .computeIfAbsent(new Kind(known, route, status), this::timer)
         .record(ticker.nanos() - start, TimeUnit.NANOSECONDS);
-    if (status >= FIRST_OF_SERVER && route.startsWith(APP_ROUTES)) {
+    if (route.startsWith(APP_ROUTES)) {
+      countIfFailed(status);
+    }
+  }
+
+  /** Counts a request of an app as failed if {@code status} is 500 or above. */
+  public void countIfFailed(int status) {
+    if (status >= FIRST_OF_SERVER) {
       String word = Integer.toString(status);
       failures.add(FAILURES.contains(word) ? word : OTHER);
     }

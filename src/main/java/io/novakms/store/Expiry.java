@@ -1,5 +1,7 @@
 package io.novakms.store;
 
+import java.util.function.Consumer;
+
 /**
  * The expired records of a namespace: values past their validity, and values and tombstones past
  * their retention. Finds them without a walk over the others. Not thread-safe.
@@ -16,6 +18,7 @@ final class Expiry {
   private final DeadlineHeap expired = new DeadlineHeap();
   private final DeadlineHeap tombstones = new DeadlineHeap();
   private final long retentionMs;
+  private long settledUntilMs = Long.MIN_VALUE;
 
   Expiry(StoreLimits limits) {
     retentionMs = limits.tombstoneRetention().toMillis();
@@ -89,14 +92,36 @@ final class Expiry {
    * Sets up to {@code most} values apart that have expired; returns how many. So each is counted
    * once.
    */
-  int settle(long nowMs, int most) {
+  int settle(long nowMs, int most, Consumer<Entry> onExpiry) {
     int moved = 0;
     Entry first = values.first();
     while (moved < most && first != null && first.deadlineMs < nowMs) {
       values.remove(first);
       expired.add(first);
+      settledUntilMs = Math.max(settledUntilMs, first.deadlineMs);
+      onExpiry.accept(first);
       moved++;
       first = values.first();
+    }
+    return moved;
+  }
+
+  /**
+   * Undoes {@link #settle} if the clock has stepped back so far that a settled value may be valid
+   * again.
+   *
+   * @return how many values are no longer settled
+   */
+  int unsettle(long nowMs, Consumer<Entry> onReturn) {
+    if (nowMs > settledUntilMs) {
+      return 0;
+    }
+    settledUntilMs = Long.MIN_VALUE;
+    int moved = expired.size();
+    for (Entry first = expired.first(); first != null; first = expired.first()) {
+      expired.remove(first);
+      values.add(first);
+      onReturn.accept(first);
     }
     return moved;
   }

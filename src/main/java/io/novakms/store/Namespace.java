@@ -2,6 +2,7 @@ package io.novakms.store;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +30,10 @@ final class Namespace {
   private final BooleanSupplier closed;
   private final LocalWriteClock own;
   private final Expiry expiry;
+
+  /** The keys of the values that were not yet seen to have expired. */
+  private final KeyIndex listed = new KeyIndex();
+
   final AppUsage usage;
   final ConcurrentMap<String, Entry> entries = new ConcurrentHashMap<>();
 
@@ -77,6 +82,17 @@ final class Namespace {
         .map(DataRecord::key)
         .sorted()
         .toList();
+  }
+
+  /** Returns a page of the keys that have a value; see {@link KeyIndex#page}. */
+  synchronized List<String> keys(String prefix, Optional<String> after, int limit, Clock clock) {
+    // Read under the lock, so that a concurrent sweep does not look like a step of the clock.
+    long nowMs = clock.millis();
+    if (!closed.getAsBoolean()) {
+      usage.expired(-expiry.unsettle(nowMs, this::list));
+      settle(nowMs);
+    }
+    return listed.page(prefix, after, limit);
   }
 
   synchronized DataRecord put(
@@ -227,6 +243,7 @@ final class Namespace {
   synchronized List<Entry> empty() {
     List<Entry> all = List.copyOf(entries.values());
     entries.clear();
+    listed.clear();
     usage.end(all, expiry.settled());
     return all;
   }
@@ -237,7 +254,7 @@ final class Namespace {
   }
 
   private synchronized int settleSlice(long nowMs) {
-    int settled = closed.getAsBoolean() ? 0 : expiry.settle(nowMs, SLICE);
+    int settled = closed.getAsBoolean() ? 0 : expiry.settle(nowMs, SLICE, this::unlist);
     usage.expired(settled);
     return settled;
   }
@@ -351,12 +368,27 @@ final class Namespace {
     entries.put(next.record.key(), next);
     expiry.add(next);
     usage.added(next);
+    list(next);
+  }
+
+  private void list(Entry entry) {
+    // Only a record that arrived after its retention has a deadline other than its own.
+    if (!entry.record.isTombstone() && entry.deadlineMs == entry.record.expiresAtMs()) {
+      listed.add(entry.record.key());
+    } else {
+      unlist(entry);
+    }
+  }
+
+  private void unlist(Entry entry) {
+    listed.remove(entry.record.key());
   }
 
   private void forget(Entry entry) {
     own.forget(entry.record);
     feed.forget(entry);
     entries.remove(entry.record.key());
+    unlist(entry);
     removed(entry);
     usage.changed(entries.isEmpty());
   }

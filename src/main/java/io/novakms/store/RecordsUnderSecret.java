@@ -127,6 +127,16 @@ public final class RecordsUnderSecret {
   }
 
   /**
+   * Returns the first {@code limit} keys that have a value, start with {@code prefix} and sort
+   * after {@code after}, in the order of their UTF-8 bytes. Takes O(log n + limit), however many
+   * deleted and expired records the app has.
+   */
+  public List<String> keys(AppId app, String prefix, Optional<String> after, int limit) {
+    return ask(app, known -> Optional.of(known.keys(prefix, after, limit, clock)))
+        .orElse(List.of());
+  }
+
+  /**
    * Merges a record of another node. The caller has to check its size, its time and its ciphertext.
    *
    * <p>It is passed on in the feed if it changed anything. Where the content is the same, clocks

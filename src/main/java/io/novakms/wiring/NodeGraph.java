@@ -10,6 +10,7 @@ import io.novakms.auth.ProofOfPossession;
 import io.novakms.auth.RateLimiter;
 import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
+import io.novakms.auth.WalletRates;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.SensitiveText;
 import io.novakms.crypto.CryptoProviders;
@@ -251,7 +252,8 @@ public class NodeGraph implements AutoCloseable {
             new RateLimiter(auth.rateLimitPerMinute(), ticker),
             new RateLimiter(auth.nonceRateLimitPerMinute(), ticker),
             new RateLimiter(auth.publicRateLimitPerMinute(), ticker),
-            new KnownCallers(ticker));
+            new KnownCallers(ticker),
+            auth.limitsPerWallet() ? Optional.of(WalletRates.standard(ticker)) : Optional.empty());
     this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
     this.audit = new AuditLog(auth.plainAuditNames(), clock, ticker);
     this.handovers =

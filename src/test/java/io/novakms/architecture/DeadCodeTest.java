@@ -47,6 +47,9 @@ class DeadCodeTest {
           "crypto.StrictJson.object(String)",
           "secret.custody.CustodianKey.publicKey()",
           "store.DataRecord.tombstone(String, VectorClock, long)",
+          // A batch of one.
+          "sync.lookup.AbsentReads.find(VerifiedSecret, AppId, String)",
+          "sync.push.ReplicatedWrites.write(AppId, String, WriteConcern, Supplier)",
           // A store of whatever secret, and what an app of it takes.
           "store.AppUsage.bytes()",
           "store.DataStore.delete(AppId, String)",

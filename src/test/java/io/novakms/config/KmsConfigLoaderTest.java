@@ -104,7 +104,7 @@ class KmsConfigLoaderTest {
     assertThat(config.auth())
         .isEqualTo(
             new KmsConfig.Auth(
-                Duration.ofSeconds(120), 4096, 120, 30, 600, List.of(), false, false));
+                Duration.ofSeconds(120), 4096, 120, 30, 600, List.of(), false, false, true));
     assertThat(config.http())
         .isEqualTo(
             new KmsConfig.Http(
@@ -240,6 +240,7 @@ class KmsConfigLoaderTest {
                     20,
                     List.of(AddressBlock.parse("10.0.0.0/8"), AddressBlock.parse("::1")),
                     true,
+                    false,
                     false),
                 new KmsConfig.Http(
                     2000,

@@ -215,6 +215,7 @@ class ConsoleRouteTest extends ServedNode {
             "journal",
             "replication",
             "signatures",
+            "batches",
             "cluster");
     assertThat(state.at("/gate/open").booleanValue()).isFalse();
     assertThat(state.at("/gate/reason").textValue()).isEqualTo("starting");

@@ -42,7 +42,9 @@ public interface DirectRoutesContract {
           404 | GET    | /kms/data/direct/none    |
           400 | PUT    | /kms/data                | {"key":"direct/a"}
           404 | DELETE | /kms/data                | {"key":"direct/none"}
-          403 | POST   | /sync                    | {}
+          200 | GET    | /kms/data?prefix=direct  |
+          200 | POST   | /kms/batch               | {"operations":[{"op":"get","key":"direct/a"}]}
+          400 | POST   | /kms/batch               | {}
           """)
   default void answerIsTheSameEitherWay(int status, String method, String target, String body) {
     app().call("PUT", DATA, value("direct/a", "value"));

@@ -27,7 +27,8 @@ class DirectRoutesTest extends ServedApp implements DirectRoutesContract {
           """
           true  | GET  | /nonce                   | Accept: */*
           true  | POST | /kms/derive              | Content-Type: application/json
-          true  | POST | /sync                    | Accept: application/json
+          true  | POST | /kms/batch               | Accept: application/json
+          false | POST | /sync                    | Accept: application/json
           true  | GET  | /kms/data?key=a%20b      | X-Other: 1
           true  | GET  | /kms/data/wallet/a.b%2Fc | X-Other: 1
           false | GET  | /nonce                   | Accept: application/json, */*

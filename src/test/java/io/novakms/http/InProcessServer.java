@@ -181,7 +181,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   }
 
   private DirectRoutes routes() {
-    return new DirectRoutes(guard(), data(), node.sync, node.nonces, node.limits, keys()) {
+    return new DirectRoutes(guard(), data(), node.nonces, node.limits, keys(), node.metrics) {
       @Override
       public Optional<Route> of(HttpServletRequest request) {
         Optional<Route> route = super.of(request).filter(any -> inPlaceOfRoutes.isEmpty());

@@ -5,6 +5,7 @@ import io.novakms.http.api.AppData;
 import io.novakms.http.api.DirectRoutes;
 import io.novakms.http.api.KeyOperations;
 import io.novakms.http.api.StatusResource;
+import io.novakms.http.api.SyncResource;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.exchange.RequestClient;
 import io.novakms.http.guard.Bindings;
@@ -34,6 +35,7 @@ public final class NodeEntry {
       DateTimeFormatter.RFC_1123_DATE_TIME.withZone(ZoneOffset.UTC);
 
   private final StatusResource status;
+  private final SyncResource sync;
   private final DirectRoutes routes;
   private final Clock clock;
   private final ClientAddressResolver clients;
@@ -58,6 +60,7 @@ public final class NodeEntry {
             node.audit(),
             node.metrics());
     this.status = new StatusResource(node.observer(), node.config());
+    this.sync = new SyncResource(guard, node.sync());
     this.routes =
         new DirectRoutes(
             guard,
@@ -70,10 +73,10 @@ public final class NodeEntry {
                 node.claims(),
                 node.catchUp(),
                 node.config()),
-            node.sync(),
             node.nonces(),
             node.limits(),
-            new KeyOperations(node.chainFacts(), node.metrics()));
+            new KeyOperations(node.chainFacts(), node.metrics()),
+            node.metrics());
   }
 
   /** Answers a request from the address {@code client}. */
@@ -99,6 +102,9 @@ public final class NodeEntry {
     String path = request.url().getPath();
     if (path.equals("/status")) {
       return Response.ok(status.status()).build();
+    }
+    if (path.equals("/sync")) {
+      return sync.sync(received);
     }
     return routes.of(received).orElseThrow().method().apply(received);
   }

@@ -4,6 +4,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
+import java.util.Map;
 
 /** A write in a cluster of replicas in memory, of which every message is counted. */
 public final class CountedWrite {
@@ -19,7 +20,7 @@ public final class CountedWrite {
     cluster.network.sent.clear();
     Replica writer = cluster.get(0);
     PendingWrite write = writer.push.expect(APP, "key", WriteConcern.ALL, false);
-    writer.push.stored(write, writer.put(APP, "key", "value"));
+    writer.push.stored(Map.of(write, writer.put(APP, "key", "value")));
     cluster.tasks.runAll();
     if (write.result().getNow(0) != members) {
       throw new IllegalStateException("not all members hold the write");

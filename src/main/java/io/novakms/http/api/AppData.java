@@ -12,6 +12,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.quorum.CatchUp;
 import io.novakms.registry.AppCaller;
+import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.claim.ConditionalWrites;
@@ -19,12 +20,13 @@ import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
+import io.novakms.sync.push.ReplicatedWrites.Write;
 import io.novakms.sync.repair.Repair;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.math.BigInteger;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Lists, reads, writes and deletes the values of an app (protocol, section 6). The app and the key
@@ -36,12 +38,11 @@ public class AppData {
   private final DataStore store;
   private final StoredValues values;
   private final ReplicatedWrites writes;
-  private final AbsentReads absent;
-  private final Repair repair;
+  private final DataSteps steps;
+  private final KeyLists lists;
   private final ConditionalData conditional;
   private final int maxValueBytes;
-
-  record DataListResponse(BigInteger appId, List<String> keys, int count, boolean complete) {}
+  private final int maxResponseBytes;
 
   record DataDeleteResponse(BigInteger appId, String key, boolean deleted, int replicas) {}
 
@@ -63,19 +64,26 @@ public class AppData {
     this.store = store;
     this.values = values;
     this.writes = writes;
-    this.absent = absent;
-    this.repair = repair;
+    this.maxResponseBytes = config.http().exchange().maxResponseBytes();
+    this.steps = new DataSteps(writes, absent, config.writes().timeout());
+    this.lists = new KeyLists(store, repair, maxResponseBytes);
     this.conditional = new ConditionalData(claims, catchUp, values, config.writes());
     this.maxValueBytes = config.store().maxValueBytes();
   }
 
-  /** The keys that have a value here, sorted, and whether these are all. */
-  JsonNode list(AuthenticatedRequest<AppCaller> request) {
-    // Before the keys are read: what makes the store complete is in it first.
-    boolean isComplete = repair.isComplete();
-    List<String> keys = stored(request).keys(app(request));
-    request.reserveTexts(keys.stream().mapToLong(String::length).sum());
-    return Json.tree(new DataListResponse(app(request).value(), keys, keys.size(), isComplete));
+  /** Lists the keys of apps. */
+  KeyLists lists() {
+    return lists;
+  }
+
+  /** Runs the steps that the {@code begin} methods return. */
+  DataSteps steps() {
+    return steps;
+  }
+
+  /** Returns the size limit for the values of one batch, in bytes of JSON. */
+  int maxResponseBytes() {
+    return maxResponseBytes;
   }
 
   /**
@@ -88,19 +96,34 @@ public class AppData {
    * @throws UndecidedException where that can't be said now
    */
   JsonNode read(AuthenticatedRequest<AppCaller> request, String key, boolean isConsistent) {
-    audited(request, key);
-    AppValue value =
-        (isConsistent ? conditional.read(request, key) : find(request, key))
-            .or(() -> conditional.address(request, key))
-            .orElseThrow(AppData::noValue);
-    return Json.tree(DataReadResponse.of(app(request), key, value));
+    return steps.run(request, beginRead(request, key, isConsistent));
   }
 
-  private Optional<AppValue> find(AuthenticatedRequest<AppCaller> request, String key) {
-    return stored(request)
-        .get(app(request), key)
-        .or(() -> absent.find(request.secret(), app(request), key))
-        .map(record -> AppValue.open(request, record, values));
+  /** Returns the first step of {@link #read}. */
+  DataStep beginRead(AuthenticatedRequest<AppCaller> request, String key, boolean isConsistent) {
+    audited(request, key);
+    if (isConsistent) {
+      return new DataStep.Alone(() -> readResponse(request, key, conditional.read(request, key)));
+    }
+    Optional<DataRecord> here = stored(request).get(app(request), key);
+    return here.isPresent()
+        ? found(request, key, here)
+        : new DataStep.Lookup(key, elsewhere -> found(request, key, elsewhere));
+  }
+
+  private DataStep found(
+      AuthenticatedRequest<AppCaller> request, String key, Optional<DataRecord> record) {
+    Optional<AppValue> value = record.map(live -> AppValue.open(request, live, values));
+    return value.isEmpty() && conditional.isWrittenOnce(key)
+        ? new DataStep.Alone(() -> readResponse(request, key, value))
+        : new DataStep.Done(readResponse(request, key, value));
+  }
+
+  private JsonNode readResponse(
+      AuthenticatedRequest<AppCaller> request, String key, Optional<AppValue> stored) {
+    AppValue value =
+        stored.or(() -> conditional.address(request, key)).orElseThrow(AppData::noValue);
+    return Json.tree(DataReadResponse.of(app(request), key, value));
   }
 
   /**
@@ -112,28 +135,37 @@ public class AppData {
    *     time; see {@link ReplicatedWrites}
    */
   JsonNode write(AuthenticatedRequest<AppCaller> request) {
+    return steps.run(request, beginWrite(request));
+  }
+
+  /** Returns the first step of {@link #write}. */
+  DataStep beginWrite(AuthenticatedRequest<AppCaller> request) {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
     DataWriteRequest write = DataWriteRequest.of(fields, maxValueBytes);
     byte[] sealed = values.seal(request.secret().keys().dataKey(app(request)), write.value());
     writes.requireTakers(write.key(), write.writeConcern(), sealed.length);
     boolean isPlain = !write.conditions().areThere() && !conditional.isWrittenOnce(write.key());
-    return Json.tree(
-        isPlain ? put(request, write, sealed) : conditional.write(request, write, sealed));
+    return isPlain
+        ? put(request, write, sealed)
+        : new DataStep.Alone(() -> Json.tree(conditional.write(request, write, sealed)));
   }
 
-  private DataWriteResponse put(
+  private DataStep put(
       AuthenticatedRequest<AppCaller> request, DataWriteRequest write, byte[] sealed) {
     RecordsUnderSecret stored = stored(request);
-    Replicated done =
-        writes
-            .write(
-                app(request),
-                write.key(),
-                write.writeConcern(),
-                () -> Optional.of(stored.put(app(request), write.key(), sealed, write.ttlMs())))
-            .orElseThrow();
-    return DataWriteResponse.of(app(request), done.record(), done.replicas());
+    AppId app = app(request);
+    return new DataStep.Write(
+        new Write(
+            app,
+            write.key(),
+            write.writeConcern(),
+            () -> Optional.of(stored.put(app, write.key(), sealed, write.ttlMs()))),
+        done -> written(app, done.orElseThrow()));
+  }
+
+  private static DataStep written(AppId app, Replicated done) {
+    return new DataStep.Done(Json.tree(DataWriteResponse.of(app, done.record(), done.replicas())));
   }
 
   /**
@@ -145,38 +177,66 @@ public class AppData {
    * @throws UndecidedException where that can't be said now
    */
   JsonNode delete(AuthenticatedRequest<AppCaller> request) {
+    return steps.run(request, beginDelete(request));
+  }
+
+  /** Returns the first step of {@link #delete}. */
+  DataStep beginDelete(AuthenticatedRequest<AppCaller> request) {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
     DataDeleteRequest deletion = DataDeleteRequest.of(fields);
-    int replicas =
-        deletion.conditions().areThere()
-            ? conditional.delete(request, deletion).orElseThrow(AppData::noValue)
-            : deleteWhatIsThere(request, deletion).replicas();
-    return Json.tree(new DataDeleteResponse(app(request).value(), deletion.key(), true, replicas));
-  }
-
-  private Replicated deleteWhatIsThere(
-      AuthenticatedRequest<AppCaller> request, DataDeleteRequest deletion) {
-    Optional<Replicated> here = delete(request, deletion);
-    if (here.isEmpty()) {
-      absent.find(request.secret(), app(request), deletion.key()).orElseThrow(AppData::noValue);
+    if (deletion.conditions().areThere()) {
+      return new DataStep.Alone(
+          () ->
+              deleted(
+                  request,
+                  deletion,
+                  conditional.delete(request, deletion).orElseThrow(AppData::noValue)));
     }
-    // What another member had is here now, unless something ended it meanwhile.
-    return here.or(() -> delete(request, deletion))
-        .orElseThrow(() -> new UndecidedException("the value changed meanwhile; ask once more"));
+    return deleteHere(
+        request,
+        deletion,
+        () -> new DataStep.Lookup(deletion.key(), found -> deleteFound(request, deletion, found)));
   }
 
-  private Optional<Replicated> delete(
-      AuthenticatedRequest<AppCaller> request, DataDeleteRequest deletion) {
+  /** What another member had is here now, unless something ended it meanwhile. */
+  private DataStep deleteFound(
+      AuthenticatedRequest<AppCaller> request,
+      DataDeleteRequest deletion,
+      Optional<DataRecord> found) {
+    if (found.isEmpty()) {
+      throw noValue();
+    }
+    return deleteHere(
+        request,
+        deletion,
+        () -> {
+          throw new UndecidedException("the value changed meanwhile; ask once more");
+        });
+  }
+
+  private DataStep deleteHere(
+      AuthenticatedRequest<AppCaller> request,
+      DataDeleteRequest deletion,
+      Supplier<DataStep> ifAbsent) {
     RecordsUnderSecret stored = stored(request);
-    return writes.write(
-        app(request),
-        deletion.key(),
-        deletion.writeConcern(),
-        () ->
-            stored
-                .delete(app(request), deletion.key())
-                .or(() -> stored.deleteAgain(app(request), deletion.key())));
+    AppId app = app(request);
+    String key = deletion.key();
+    return new DataStep.Write(
+        new Write(
+            app,
+            key,
+            deletion.writeConcern(),
+            () -> stored.delete(app, key).or(() -> stored.deleteAgain(app, key))),
+        done ->
+            done.isPresent()
+                ? new DataStep.Done(deleted(request, deletion, done.get().replicas()))
+                : ifAbsent.get());
+  }
+
+  private static JsonNode deleted(
+      AuthenticatedRequest<AppCaller> request, DataDeleteRequest deletion, int replicas) {
+    return Json.tree(new DataDeleteResponse(app(request).value(), deletion.key(), true, replicas));
   }
 
   /** Before the rest of a request is checked, so that the event of a refusal names the key. */

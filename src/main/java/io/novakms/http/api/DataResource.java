@@ -3,6 +3,7 @@ package io.novakms.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestGuard;
+import io.novakms.metrics.NodeMetrics;
 import io.novakms.registry.AppCaller;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -13,6 +14,7 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
+import java.util.Optional;
 
 /** {@code /kms/data}: an app's values (protocol, section 6). */
 @ApplicationScoped
@@ -23,17 +25,19 @@ public class DataResource {
 
   private final RequestGuard guard;
   private final AppData data;
+  private final NodeMetrics metrics;
 
   /** For the container's proxy, which calls no method of it. */
   public DataResource() {
-    this(null, null);
+    this(null, null, null);
   }
 
   /** A resource behind {@code guard} for what is in {@code data}. */
   @Inject
-  public DataResource(RequestGuard guard, AppData data) {
+  public DataResource(RequestGuard guard, AppData data, NodeMetrics metrics) {
     this.guard = guard;
     this.data = data;
+    this.metrics = metrics;
   }
 
   /** Lists the keys of the app; or reads a value, where the query names its key. */
@@ -68,6 +72,16 @@ public class DataResource {
     boolean isConsistent = KeyInUri.isConsistent(request);
     return KeyInUri.of(request)
         .map(key -> data.read(authenticated, key, isConsistent))
-        .orElseGet(() -> data.list(authenticated));
+        .orElseGet(() -> list(authenticated, request));
+  }
+
+  private JsonNode list(AuthenticatedRequest<AppCaller> authenticated, HttpServletRequest request) {
+    Optional<PageRequest> asked = PageRequest.of(request);
+    if (asked.isEmpty()) {
+      return data.lists().all(authenticated);
+    }
+    JsonNode page = data.lists().page(authenticated, asked.get());
+    metrics.batches().countPage();
+    return page;
   }
 }

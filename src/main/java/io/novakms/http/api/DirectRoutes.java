@@ -3,7 +3,7 @@ package io.novakms.http.api;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
 import io.novakms.http.guard.RequestGuard;
-import io.novakms.sync.SyncService;
+import io.novakms.metrics.NodeMetrics;
 import io.novakms.wiring.NodeScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -19,10 +19,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Finds the resource method for the usual requests of apps and peers by a table, so that they need
- * not pass the server's JAX-RS runtime, whose matching, scopes and providers take a quarter of a
- * request's time. It finds one only where every runtime would choose the same: other spellings of a
- * path, other media types and other methods are left to JAX-RS. Safe for use by many threads.
+ * Finds the resource method for the usual requests of apps by a table, so that they need not pass
+ * the server's JAX-RS runtime, whose matching, scopes and providers take a quarter of a request's
+ * time. It finds one only where every runtime would choose the same: other spellings of a path,
+ * other media types and other methods are left to JAX-RS. Safe for use by many threads.
  */
 @NodeScoped
 public class DirectRoutes {
@@ -52,12 +52,12 @@ public class DirectRoutes {
   public DirectRoutes(
       RequestGuard guard,
       AppData values,
-      SyncService sync,
       NonceStore nonces,
       RateLimits limits,
-      KeyOperations keys) {
+      KeyOperations keys,
+      NodeMetrics metrics) {
     NonceResource nonce = new NonceResource(nonces, limits);
-    DataResource data = new DataResource(guard, values);
+    DataResource data = new DataResource(guard, values, metrics);
     add("GET", "/nonce", request -> Response.ok(nonce.nonce(request)).build());
     add("POST", "/kms/derive", new DeriveResource(guard, keys)::derive);
     add("POST", "/kms/public-key", new PublicKeyResource(guard, keys)::publicKey);
@@ -65,7 +65,7 @@ public class DirectRoutes {
     add("GET", DataResource.PATH, data::get);
     add("PUT", DataResource.PATH, data::put);
     add("DELETE", DataResource.PATH, data::delete);
-    add("POST", "/sync", new SyncResource(guard, sync)::sync);
+    add("POST", BatchResource.PATH, new BatchResource(guard, values, keys, metrics)::batch);
     readByPath = new Route(BELOW_DATA + "{key}", data::getByPath);
   }
 

@@ -78,7 +78,8 @@ final class KeyInUri {
     return Optional.of(decoded(rest.substring(1), false));
   }
 
-  private static Optional<String> inQuery(HttpServletRequest request, String name) {
+  /** Returns the decoded query parameter {@code name}; empty if it is missing. */
+  static Optional<String> inQuery(HttpServletRequest request, String name) {
     String query = request.getQueryString();
     if (query == null) {
       return Optional.empty();
@@ -130,7 +131,7 @@ final class KeyInUri {
   }
 
   private static KmsException malformed() {
-    return refused("the key in the URI has to be UTF-8 with percent-encoding");
+    return refused("the path and the query must be UTF-8 with percent-encoding");
   }
 
   private static KmsException refused(String why) {

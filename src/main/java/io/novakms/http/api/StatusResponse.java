@@ -18,7 +18,6 @@ import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.SecretStatus;
-import io.novakms.sync.SyncExtensions;
 import io.novakms.tee.TeeIdentity;
 import java.net.URI;
 import java.util.Comparator;
@@ -60,7 +59,7 @@ public final class StatusResponse {
         .with("life", now.incarnation())
         .with("vouches", now.replication().catchUp().isCaughtUp())
         .with("awaited_members", now.replication().catchUp().waitingFor())
-        .with("protocol", SyncExtensions.NAMES);
+        .with("protocol", ProtocolExtensions.NAMES);
   }
 
   /** Where the master secret came from. */

@@ -96,7 +96,7 @@ public class ConsoleResource {
   @Produces(MediaType.APPLICATION_JSON)
   public JsonNode state() {
     requireOn();
-    return ConsoleResponse.of(observer.snapshot(), config, metrics.signatures()).json();
+    return ConsoleResponse.of(observer.snapshot(), config, metrics).json();
   }
 
   /** One of its files. */

@@ -6,6 +6,8 @@ import io.novakms.http.api.Facts;
 import io.novakms.http.api.StatusResponse;
 import io.novakms.http.message.DisplayText;
 import io.novakms.journal.JournalStatus;
+import io.novakms.metrics.BatchMeters;
+import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.SignatureMeters;
 import io.novakms.model.Wallet;
 import io.novakms.node.GateSnapshot;
@@ -32,7 +34,7 @@ final class ConsoleResponse {
 
   private ConsoleResponse() {}
 
-  static Facts of(NodeSnapshot now, KmsConfig config, SignatureMeters signatures) {
+  static Facts of(NodeSnapshot now, KmsConfig config, NodeMetrics metrics) {
     return new Facts()
         .with("now", now.takenAt())
         .with("node", node(now, config.inEnclave()))
@@ -43,7 +45,8 @@ final class ConsoleResponse {
         .with("data_store", store(now.store(), config.store().maxAppBytes()))
         .with("journal", journal(now.journal()))
         .with("replication", replication(now.replication()))
-        .with("signatures", signatures(signatures))
+        .with("signatures", signatures(metrics.signatures()))
+        .with("batches", batches(metrics.batches()))
         .with("cluster", ConsoleCluster.of(now, config));
   }
 
@@ -128,6 +131,13 @@ final class ConsoleResponse {
         .with("undecided_claims", now.claims().undecided())
         .with("claimed_keys", now.claims().keys())
         .with("unprotected_by", now.unprotectedBy().stream().limit(MAX_WALLETS).toList());
+  }
+
+  private static Facts batches(BatchMeters counts) {
+    return new Facts()
+        .with("requests", counts.batches())
+        .with("operations", counts.operations())
+        .with("list_pages", counts.pages());
   }
 
   /** How much was signed with keys of apps: never what, nor for whom. */

@@ -12,7 +12,7 @@ import java.util.Optional;
  * thread-safe.
  */
 final class HeldBytes {
-  private static final int PIECE = 8192;
+  static final int PIECE = 8192;
 
   /** How long the first piece is at first: enough for most requests and answers. */
   private static final int SHORT = 1536;
@@ -60,7 +60,9 @@ final class HeldBytes {
     if (refusal.isEmpty() && length == pieces.size() * PIECE) {
       try {
         // A request has room for the first from its beginning: a short answer always finds some.
-        memory.add(pieces.isEmpty() ? 0 : PIECE);
+        if (!memory.coversAnswer()) {
+          memory.add(pieces.isEmpty() ? 0 : PIECE);
+        }
         pieces.add(new byte[pieces.isEmpty() ? SHORT : PIECE]);
       } catch (KmsException e) {
         refusal = Optional.of(e);

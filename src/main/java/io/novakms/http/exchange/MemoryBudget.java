@@ -155,6 +155,7 @@ public class MemoryBudget {
     private Runnable end = () -> {};
     private long held;
     private boolean handled;
+    private volatile boolean coversAnswer;
     private boolean closed;
 
     private Reservation(boolean ofMembers) {
@@ -259,6 +260,25 @@ public class MemoryBudget {
      */
     public void add(long bytes) {
       withRoom(sharedAddress().orElse(null), bytes, () -> reserve(bytes));
+    }
+
+    /** Like {@link #add}, for a response of {@code bytes}. A short one always fits. */
+    public void addAnswer(long bytes) {
+      if (bytes > HeldBytes.PIECE) {
+        add(bytes - HeldBytes.PIECE);
+      }
+    }
+
+    /**
+     * Declares that the memory for the response is already reserved. From here on, the response is
+     * never replaced by a refusal, which would be neither sealed nor audited.
+     */
+    public void coverAnswer() {
+      coversAnswer = true;
+    }
+
+    boolean coversAnswer() {
+      return coversAnswer;
     }
 
     private void reserve(long bytes) {

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.secret.VerifiedSecret;
 import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 
 /**
  * A request that the {@link RequestGuard} admitted. Only the guard makes one, so having one means:
@@ -16,9 +18,9 @@ import java.util.Optional;
 public final class AuthenticatedRequest<C> {
   /**
    * What a byte of a value takes at most until it is sent, in bytes: the value, four times in
-   * Base64 on its way into the envelope, and there in hex.
+   * Base64 on its way into the envelope, there in hex, and once more in the response.
    */
-  private static final int BYTES_OF_A_TEXTS_BYTE = 9;
+  private static final int BYTES_OF_A_TEXTS_BYTE = 11;
 
   /** The same of a byte of the envelope: the text of its body, its bytes, and the envelope. */
   private static final int BYTES_OF_AN_ANSWERS_BYTE = 3;
@@ -29,6 +31,8 @@ public final class AuthenticatedRequest<C> {
   private final JsonNode envelope;
   private final JsonNode body;
   private final RequestAudit audit;
+  private final IntConsumer cost;
+  private final LongConsumer texts;
 
   AuthenticatedRequest(
       C caller,
@@ -36,13 +40,49 @@ public final class AuthenticatedRequest<C> {
       InboundRequest request,
       JsonNode envelope,
       JsonNode body,
-      RequestAudit audit) {
+      RequestAudit audit,
+      IntConsumer cost) {
     this.caller = caller;
     this.secret = secret;
     this.request = request;
     this.envelope = envelope;
     this.body = body;
     this.audit = audit;
+    this.cost = cost;
+    this.texts = bytes -> request.memory().add(BYTES_OF_A_TEXTS_BYTE * bytes);
+  }
+
+  private AuthenticatedRequest(
+      AuthenticatedRequest<C> batch, JsonNode body, RequestAudit audit, LongConsumer texts) {
+    this.caller = batch.caller;
+    this.secret = batch.secret;
+    this.request = batch.request;
+    this.envelope = batch.envelope;
+    this.body = body;
+    this.audit = audit;
+    this.cost = batch.cost;
+    this.texts = texts;
+  }
+
+  /**
+   * Returns one operation of this request as a request of the same caller, with an audit event of
+   * its own.
+   *
+   * @param fields the operation's body
+   * @param action the name of its audit event
+   * @param reserve takes the place of {@link #reserveTexts}
+   */
+  public AuthenticatedRequest<C> operation(JsonNode fields, String action, LongConsumer reserve) {
+    return new AuthenticatedRequest<>(this, fields, audit.operation(action), reserve);
+  }
+
+  /**
+   * Counts this request as {@code requests} requests against its caller's rate limit.
+   *
+   * @throws io.novakms.auth.RateLimitedException if that is over the limit
+   */
+  public void countAs(int requests) {
+    cost.accept(requests);
   }
 
   /** The caller, as the registry has it. */
@@ -76,7 +116,14 @@ public final class AuthenticatedRequest<C> {
    * @throws io.novakms.model.KmsException as {@link MemoryBudget.Reservation#add} does
    */
   public void reserveTexts(long bytes) {
-    request.memory().add(BYTES_OF_A_TEXTS_BYTE * bytes);
+    texts.accept(bytes);
+  }
+
+  /**
+   * Reserves memory for {@code bytes} of JSON that only add to the response, where they are hex.
+   */
+  public void reserveCopies(long bytes) {
+    request.memory().add(2 * bytes);
   }
 
   /** As above, for an answer that has {@code bytes} when it is sent. */

@@ -62,8 +62,7 @@ public class CallerPolicies {
         new CallerPolicy<>(
             CallerKind.APP,
             enterAsApp,
-            request -> limits.requests().check(request.client()),
-            (request, wallet) -> limits.checkProven(request.client(), wallet),
+            new CallerRates.OfApps(limits),
             noting(apps::authorize, limits.known()),
             AppCaller::key,
             BodyLimit.ofApps(config),
@@ -73,8 +72,7 @@ public class CallerPolicies {
         new CallerPolicy<>(
             CallerKind.PEER,
             Gate::enterAsPeer,
-            request -> {},
-            (request, wallet) -> {},
+            CallerRates.UNLIMITED,
             noting(
                 wallet ->
                     peers.byWallet(wallet).orElseThrow(() -> notAMember(wallet, peers.current())),

@@ -10,7 +10,6 @@ import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -19,10 +18,7 @@ import java.util.function.Function;
  * @param kind how such a caller proves its wallet
  * @param enter enters the gate; throws a {@link KmsException} of kind UNAVAILABLE where it is
  *     closed to such callers
- * @param limit counts a request before anything costly is done for it; throws a {@link
- *     KmsException} of kind RATE_LIMITED where its client is over the limit
- * @param limitProven counts a request whose client's address does not count, as soon as its caller
- *     is proven; throws likewise
+ * @param rates counts the request against the rate limits
  * @param registered looks the wallet up in the registry; throws a {@link KmsException} of kind
  *     UNAUTHORIZED where the registry does not know it, and FORBIDDEN where it does, and the wallet
  *     is no such caller's
@@ -36,8 +32,7 @@ import java.util.function.Function;
 record CallerPolicy<C>(
     CallerKind kind,
     Function<Gate, GatePermit> enter,
-    Consumer<InboundRequest> limit,
-    BiConsumer<InboundRequest, Wallet> limitProven,
+    CallerRates rates,
     Function<Wallet, C> registered,
     Function<C, TeePublicKey> key,
     BodyLimit bodyLimit,

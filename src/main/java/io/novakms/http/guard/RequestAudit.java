@@ -12,6 +12,8 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -25,6 +27,7 @@ public final class RequestAudit {
 
   private final AuditLog log;
   private final String requestId;
+  private final List<RequestAudit> operations = new ArrayList<>();
   private String action;
   private Actor actor;
   private Target target;
@@ -47,6 +50,20 @@ public final class RequestAudit {
     this.requestId = RequestId.of(request.servletRequest());
     this.action = action;
     this.actor = Actor.unproven(kind, address);
+  }
+
+  private RequestAudit(RequestAudit batch, String action) {
+    this.log = batch.log;
+    this.requestId = batch.requestId;
+    this.action = action;
+    this.actor = batch.actor;
+  }
+
+  /** Adds the event of one operation of a batch. It is written when the request ends. */
+  RequestAudit operation(String name) {
+    RequestAudit operation = new RequestAudit(this, name);
+    operations.add(operation);
+    return operation;
   }
 
   /** The caller has proven {@code wallet}. */
@@ -93,13 +110,13 @@ public final class RequestAudit {
   }
 
   /** The request was answered with {@code error}. */
-  void refused(KmsException error) {
+  public void refused(KmsException error) {
     boolean fault = error.kind() == KmsException.Kind.INTERNAL;
     ended(fault ? Outcome.FAILED : Outcome.REFUSED, error.code());
   }
 
   /** The request was answered with a fault of this node. */
-  void failed() {
+  public void failed() {
     ended(Outcome.FAILED, KmsException.Kind.INTERNAL.code());
   }
 
@@ -125,9 +142,14 @@ public final class RequestAudit {
     outcome = handled ? Outcome.FAILED : how;
     code = handled ? ANSWER_NOT_SENT : why;
     written = true;
+    // Their results are lost with the response of the batch.
+    operations.stream()
+        .filter(one -> one.outcome == Outcome.OK)
+        .forEach(one -> one.ended(how, why));
   }
 
   private void write() {
+    operations.forEach(RequestAudit::write);
     if (written && log.isOn()) {
       log.write(
           new AuditEvent(

@@ -30,6 +30,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.ResponseBuilder;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -151,7 +152,7 @@ public class RequestGuard {
       }
 
       step = GuardStep.RATE_LIMIT;
-      policy.limit().accept(request);
+      policy.rates().received(request);
 
       step = GuardStep.PROOF;
       Proof proof =
@@ -159,7 +160,7 @@ public class RequestGuard {
       audit.proven(proof.wallet());
 
       step = GuardStep.RATE_LIMIT;
-      policy.limitProven().accept(request, proof.wallet());
+      policy.rates().proven(request, proof.wallet());
 
       step = GuardStep.REGISTRY;
       C caller = policy.registered().apply(proof.wallet());
@@ -173,8 +174,11 @@ public class RequestGuard {
       Binding binding = request.binding(proof);
       String field = Envelope.FIELD;
       ResponseBuilder answer;
-      step = GuardStep.BODY;
+      step = GuardStep.RATE_LIMIT;
       try {
+        policy.rates().registered(request, proof.wallet());
+
+        step = GuardStep.BODY;
         policy.share().accept(caller, request.memory());
         JsonNode envelope = hasBody ? request.json(policy.bodyLimit()) : NONE;
         field = Envelope.field(envelope);
@@ -184,16 +188,21 @@ public class RequestGuard {
         bindings.check(binding, opened.body());
 
         step = GuardStep.HANDLER;
+        IntConsumer cost = requests -> policy.rates().weighed(request, proof.wallet(), requests);
         JsonNode plain =
             handler.answer(
                 new AuthenticatedRequest<>(
-                    caller, permit.secret(), request, envelope, opened.body(), audit));
+                    caller, permit.secret(), request, envelope, opened.body(), audit, cost));
         audit.handled();
 
         step = GuardStep.ANSWER;
         ObjectNode sealed =
             envelopes.seal(
                 key, bindings.bound(policy.kind(), binding, opened.body(), plain), field);
+        if (policy.kind() == CallerKind.PEER) {
+          // Handlers of apps have reserved this before they changed anything.
+          request.memory().addAnswer(sealed.path(field).asText().length());
+        }
         answer = Response.ok(sealed, MediaType.APPLICATION_JSON_TYPE);
       } catch (KmsException e) {
         count(policy.kind(), step, e);
@@ -205,6 +214,7 @@ public class RequestGuard {
       }
 
       step = GuardStep.ANSWER;
+      request.memory().coverAnswer();
       return answer
           .header(policy.kind().responseHeader(), signature.get())
           .header(NEXT_NONCE, nonces.issueNext(proof))

@@ -10,12 +10,10 @@ import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.sync.SyncService;
 import io.novakms.tee.Tee;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.ScratchParts;
 import io.novakms.wiring.World;
-import java.util.Map;
 
 /**
  * Where the node's own requests go: the code that answers apps, on {@link ScratchParts}.
@@ -55,11 +53,10 @@ public record ScratchEntry(OwnCaller caller, Tee tee, DirectRoutes routes, NodeM
             node.catchUp(),
             config);
     KeyOperations keys = new KeyOperations(node.chainFacts(), parts.metrics());
-    SyncService noSync = new SyncService(Map.of());
     return new ScratchEntry(
         caller,
         parts.tee(),
-        new DirectRoutes(guard, data, noSync, parts.nonces(), parts.limits(), keys),
+        new DirectRoutes(guard, data, parts.nonces(), parts.limits(), keys, parts.metrics()),
         parts.metrics());
   }
 }

@@ -6,6 +6,7 @@ import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
@@ -102,42 +103,93 @@ public final class AbsentReads {
   }
 
   /**
-   * The live value under {@code key} that any member has, now merged here.
+   * Finds the live values that any member has under {@code keys}, and merges them here. The keys
+   * share one request to each member and one time-out.
    *
-   * @return empty where it is known that there is none
-   * @throws UndecidedException where that can't be said now
-   * @throws KmsException UNAVAILABLE where the cluster has another master secret by now
+   * @return the result for each key, in the same order; empty if the key is known to have no value.
+   *     It fails with {@link UndecidedException} if that can't be said now, and with UNAVAILABLE if
+   *     the cluster has another master secret by now
    */
-  public Optional<DataRecord> find(VerifiedSecret secret, AppId app, String key) {
-    if (claimed.filter(keys -> keys.isOpen(secret, app, key)).isPresent()) {
-      return claimed.orElseThrow().read(secret, app, key);
-    }
+  public List<Attempt<Optional<DataRecord>>> findAll(
+      VerifiedSecret secret, AppId app, List<String> keys) {
     long begun = ticker.nanos();
+    List<String> unclaimed =
+        keys.stream()
+            .distinct()
+            .filter(key -> claimed.filter(open -> open.isOpen(secret, app, key)).isEmpty())
+            .toList();
+    Map<String, Attempt<Optional<DataRecord>>> found =
+        unclaimed.isEmpty() ? new HashMap<>() : lookUp(secret, app, unclaimed, begun);
+    for (String key : keys) {
+      found.computeIfAbsent(key, open -> Attempt.of(() -> readClaimed(secret, app, open, begun)));
+    }
+    return keys.stream().map(found::get).toList();
+  }
+
+  /** Like {@link #findAll} for one key, whose failure is thrown. */
+  public Optional<DataRecord> find(VerifiedSecret secret, AppId app, String key) {
+    return findAll(secret, app, List.of(key)).get(0).get();
+  }
+
+  private Map<String, Attempt<Optional<DataRecord>>> lookUp(
+      VerifiedSecret secret, AppId app, List<String> keys, long begun) {
+    Map<String, Attempt<Optional<DataRecord>>> found = new HashMap<>();
     if (!waiting.begin()) {
-      count(Duration.ZERO);
-      throw new UndecidedException(
-          waiting.count() + " questions whether there is a value wait for other members");
+      UndecidedException stalled =
+          new UndecidedException(
+              waiting.count() + " questions whether there is a value wait for other members");
+      for (String key : keys) {
+        count(Duration.ZERO);
+        found.put(key, Attempt.failed(stalled));
+      }
+      return found;
     }
     try {
       LegacyHoldings holdings = legacy.holdings(app);
-      KeyLookup question = new KeyLookup(secret, new RecordKey(app, key), holdings);
-      ask(question);
-      legacy.fetch(secret, holdings, change -> apply(change, question));
-      Answer answer = waiting.await(question.result()).orElse(Answer.UNDECIDED);
-      Duration waited = Duration.ofNanos(ticker.nanos() - begun);
-      if (!answer.isKnown() && question.isClaimed()) {
-        return claimed.orElseThrow().read(secret, app, key);
+      List<KeyLookup> questions =
+          keys.stream()
+              .map(key -> new KeyLookup(secret, new RecordKey(app, key), holdings))
+              .toList();
+      ask(questions);
+      legacy.fetch(secret, holdings, change -> apply(change, questions));
+      for (KeyLookup question : questions) {
+        found.put(question.recordKey().key(), Attempt.of(() -> await(question, begun)));
       }
-      if (!answer.isKnown()) {
-        count(waited);
-        throw undecided(question);
-      }
-      waiting.answered();
-      listener.ended(answer.record().isPresent() ? Result.FOUND : Result.ABSENT, waited);
-      return answer.record();
+      return found;
     } finally {
       waiting.end();
     }
+  }
+
+  private Optional<DataRecord> await(KeyLookup question, long begun) {
+    Answer answer =
+        waiting.await(question.result(), timeout.minus(since(begun))).orElse(Answer.UNDECIDED);
+    Duration waited = since(begun);
+    if (!answer.isKnown() && question.isClaimed()) {
+      RecordKey asked = question.recordKey();
+      return readClaimed(question.secret(), asked.app(), asked.key(), begun);
+    }
+    if (!answer.isKnown()) {
+      count(waited);
+      throw undecided(question);
+    }
+    waiting.answered();
+    listener.ended(answer.record().isPresent() ? Result.FOUND : Result.ABSENT, waited);
+    return answer.record();
+  }
+
+  /** Each claimed key needs quorum rounds of its own, so their total time needs a bound. */
+  private Optional<DataRecord> readClaimed(
+      VerifiedSecret secret, AppId app, String key, long begun) {
+    if (since(begun).compareTo(timeout.multipliedBy(2)) > 0) {
+      count(since(begun));
+      throw new UndecidedException("the other members did not answer in time: read the key again");
+    }
+    return claimed.orElseThrow().read(secret, app, key);
+  }
+
+  private Duration since(long begun) {
+    return Duration.ofNanos(ticker.nanos() - begun);
   }
 
   /** Has reads heed {@code keys}, from before the first one on. */
@@ -160,7 +212,7 @@ public final class AbsentReads {
     listener.ended(Result.UNDECIDED, waited);
   }
 
-  private void ask(KeyLookup question) {
+  private void ask(List<KeyLookup> questions) {
     List<Peer> asked = new ArrayList<>();
     PeerSet all = peers.get();
     synchronized (this) {
@@ -169,20 +221,22 @@ public final class AbsentReads {
       for (Peer peer : all.peers()) {
         if (askable.contains(peer.wallet())) {
           PeerLookups lane = lanes.computeIfAbsent(peer.wallet(), none -> new PeerLookups(ticker));
-          if (lane.add(question)) {
-            question.await(peer.wallet());
+          for (KeyLookup question : questions) {
+            if (lane.add(question)) {
+              question.await(peer.wallet());
+            }
           }
           asked.add(peer);
         }
       }
-      settle(List.of(question));
+      settle(questions);
     }
     asked.forEach(this::send);
   }
 
-  private synchronized void apply(Runnable change, KeyLookup question) {
+  private synchronized void apply(Runnable change, List<KeyLookup> questions) {
     change.run();
-    settle(List.of(question));
+    settle(questions);
   }
 
   private void send(Peer peer) {

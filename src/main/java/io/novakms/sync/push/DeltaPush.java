@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -191,13 +192,13 @@ public final class DeltaPush {
   }
 
   /**
-   * {@code write} was stored as {@code record}: pushes it to every peer, together with what else is
-   * pending there. Where a push to a peer is under way, it goes with the next.
+   * Each write was stored as its record: pushes them to every peer, together with what else is
+   * pending there. Where a push to a peer is under way, they go with the next.
    */
-  void stored(PendingWrite write, DataRecord record) {
+  void stored(Map<PendingWrite, DataRecord> records) {
     locked(
         () -> {
-          write.stored(record);
+          records.forEach(PendingWrite::stored);
           pushNow();
           return null;
         });

@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.journal.DurableLog;
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Scheduler;
@@ -14,6 +15,11 @@ import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.Payload;
 import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
@@ -49,6 +55,16 @@ public final class ReplicatedWrites {
   public record Replicated(DataRecord record, int replicas) {}
 
   /**
+   * A write to perform.
+   *
+   * @param asked the concern of the request; the configured one applies if that is stronger
+   * @param store stores a record of {@code app} under {@code key} without waiting, and returns it;
+   *     empty if it stored none
+   */
+  public record Write(
+      AppId app, String key, WriteConcern asked, Supplier<Optional<DataRecord>> store) {}
+
+  /**
    * Writes that go out by {@code push}.
    *
    * @param log makes them durable here
@@ -73,23 +89,26 @@ public final class ReplicatedWrites {
   }
 
   /**
-   * Stores a record, and waits until enough members hold it, and the journal does.
+   * Stores records under distinct keys, and waits until enough members and the journal hold them.
+   * They share one journal sync, one push and one time-out.
    *
-   * @param asked the concern of the request; the configured one counts where that is stronger
-   * @param store stores a record of {@code app} under {@code key}, and returns it; empty where it
-   *     did not store any
-   * @return the record; empty where none was stored
-   * @throws KmsException UNAVAILABLE with the code {@value #NOT_REPLICATED} where too few members
-   *     hold it in time: it may survive, and repeating the write is safe. UNAVAILABLE where the
-   *     journal did not take it in time: likewise. And whatever {@code store} throws
+   * @return the result of each write, in the same order; empty if it stored no record. It fails
+   *     with UNAVAILABLE and the code {@value #NOT_REPLICATED} if too few members hold it in time:
+   *     it may survive, and repeating the write is safe. It fails with UNAVAILABLE if the journal
+   *     did not take it in time, and with whatever its {@code store} throws
    */
+  public List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes) {
+    return writeAll(writes, false);
+  }
+
+  /** Like {@link #writeAll} for one write, whose failure is thrown. */
   public Optional<Replicated> write(
       AppId app, String key, WriteConcern asked, Supplier<Optional<DataRecord>> store) {
-    return write(app, key, asked, store, false);
+    return writeAll(List.of(new Write(app, key, asked, store))).get(0).get();
   }
 
   /**
-   * As {@link #write}, for {@code record}, which a majority of the members accepted: no promise
+   * As {@link #writeAll}, for {@code record}, which a majority of the members accepted: no promise
    * stands against it.
    *
    * @param store has it in the store afterwards, or what replaced it
@@ -100,7 +119,8 @@ public final class ReplicatedWrites {
           store.run();
           return Optional.of(record);
         };
-    return write(app, record.key(), asked, stored, true).orElseThrow();
+    Write write = new Write(app, record.key(), asked, stored);
+    return writeAll(List.of(write), true).get(0).get().orElseThrow();
   }
 
   /** Has writes heed {@code keys}, from before the first one on. */
@@ -108,55 +128,120 @@ public final class ReplicatedWrites {
     claimed = Optional.of(keys);
   }
 
-  private Optional<Replicated> write(
-      AppId app,
-      String key,
-      WriteConcern asked,
-      Supplier<Optional<DataRecord>> store,
-      boolean isDecided) {
+  private List<Attempt<Optional<Replicated>>> writeAll(List<Write> writes, boolean isDecided) {
     long begun = ticker.nanos();
     if (!waiting.begin()) {
-      count(Duration.ZERO);
-      throw refused(
-          waiting.count()
-              + " writes wait for other members, and none is answered; nothing was stored");
+      writes.forEach(write -> count(Duration.ZERO));
+      KmsException stalled =
+          refused(
+              waiting.count()
+                  + " writes wait for other members, and none is answered; nothing was stored");
+      return Collections.nCopies(writes.size(), Attempt.failed(stalled));
     }
-    WriteConcern concern = settings.concern().atLeast(asked);
-    // A write that need not be held by a majority can't heed what one has promised.
-    boolean heeds =
-        !isDecided
-            && concern.compareTo(WriteConcern.MAJORITY) >= 0
-            && claimed.filter(ClaimedKeys::areHeeded).isPresent();
-    PendingWrite write = push.expect(app, key, concern, heeds);
+    List<Started> started = new ArrayList<>();
     try {
-      Optional<DataRecord> stored = store.get();
-      if (stored.isEmpty()) {
+      writes.forEach(write -> started.add(new Started(write, isDecided, begun)));
+      Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
+      log.gather(() -> started.forEach(write -> write.store(records)));
+      // Asked for now: later it would be that of what others have written meanwhile, too.
+      JournalSync sync = new JournalSync(log.durable());
+      if (!records.isEmpty()) {
+        push.stored(records);
+      }
+      return started.stream().map(write -> Attempt.of(() -> write.finish(sync))).toList();
+    } finally {
+      started.forEach(write -> push.forget(write.pending));
+      waiting.end();
+    }
+  }
+
+  /** The journal sync that writes share. It is waited for once, also if that fails. */
+  private final class JournalSync {
+    private final CompletableFuture<Void> durable;
+    private Attempt<Void> outcome;
+
+    JournalSync(CompletableFuture<Void> durable) {
+      this.durable = durable;
+    }
+
+    void await() {
+      if (outcome == null) {
+        outcome = Attempt.of(this::awaitOnce);
+      }
+      outcome.get();
+    }
+
+    private Void awaitOnce() {
+      log.await(durable);
+      return null;
+    }
+  }
+
+  /** A write from before it is stored until it is answered. Used by one thread. */
+  private final class Started {
+    private final Write write;
+    private final long begun;
+    private final WriteConcern concern;
+    private final boolean heeds;
+    private final PendingWrite pending;
+    private Attempt<Optional<DataRecord>> stored;
+    private boolean isClaimed;
+
+    Started(Write write, boolean isDecided, long begun) {
+      this.write = write;
+      this.begun = begun;
+      this.concern = settings.concern().atLeast(write.asked());
+      // A write that need not be held by a majority can't heed what one has promised.
+      this.heeds =
+          !isDecided
+              && concern.compareTo(WriteConcern.MAJORITY) >= 0
+              && claimed.filter(ClaimedKeys::areHeeded).isPresent();
+      this.pending = push.expect(write.app(), write.key(), concern, heeds);
+    }
+
+    /** Stores the record, and adds it to {@code records} if there is one. */
+    void store(Map<PendingWrite, DataRecord> records) {
+      stored =
+          Attempt.of(
+              () -> {
+                Optional<DataRecord> record = write.store().get();
+                if (record.isPresent()) {
+                  records.put(pending, record.get());
+                  isClaimed = heeds && claimed.orElseThrow().isClaimed(write.app(), record.get());
+                }
+                return record;
+              });
+    }
+
+    Optional<Replicated> finish(JournalSync sync) {
+      Optional<DataRecord> record = stored.get();
+      if (record.isEmpty()) {
         return Optional.empty();
       }
-      // Asked for now: later it would be that of what others have written meanwhile, too.
-      CompletableFuture<Void> durable = log.durable();
-      boolean isClaimed =
-          heeds && claimed.filter(keys -> keys.isClaimed(app, stored.get())).isPresent();
-      push.stored(write, stored.get());
       int replicas =
           isClaimed
               ? PendingWrite.CLAIMED
-              : waiting.await(write.result()).orElse(PendingWrite.ENDED);
-      if (replicas == PendingWrite.CLAIMED) {
-        return Optional.of(settled(app, stored.get(), concern, begun));
+              : waiting
+                  .await(pending.result(), settings.timeout().minus(elapsed()))
+                  .orElse(PendingWrite.ENDED);
+      Duration waited = elapsed();
+      // Each claimed key needs quorum rounds of its own, so their total time needs a bound.
+      boolean isLate = waited.compareTo(settings.timeout().multipliedBy(2)) > 0;
+      if (replicas == PendingWrite.CLAIMED && !isLate) {
+        return Optional.of(settled(write.app(), record.get(), concern, begun));
       }
-      Duration waited = Duration.ofNanos(ticker.nanos() - begun);
-      if (replicas == PendingWrite.ENDED) {
+      if (replicas == PendingWrite.ENDED || replicas == PendingWrite.CLAIMED) {
         count(waited);
-        throw refused(push.holders(write) + "; the write may survive, and repeating it is safe");
+        throw refused(push.holders(pending) + "; the write may survive, and repeating it is safe");
       }
-      log.await(durable);
+      sync.await();
       waiting.answered();
       listener.replicated(waited);
-      return Optional.of(new Replicated(stored.get(), replicas));
-    } finally {
-      push.forget(write);
-      waiting.end();
+      return Optional.of(new Replicated(record.get(), replicas));
+    }
+
+    private Duration elapsed() {
+      return Duration.ofNanos(ticker.nanos() - begun);
     }
   }
 
@@ -178,7 +263,7 @@ public final class ReplicatedWrites {
    * Checks that enough members can take a value, before it is stored: legacy members have limits
    * that no setting changes.
    *
-   * @param asked as for {@link #write}
+   * @param asked as in a {@link Write}
    * @param storedBytes the length of the stored value
    * @throws KmsException TOO_LARGE where too few can
    */

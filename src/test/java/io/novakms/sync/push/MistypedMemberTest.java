@@ -7,6 +7,7 @@ import io.novakms.model.WriteConcern;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullAndEmptySource;
@@ -80,7 +81,7 @@ class MistypedMemberTest {
 
   private static PendingWrite write(Replica replica, String key, String value) {
     PendingWrite write = replica.push.expect(APP, key, WriteConcern.MAJORITY, false);
-    replica.push.stored(write, replica.put(key, value));
+    replica.push.stored(Map.of(write, replica.put(key, value)));
     return write;
   }
 }

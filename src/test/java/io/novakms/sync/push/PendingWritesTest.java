@@ -307,7 +307,7 @@ class PendingWritesTest {
 
   private static PendingWrite write(Replica replica, String key, WriteConcern concern) {
     PendingWrite write = replica.push.expect(APP, key, concern, false);
-    replica.push.stored(write, replica.put(key, "v"));
+    replica.push.stored(Map.of(write, replica.put(key, "v")));
     return write;
   }
 }

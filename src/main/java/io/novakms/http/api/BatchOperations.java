@@ -1,0 +1,124 @@
+package io.novakms.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.http.guard.RequestAudit;
+import io.novakms.http.message.Errors;
+import io.novakms.http.message.Fields;
+import io.novakms.http.message.Json;
+import io.novakms.metrics.BatchOperation;
+import io.novakms.metrics.NodeMetrics;
+import io.novakms.model.Attempt;
+import io.novakms.model.KmsException;
+import io.novakms.registry.AppCaller;
+import jakarta.ws.rs.core.Response;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Executes the operations of a batch with the handlers of the single requests. Each operation has
+ * its own result and its own audit event. Thread-safe.
+ */
+final class BatchOperations {
+  /** The size of a result apart from the value that it returns and the fields that it echoes. */
+  private static final int RESULT_BYTES = 256;
+
+  private static final String STATUS = "status";
+
+  private final AppData data;
+  private final KeyOperations keys;
+  private final NodeMetrics metrics;
+
+  BatchOperations(AppData data, KeyOperations keys, NodeMetrics metrics) {
+    this.data = data;
+    this.keys = keys;
+    this.metrics = metrics;
+  }
+
+  /**
+   * Returns {@code {app_id, results}}.
+   *
+   * @throws KmsException if there is no memory for the results. No operation has started then
+   */
+  JsonNode execute(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
+    // Reserved first, because the result of an executed write must never be dropped.
+    request.reserveTexts((long) RESULT_BYTES * batch.entries().size());
+    ReadAllowance reads = new ReadAllowance(data.maxResponseBytes(), request::reserveTexts);
+    List<RequestAudit> audits = new ArrayList<>();
+    List<Supplier<DataStep>> operations = new ArrayList<>();
+    for (BatchRequest.Entry entry : batch.entries()) {
+      AuthenticatedRequest<AppCaller> single =
+          request.operation(
+              entry.body(),
+              auditAction(entry.operation()),
+              entry.operation() == BatchOperation.GET ? reads : request::reserveTexts);
+      audits.add(single.audit());
+      operations.add(() -> firstStep(entry.operation(), single));
+    }
+    List<Attempt<JsonNode>> attempts =
+        data.steps().runAll(request, operations, metrics.requests()::now);
+
+    ObjectNode response = JsonNodeFactory.instance.objectNode();
+    ArrayNode results =
+        response.put("app_id", request.caller().appId().value()).putArray("results");
+    int worst = 0;
+    for (int i = 0; i < attempts.size(); i++) {
+      ObjectNode result = result(attempts.get(i), audits.get(i));
+      int status = result.get(STATUS).intValue();
+      metrics.batches().countOperation(batch.entries().get(i).operation(), status);
+      worst = Math.max(worst, status);
+      results.add(result);
+    }
+    metrics.batches().countBatch();
+    metrics.requests().countIfFailed(worst);
+    return response;
+  }
+
+  private DataStep firstStep(BatchOperation operation, AuthenticatedRequest<AppCaller> request) {
+    return switch (operation) {
+      case DERIVE -> new DataStep.Done(keys.derive(request));
+      case PUBLIC_KEY -> new DataStep.Done(keys.publicKey(request));
+      case SIGN -> new DataStep.Done(keys.sign(request));
+      case PUT -> data.beginWrite(request);
+      case DELETE -> data.beginDelete(request);
+      case GET -> {
+        Fields fields = new Fields(request.body());
+        yield data.beginRead(request, fields.text("key"), fields.flag("consistent"));
+      }
+    };
+  }
+
+  private static String auditAction(BatchOperation operation) {
+    return switch (operation) {
+      case DERIVE, PUBLIC_KEY, SIGN -> operation.word();
+      case GET -> "data.read";
+      case PUT -> "data.write";
+      case DELETE -> "data.delete";
+    };
+  }
+
+  private static ObjectNode result(Attempt<JsonNode> attempt, RequestAudit audit) {
+    Response error;
+    try {
+      JsonNode response = attempt.get();
+      audit.handled();
+      return result(Response.Status.OK.getStatusCode(), response);
+    } catch (KmsException e) {
+      audit.refused(e);
+      error = Errors.answer(e);
+    } catch (RuntimeException e) {
+      audit.failed();
+      error = Errors.fault(e);
+    }
+    return result(error.getStatus(), Json.tree(error.getEntity()));
+  }
+
+  private static ObjectNode result(int status, JsonNode fields) {
+    ObjectNode result = JsonNodeFactory.instance.objectNode().put(STATUS, status);
+    return result.setAll((ObjectNode) fields);
+  }
+}

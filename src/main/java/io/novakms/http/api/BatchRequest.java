@@ -1,0 +1,101 @@
+package io.novakms.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.metrics.BatchOperation;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The body of {@code POST /kms/batch}. Only the structure is checked here. Each operation checks
+ * its own fields, and fails on its own.
+ */
+record BatchRequest(List<Entry> entries) {
+  private static final int MAX_OPERATIONS = 100;
+  private static final int OPERATIONS_PER_REQUEST = 10;
+  private static final Set<BatchOperation> ON_STORED_KEYS =
+      EnumSet.of(BatchOperation.GET, BatchOperation.PUT, BatchOperation.DELETE);
+  private static final Map<String, BatchOperation> BY_WORD =
+      Stream.of(BatchOperation.values())
+          .collect(Collectors.toUnmodifiableMap(BatchOperation::word, Function.identity()));
+
+  /**
+   * One operation.
+   *
+   * @param body the fields of the corresponding single request
+   */
+  record Entry(BatchOperation operation, JsonNode body) {
+    @Override
+    public String toString() {
+      return "Entry[" + operation + ", fields hidden]";
+    }
+  }
+
+  /**
+   * Reads {@code {operations: [...]}}.
+   *
+   * @throws KmsException BAD_REQUEST if the number of entries is out of range, an entry names no
+   *     known operation, or a key that is written occurs twice
+   */
+  static BatchRequest of(JsonNode body) {
+    JsonNode operations = body.path("operations");
+    if (!operations.isArray() || operations.isEmpty() || operations.size() > MAX_OPERATIONS) {
+      throw refused("'operations' must be an array of 1 to " + MAX_OPERATIONS + " operations");
+    }
+    List<Entry> entries = new ArrayList<>();
+    for (JsonNode entry : operations) {
+      BatchOperation operation = BY_WORD.get(entry.path("op").asText());
+      if (operation == null) {
+        throw refused(
+            position(entries.size())
+                + " must be an object whose 'op' is derive, get, put, delete, public_key or sign");
+      }
+      entries.add(new Entry(operation, entry));
+    }
+    requireDistinctKeys(entries);
+    return new BatchRequest(List.copyOf(entries));
+  }
+
+  /** Returns how many requests this batch counts as for rate limits. */
+  int cost() {
+    return (entries.size() + OPERATIONS_PER_REQUEST - 1) / OPERATIONS_PER_REQUEST;
+  }
+
+  private static void requireDistinctKeys(List<Entry> entries) {
+    Map<String, Integer> firstUse = new HashMap<>();
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      String key = entry.body().path("key").textValue();
+      if (key != null && ON_STORED_KEYS.contains(entry.operation())) {
+        Integer first = firstUse.putIfAbsent(key, i);
+        if (first != null && !(isRead(entry) && isRead(entries.get(first)))) {
+          throw refused(
+              position(first)
+                  + " and "
+                  + position(i)
+                  + " use the same key, and one of them changes it: send them in separate batches");
+        }
+      }
+    }
+  }
+
+  private static boolean isRead(Entry entry) {
+    return entry.operation() == BatchOperation.GET;
+  }
+
+  private static String position(int index) {
+    return "operations[" + index + "]";
+  }
+
+  private static KmsException refused(String why) {
+    return new KmsException(Kind.BAD_REQUEST, why);
+  }
+}

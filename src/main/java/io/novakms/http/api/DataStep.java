@@ -1,0 +1,34 @@
+package io.novakms.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.store.DataRecord;
+import io.novakms.sync.push.ReplicatedWrites;
+import io.novakms.sync.push.ReplicatedWrites.Replicated;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The next thing that an operation needs. An operation describes its waits instead of performing
+ * them, so that {@link DataSteps} can share one wait among all operations of a batch. A single
+ * request takes the same steps.
+ */
+sealed interface DataStep {
+  /** The operation is complete. */
+  record Done(JsonNode response) implements DataStep {
+    @Override
+    public String toString() {
+      return "Done[response hidden]";
+    }
+  }
+
+  /** The operation stores a record and waits for the journal and the other members. */
+  record Write(ReplicatedWrites.Write write, Function<Optional<Replicated>, DataStep> next)
+      implements DataStep {}
+
+  /** The operation asks the other members for a key that has no value on this node. */
+  record Lookup(String key, Function<Optional<DataRecord>, DataStep> next) implements DataStep {}
+
+  /** The operation needs quorum rounds of its own, which it cannot share with others. */
+  record Alone(Supplier<JsonNode> work) implements DataStep {}
+}

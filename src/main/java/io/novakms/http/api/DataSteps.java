@@ -1,0 +1,146 @@
+package io.novakms.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.http.guard.AuthenticatedRequest;
+import io.novakms.model.Attempt;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Ticker;
+import io.novakms.registry.AppCaller;
+import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.push.ReplicatedWrites;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Runs the {@linkplain DataStep steps} of operations to their end. Thread-safe. */
+final class DataSteps {
+  /** After this many write time-outs in total, a batch starts no further quorum round. */
+  private static final int MAX_TIMEOUTS = 3;
+
+  private final ReplicatedWrites writes;
+  private final AbsentReads absent;
+  private final long timeoutNanos;
+
+  DataSteps(ReplicatedWrites writes, AbsentReads absent, Duration writeTimeout) {
+    this.writes = writes;
+    this.absent = absent;
+    this.timeoutNanos = writeTimeout.toNanos();
+  }
+
+  /** Runs the operation of a single request, and returns its response. */
+  JsonNode run(AuthenticatedRequest<AppCaller> request, DataStep first) {
+    // One operation is bounded by its own time-outs, so no time needs to be measured.
+    return runAll(request, List.of(() -> first), () -> 0).get(0).get();
+  }
+
+  /**
+   * Runs operations on distinct keys. Their writes share one journal sync and one push, and their
+   * misses share one lookup.
+   *
+   * @param operations each yields its first step, or throws if the operation is invalid
+   * @return the response or the failure of each operation, in the same order
+   */
+  List<Attempt<JsonNode>> runAll(
+      AuthenticatedRequest<AppCaller> request, List<Supplier<DataStep>> operations, Ticker ticker) {
+    long begun = ticker.nanos();
+    List<Progress> all = operations.stream().map(Progress::new).toList();
+    while (all.stream().anyMatch(Progress::awaitsSharedStep)) {
+      share(
+          all,
+          DataStep.Write.class,
+          steps -> writes.writeAll(steps.stream().map(DataStep.Write::write).toList()),
+          (step, stored) -> step.next().apply(stored));
+      share(
+          all,
+          DataStep.Lookup.class,
+          steps ->
+              absent.findAll(
+                  request.secret(),
+                  request.caller().appId(),
+                  steps.stream().map(DataStep.Lookup::key).toList()),
+          (step, found) -> step.next().apply(found));
+    }
+    runRemaining(all, begun, ticker);
+    return all.stream().map(Progress::result).toList();
+  }
+
+  /** Performs all steps of one {@code kind} in one call, and advances their operations. */
+  private static <S extends DataStep, R> void share(
+      List<Progress> all,
+      Class<S> kind,
+      Function<List<S>, List<Attempt<R>>> perform,
+      BiFunction<S, R, DataStep> next) {
+    List<Progress> waiting = all.stream().filter(one -> kind.isInstance(one.step)).toList();
+    if (waiting.isEmpty()) {
+      return;
+    }
+    List<S> steps = new ArrayList<>();
+    waiting.forEach(one -> steps.add(kind.cast(one.step)));
+    Attempt<List<Attempt<R>>> results = Attempt.of(() -> perform.apply(steps));
+    for (int i = 0; i < steps.size(); i++) {
+      int index = i;
+      waiting.get(i).advance(() -> next.apply(steps.get(index), results.get().get(index).get()));
+    }
+  }
+
+  /**
+   * Runs the operations that cannot share a wait, one after another. It stops as soon as one wait
+   * has timed out. Otherwise a batch could hold its thread for a hundred time-outs.
+   */
+  private void runRemaining(List<Progress> all, long begun, Ticker ticker) {
+    long lastStart = begun;
+    boolean isLate = false;
+    for (Progress operation : all) {
+      if (operation.step instanceof DataStep.Alone alone) {
+        long now = ticker.nanos();
+        isLate |= now - lastStart >= timeoutNanos || now - begun >= MAX_TIMEOUTS * timeoutNanos;
+        lastStart = now;
+        operation.advance(isLate ? DataSteps::notStarted : () -> done(alone));
+      }
+    }
+  }
+
+  private static DataStep done(DataStep.Alone alone) {
+    return new DataStep.Done(alone.work().get());
+  }
+
+  private static DataStep notStarted() {
+    throw new KmsException(
+        Kind.UNAVAILABLE,
+        "the batch ran out of time before this operation started, and nothing was changed: send"
+            + " the operation again");
+  }
+
+  /** How far one operation has come. It has either a next step or a failure. */
+  private static final class Progress {
+    private DataStep step;
+    private RuntimeException failure;
+
+    Progress(Supplier<DataStep> first) {
+      advance(first);
+    }
+
+    void advance(Supplier<DataStep> next) {
+      try {
+        step = next.get();
+      } catch (RuntimeException e) {
+        step = null;
+        failure = e;
+      }
+    }
+
+    boolean awaitsSharedStep() {
+      return step instanceof DataStep.Write || step instanceof DataStep.Lookup;
+    }
+
+    Attempt<JsonNode> result() {
+      return step instanceof DataStep.Done done
+          ? Attempt.of(done::response)
+          : Attempt.failed(failure);
+    }
+  }
+}

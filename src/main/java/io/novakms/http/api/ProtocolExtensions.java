@@ -1,0 +1,17 @@
+package io.novakms.http.api;
+
+import io.novakms.sync.SyncExtensions;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The protocol extensions that {@code /status} lists under {@code node.protocol}. */
+final class ProtocolExtensions {
+  /** The extensions that clients use. {@link SyncExtensions} has those between nodes. */
+  private static final List<String> FOR_CLIENTS = List.of("paged_list", "batch");
+
+  /** All extensions of this node. */
+  static final List<String> NAMES =
+      Stream.concat(SyncExtensions.NAMES.stream(), FOR_CLIENTS.stream()).toList();
+
+  private ProtocolExtensions() {}
+}
