@@ -14,6 +14,7 @@ import picocli.CommandLine.ScopeType;
     versionProvider = NovaKmsCommand.Version.class,
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
+      DevCommand.class,
       CompletionCommand.class,
     },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})

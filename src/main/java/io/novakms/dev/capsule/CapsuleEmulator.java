@@ -1,5 +1,9 @@
 package io.novakms.dev.capsule;
 
+import java.util.List;
+import java.util.function.Supplier;
+import io.novakms.caller.NodeAddress;
+import io.novakms.caller.Transport;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -29,6 +33,7 @@ public final class CapsuleEmulator implements AutoCloseable {
   private final CapsuleAttestation attestation;
   private final CapsuleServer server;
   private final CapsuleServer auxiliary;
+  private final CapsuleKms kms;
   private final SecureRandom random = new SecureRandom();
 
   private CapsuleEmulator(
@@ -40,6 +45,7 @@ public final class CapsuleEmulator implements AutoCloseable {
     this.attestation = attestation;
     this.server = server;
     this.auxiliary = auxiliary;
+    this.kms = new CapsuleKms(identity);
   }
 
   /** Starts one on a free port. */
@@ -67,6 +73,16 @@ public final class CapsuleEmulator implements AutoCloseable {
     emulator.server.start();
     emulator.auxiliary.start();
     return emulator;
+  }
+
+  /**
+   * Enables {@code /v1/kms/*}.
+   *
+   * @param nodes returns the cluster's nodes in the registry's order, or throws a {@link
+   *     io.novakms.model.KmsException} if the registry can't be read
+   */
+  public void useKms(Supplier<List<NodeAddress>> nodes, Transport transport) {
+    kms.connect(nodes, transport);
   }
 
   /** Where it listens, for {@code CAPSULE_API_URL}. */
@@ -102,6 +118,7 @@ public final class CapsuleEmulator implements AutoCloseable {
     server.json("POST", "/v1/encryption/encrypt", envelopes::encrypt);
     server.json("POST", "/v1/encryption/decrypt", envelopes::decrypt);
     server.route("POST", ATTESTATION, CBOR, attestation::document);
+    kms.addTo(server);
     auxiliary.json("GET", ADDRESS, request -> wallet.address());
     auxiliary.route(
         "POST", ATTESTATION, CBOR, request -> attestation.document(withoutKey(request)));

@@ -1,5 +1,14 @@
 package io.novakms.dev.capsule;
 
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.P384;
+import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.WalletKey;
+import io.novakms.tee.TeeKeys;
+import java.security.KeyFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
@@ -41,6 +50,29 @@ public record CapsuleIdentity(Credentials wallet, KeyPair teeKeys) {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("no P-384 key could be made", e);
     }
+  }
+
+  /** Returns an identity with the same keys as {@code keys}. */
+  public static CapsuleIdentity of(TeeKeys keys) {
+    try {
+      KeyFactory factory = KeyFactory.getInstance("EC", "SunEC");
+      P384KeyPair envelope = keys.envelopeKeys();
+      return new CapsuleIdentity(
+          Credentials.create(ECKeyPair.create(InsecureSecretAccess.bytes(keys.walletKey()))),
+          new KeyPair(
+              factory.generatePublic(new X509EncodedKeySpec(envelope.publicKey().spki())),
+              factory.generatePrivate(
+                  new PKCS8EncodedKeySpec(InsecureSecretAccess.pkcs8(envelope)))));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK can't read a P-384 key", e);
+    }
+  }
+
+  /** Returns the same keys in the node's own types. */
+  public TeeKeys keys(CryptoProviders crypto) {
+    return new TeeKeys(
+        WalletKey.of(Hex.decode(walletPrivateKey()), crypto),
+        new P384(crypto).importPkcs8(teeKeys.getPrivate().getEncoded()));
   }
 
   /** The wallet's address: {@code 0x} and 40 lower-case hex digits. */

@@ -1,7 +1,9 @@
 package io.novakms.dev.capsule;
 
+import java.util.HashMap;
+import java.util.function.Function;
+import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -23,11 +25,12 @@ import java.util.concurrent.Executors;
  * HTTP on the loopback interface as Capsule speaks it: calls that take JSON, whatever its content
  * type, with a body of 10 MiB at most.
  */
-final class CapsuleServer implements AutoCloseable {
+public final class CapsuleServer implements AutoCloseable {
   /** The longest body that it takes. */
   static final int MAX_BODY_BYTES = 10 << 20;
 
   private static final int THREADS = 8;
+  private static final String CONTENT_TYPE = "Content-Type";
   private static final ObjectMapper JSON =
       new ObjectMapper(
               JsonFactory.builder()
@@ -52,19 +55,19 @@ final class CapsuleServer implements AutoCloseable {
   }
 
   /** Listens on {@code port}, 0 for a free one; it answers once it is started. */
-  static CapsuleServer bind(int port) throws IOException {
-    InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+  public static CapsuleServer bind(int port) throws IOException {
+    InetSocketAddress address = new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port);
     return new CapsuleServer(HttpServer.create(address, 0));
   }
 
   /** Begins to answer. */
-  void start() {
+  public void start() {
     server.setExecutor(threads);
     server.start();
   }
 
   /** Where it listens. */
-  URI url() {
+  public URI url() {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
@@ -76,7 +79,7 @@ final class CapsuleServer implements AutoCloseable {
   }
 
   /** Answers one call with JSON. */
-  void json(String method, String path, Answerer<JsonNode> answerer) {
+  public void json(String method, String path, Answerer<JsonNode> answerer) {
     route(
         method,
         path,
@@ -86,50 +89,91 @@ final class CapsuleServer implements AutoCloseable {
 
   /** Answers one call with a body of {@code type}. */
   void route(String method, String path, String type, Answerer<byte[]> answerer) {
+    serve(method, path, body -> answer(body, type, answerer));
+  }
+
+  /** Answers {@code POST path} with a response that the handler chooses. */
+  void post(String path, Function<byte[], Response> handler) {
+    serve("POST", path, handler);
+  }
+
+  /**
+   * Parses a request body.
+   *
+   * @throws IllegalArgumentException if it is not JSON
+   */
+  static JsonNode parse(byte[] body) {
+    try {
+      return JSON.readTree(body);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private void serve(String method, String path, Function<byte[], Response> handler) {
     server.createContext(
         path,
         exchange -> {
           try (exchange) {
-            if (!exchange.getRequestURI().getPath().equals(path)) {
-              refuse(exchange, 404, "no such call");
-            } else if (!exchange.getRequestMethod().equals(method)) {
-              refuse(exchange, 405, "this call is made with " + method);
-            } else {
-              answer(exchange, type, answerer);
-            }
+            Response response = respond(exchange, method, path, handler);
+            response.headers().forEach(exchange.getResponseHeaders()::set);
+            exchange.sendResponseHeaders(response.status(), response.body().length);
+            exchange.getResponseBody().write(response.body());
           }
         });
   }
 
-  private static void answer(HttpExchange exchange, String type, Answerer<byte[]> answerer)
+  private static Response respond(
+      HttpExchange exchange, String method, String path, Function<byte[], Response> handler)
       throws IOException {
+    if (!exchange.getRequestURI().getPath().equals(path)) {
+      return refusal(404, "no such call");
+    }
+    if (!exchange.getRequestMethod().equals(method)) {
+      return refusal(405, "this call is made with " + method);
+    }
     byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
     if (body.length > MAX_BODY_BYTES) {
       // Else the rest would stand in the way of the answer.
       exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
-      refuse(exchange, 413, "a body has at most " + MAX_BODY_BYTES + " bytes");
-      return;
+      return refusal(413, "a body has at most " + MAX_BODY_BYTES + " bytes");
     }
-    byte[] answer;
+    return handler.apply(body);
+  }
+
+  private static Response answer(byte[] body, String type, Answerer<byte[]> answerer) {
     try {
-      answer = answerer.answer(JSON.readTree(body));
-    } catch (JsonProcessingException | GeneralSecurityException | RuntimeException e) {
+      return new Response(200, Map.of(CONTENT_TYPE, type), answerer.answer(parse(body)));
+    } catch (IOException | GeneralSecurityException | RuntimeException e) {
       // The one place where all that web3j and the JDK may throw at bad input ends up.
-      refuse(exchange, 400, String.valueOf(e.getMessage()));
-      return;
+      return refusal(400, String.valueOf(e.getMessage()));
     }
-    send(exchange, 200, type, answer);
   }
 
-  private static void refuse(HttpExchange exchange, int status, String why) throws IOException {
-    send(exchange, status, "application/json", JSON.writeValueAsBytes(Map.of("error", why)));
+  private static Response refusal(int status, String why) {
+    return Response.json(status, JSON.createObjectNode().put("error", why));
   }
 
-  private static void send(HttpExchange exchange, int status, String type, byte[] body)
-      throws IOException {
-    exchange.getResponseHeaders().set("Content-Type", type);
-    exchange.sendResponseHeaders(status, body.length);
-    exchange.getResponseBody().write(body);
+  /** A complete response. */
+  record Response(int status, Map<String, String> headers, byte[] body) {
+    static Response json(int status, JsonNode json) {
+      return of(status, "application/json", json.toString());
+    }
+
+    static Response text(int status, String text) {
+      return of(status, "text/plain; charset=utf-8", text);
+    }
+
+    private static Response of(int status, String type, String body) {
+      return new Response(
+          status, Map.of(CONTENT_TYPE, type), body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    Response with(String header, String value) {
+      Map<String, String> more = new HashMap<>(headers);
+      more.put(header, value);
+      return new Response(status, more, body);
+    }
   }
 
   private static Thread daemon(Runnable task) {
@@ -140,7 +184,8 @@ final class CapsuleServer implements AutoCloseable {
 
   /** Answers one call. */
   @FunctionalInterface
-  interface Answerer<T> {
+  public interface Answerer<T> {
+    /** Returns the response to {@code request}. */
     T answer(JsonNode request) throws IOException, GeneralSecurityException;
   }
 }

@@ -1,0 +1,112 @@
+import java.io.BufferedOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/**
+ * Lays out the {@code nova-kms} command in {@code target/bin} and {@code target/lib}. The same
+ * inputs give the same bytes.
+ *
+ * <pre>
+ * CommandFiles.java BASEDIR TARGET TIMESTAMP CLASSPATH
+ * </pre>
+ */
+final class CommandFiles {
+  /** Libraries that only the compiler or the build needs. */
+  private static final List<String> UNUSED = List.of("rxjava-", "snakeyaml-");
+
+  private CommandFiles() {}
+
+  public static void main(String[] args) throws IOException {
+    Path base = Path.of(args[0]);
+    Path target = Path.of(args[1]);
+    LocalDateTime time = LocalDateTime.ofInstant(Instant.parse(args[2]), ZoneOffset.UTC);
+
+    Path lib = Files.createDirectories(target.resolve("lib"));
+    for (Path old : files(lib, "").values()) {
+      Files.delete(old);
+    }
+    Map<String, Path> libraries = libraries(args[3]);
+    for (Map.Entry<String, Path> library : libraries.entrySet()) {
+      Files.copy(library.getValue(), lib.resolve(library.getKey()));
+    }
+    Map<String, Path> content = files(target.resolve("classes"), "");
+    content.putAll(files(base.resolve("src/main/webapp"), "webapp/"));
+    writeJar(lib.resolve("nova-kms-command.jar"), manifest(libraries), content, time);
+
+    // A checkout on Windows may have changed the line ends.
+    Path script = Files.createDirectories(target.resolve("bin")).resolve("nova-kms");
+    Files.writeString(
+        script, Files.readString(base.resolve("src/main/sh/nova-kms")).replace("\r\n", "\n"));
+    script.toFile().setExecutable(true, false);
+  }
+
+  private static Map<String, Path> libraries(String classPath) throws IOException {
+    Map<String, Path> libraries = new TreeMap<>();
+    for (String entry : classPath.split(File.pathSeparator)) {
+      Path jar = Path.of(entry);
+      String name = jar.getFileName().toString();
+      boolean isNeeded = name.endsWith(".jar") && UNUSED.stream().noneMatch(name::startsWith);
+      if (isNeeded && libraries.put(name, jar) != null) {
+        throw new IOException("two libraries are named " + name);
+      }
+    }
+    return libraries;
+  }
+
+  private static Manifest manifest(Map<String, Path> libraries) {
+    Manifest manifest = new Manifest();
+    Attributes main = manifest.getMainAttributes();
+    main.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    main.put(Attributes.Name.MAIN_CLASS, "io.novakms.cli.Main");
+    main.put(Attributes.Name.CLASS_PATH, String.join(" ", libraries.keySet()));
+    // Without this, Java 24 and newer warn about the native cryptography.
+    main.putValue("Enable-Native-Access", "ALL-UNNAMED");
+    return manifest;
+  }
+
+  private static Map<String, Path> files(Path directory, String prefix) throws IOException {
+    Map<String, Path> files = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        files.put(prefix + directory.relativize(file).toString().replace('\\', '/'), file);
+      }
+    }
+    return files;
+  }
+
+  private static void writeJar(
+      Path jar, Manifest manifest, Map<String, Path> content, LocalDateTime time)
+      throws IOException {
+    try (ZipOutputStream out =
+        new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(jar)))) {
+      out.setLevel(Deflater.BEST_SPEED);
+      out.putNextEntry(entry(JarFile.MANIFEST_NAME, time));
+      manifest.write(out);
+      for (Map.Entry<String, Path> file : content.entrySet()) {
+        out.putNextEntry(entry(file.getKey(), time));
+        Files.copy(file.getValue(), out);
+      }
+    }
+  }
+
+  private static ZipEntry entry(String name, LocalDateTime time) {
+    ZipEntry entry = new ZipEntry(name);
+    entry.setTimeLocal(time);
+    return entry;
+  }
+}

@@ -1,0 +1,120 @@
+package io.novakms.dev;
+
+import io.novakms.config.ConfigException;
+import io.novakms.config.Egress;
+import io.novakms.config.KmsConfig;
+import io.novakms.config.KmsConfigLoader;
+import io.novakms.config.LoadedConfig;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.node.GateState;
+import io.novakms.tee.KeystoreTee;
+import io.novakms.tee.Tee;
+import io.novakms.tee.TeeKeys;
+import io.novakms.tool.ToolException;
+import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.World;
+import io.novakms.wiring.server.ServerWorld;
+import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfigBuilder;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** The node of a development cluster: the production graph and routes, with given keys. */
+final class DevNode implements AutoCloseable {
+  private static final int WORKERS = 32;
+  private static final int ENVIRONMENT_ORDINAL = 300;
+  private static final Duration OPENING_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration POLL = Duration.ofMillis(20);
+
+  private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, DevNode::daemon);
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(DevNode::daemon);
+  private final List<String> warnings;
+  private final NodeGraph graph;
+  private final EmbeddedServer server;
+
+  /**
+   * Builds the node and starts listening. It does not tick yet.
+   *
+   * @throws ToolException if a setting is invalid
+   */
+  DevNode(Map<String, String> settings, TeeKeys keys, int port, Path scratch) throws IOException {
+    LoadedConfig loaded = load(settings);
+    World world =
+        new ServerWorld(Egress.DIRECT, Optional.empty(), workers, task -> daemon(task).start()) {
+          @Override
+          public Tee tee(KmsConfig config, CryptoProviders crypto) {
+            return new KeystoreTee(keys, crypto);
+          }
+        };
+    this.warnings = loaded.warnings();
+    this.graph = new NodeGraph(loaded.config(), world);
+    try {
+      this.server = new EmbeddedServer(new Beans(graph, loaded.config(), world), port, scratch);
+    } catch (IOException | RuntimeException e) {
+      graph.close();
+      throw e;
+    }
+  }
+
+  URI url() {
+    return server.url();
+  }
+
+  /** Returns the warnings about its settings, such as unknown names. */
+  List<String> warnings() {
+    return warnings;
+  }
+
+  /**
+   * Starts ticking, and waits until the node serves.
+   *
+   * @throws ToolException if it does not serve in time
+   */
+  void open() throws InterruptedException {
+    timer.scheduleWithFixedDelay(graph.heartbeat()::beat, 0, 1, TimeUnit.SECONDS);
+    long start = System.nanoTime();
+    while (graph.gate().state() instanceof GateState.Unavailable closed) {
+      if (System.nanoTime() - start > OPENING_TIMEOUT.toNanos()) {
+        throw new ToolException("The node did not open: " + closed.detail());
+      }
+      Thread.sleep(POLL.toMillis());
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+    graph.close();
+    server.close();
+    workers.shutdown();
+  }
+
+  /** Reads only {@code settings}, so that the user's environment can't point it at a cluster. */
+  private static LoadedConfig load(Map<String, String> settings) {
+    try {
+      return KmsConfigLoader.load(
+          new SmallRyeConfigBuilder()
+              .addDefaultInterceptors()
+              .withSources(new PropertiesConfigSource(settings, "dev", ENVIRONMENT_ORDINAL))
+              .build());
+    } catch (ConfigException e) {
+      throw new ToolException(e.getMessage());
+    }
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "nova-kms-dev");
+    thread.setDaemon(true);
+    return thread;
+  }
+}

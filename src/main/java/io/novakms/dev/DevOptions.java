@@ -1,0 +1,72 @@
+package io.novakms.dev;
+
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a development cluster starts with.
+ *
+ * @param port the node's port, followed by those of the registry and the apps; 0 for free ports
+ * @param apps the number of apps
+ * @param seed the text from which all keys are derived; empty for random keys
+ * @param data the directory that keeps keys and values; empty to keep nothing
+ * @param settings additional settings of the node
+ */
+public record DevOptions(
+    int port, int apps, Optional<String> seed, Optional<Path> data, Map<String, String> settings) {
+  private static final int MAX_APPS = 100;
+  private static final int MAX_PORT = 65_535;
+
+  /**
+   * Checks the ranges.
+   *
+   * @throws ToolException if a value is out of range
+   */
+  public DevOptions {
+    if (apps < 1 || apps > MAX_APPS) {
+      throw new ToolException("--apps must be from 1 to " + MAX_APPS);
+    }
+    if (port < 0 || port > MAX_PORT - 1 - apps) {
+      throw new ToolException("--port must be from 0 to " + (MAX_PORT - 1 - apps));
+    }
+    if (seed.filter(String::isBlank).isPresent()) {
+      throw new ToolException("--seed must not be empty");
+    }
+    settings = Map.copyOf(settings);
+  }
+
+  /** Returns the options for one app with random keys, on free ports. */
+  public static DevOptions defaults() {
+    return new DevOptions(0, 1, Optional.empty(), Optional.empty(), Map.of());
+  }
+
+  /** Returns these options with {@code count} apps. */
+  public DevOptions withApps(int count) {
+    return new DevOptions(port, count, seed, data, settings);
+  }
+
+  /** Returns these options with a seed. */
+  public DevOptions withSeed(String text) {
+    return new DevOptions(port, apps, Optional.of(text), data, settings);
+  }
+
+  /** Returns these options with a data directory. */
+  public DevOptions withData(Path directory) {
+    return new DevOptions(port, apps, seed, Optional.of(directory), settings);
+  }
+
+  /** Returns these options with one more setting of the node. */
+  public DevOptions withSetting(String name, String value) {
+    Map<String, String> more = new HashMap<>(settings);
+    more.put(name, value);
+    return new DevOptions(port, apps, seed, data, more);
+  }
+
+  /** Returns the port that is {@code offset} after the node's, or 0 for a free one. */
+  int portAfter(int offset) {
+    return port == 0 ? 0 : port + offset;
+  }
+}

@@ -1,0 +1,141 @@
+package io.novakms.dev;
+
+import io.novakms.http.NovaKmsApplication;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.catalina.Context;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.WebResourceRoot;
+import org.apache.catalina.WebResourceRoot.ResourceSetType;
+import org.apache.catalina.Wrapper;
+import org.apache.catalina.connector.Connector;
+import org.apache.catalina.core.StandardContext;
+import org.apache.catalina.core.StandardHost;
+import org.apache.catalina.startup.ContextConfig;
+import org.apache.catalina.startup.Tomcat;
+import org.apache.catalina.webresources.StandardRoot;
+import org.apache.tomcat.SimpleInstanceManager;
+import org.apache.tomcat.util.modeler.Registry;
+import org.apache.tomcat.util.scan.StandardJarScanner;
+import org.glassfish.jersey.server.ResourceConfig;
+import org.glassfish.jersey.servlet.ServletContainer;
+
+/** Serves the WAR's {@code web.xml} and JAX-RS application on loopback, with Tomcat and Jersey. */
+final class EmbeddedServer implements AutoCloseable {
+  private static final String LOOPBACK = "127.0.0.1";
+
+  private final Tomcat tomcat = new Tomcat();
+
+  /**
+   * Starts serving on {@code port}, or on a free port if it is 0.
+   *
+   * @param scratch a directory for Tomcat's working files
+   * @throws BindException if the port is in use
+   */
+  EmbeddedServer(Beans beans, int port, Path scratch) throws IOException {
+    Registry.disableRegistry();
+    // Tomcat keeps the first server's directory in this property, and would create it again.
+    System.setProperty("catalina.home", Files.createDirectories(scratch).toString());
+    tomcat.setBaseDir(scratch.toString());
+    tomcat.setConnector(connector(port));
+    ((StandardHost) tomcat.getHost()).setErrorReportValveClass("");
+    Context war = deploy(beans, Files.createDirectories(scratch.resolve("empty")));
+    try {
+      tomcat.start();
+    } catch (LifecycleException e) {
+      close();
+      if (e.getCause() instanceof BindException taken) {
+        throw taken;
+      }
+      throw new IllegalStateException("the embedded server did not start", e);
+    }
+    if (!war.getState().isAvailable()) {
+      close();
+      throw new IllegalStateException("the embedded server did not deploy the node");
+    }
+  }
+
+  URI url() {
+    return URI.create("http://" + LOOPBACK + ":" + tomcat.getConnector().getLocalPort());
+  }
+
+  @Override
+  public void close() {
+    try {
+      tomcat.stop();
+      tomcat.destroy();
+    } catch (LifecycleException e) {
+      throw new IllegalStateException("the embedded server did not stop", e);
+    }
+  }
+
+  private static Connector connector(int port) {
+    Connector connector = new Connector();
+    connector.setPort(port);
+    connector.setProperty("address", LOOPBACK);
+    connector.setThrowOnFailure(true);
+    // Like Payara and WildFly, accept any encoded character in a key.
+    connector.setEncodedSolidusHandling("passthrough");
+    connector.setEncodedReverseSolidusHandling("passthrough");
+    return connector;
+  }
+
+  private Context deploy(Beans beans, Path empty) {
+    StandardContext war = (StandardContext) tomcat.addContext("", empty.toString());
+    war.setResources(webFiles(war));
+    war.setParentClassLoader(EmbeddedServer.class.getClassLoader());
+    war.setFailCtxIfServletStartFails(true);
+    war.setIgnoreAnnotations(true);
+    // These checks for leaks between redeployments need access to the JDK's internals.
+    war.setClearReferencesObjectStreamClassCaches(false);
+    war.setClearReferencesRmiTargets(false);
+    war.setClearReferencesThreadLocals(false);
+    ContextConfig descriptors = new ContextConfig();
+    descriptors.setDefaultWebXml(tomcat.noDefaultWebXmlPath());
+    war.addLifecycleListener(descriptors);
+    StandardJarScanner scanner = new StandardJarScanner();
+    scanner.setScanClassPath(false);
+    war.setJarScanner(scanner);
+    war.setInstanceManager(
+        new SimpleInstanceManager() {
+          @Override
+          public Object newInstance(String name) throws ClassNotFoundException {
+            return beans.get(Class.forName(name));
+          }
+        });
+    Wrapper routes = Tomcat.addServlet(war, "routes", new ServletContainer(application(beans)));
+    routes.setLoadOnStartup(1);
+    routes.setAsyncSupported(true);
+    war.addServletMappingDecoded("/*", "routes");
+    return war;
+  }
+
+  private static ResourceConfig application(Beans beans) {
+    NovaKmsApplication application = new NovaKmsApplication();
+    ResourceConfig config = new ResourceConfig().addProperties(application.getProperties());
+    application.getClasses().forEach(type -> config.register(beans.get(type)));
+    return config;
+  }
+
+  /** The command's jar contains the web files. A build that has no jar yet uses their sources. */
+  private static WebResourceRoot webFiles(Context war) {
+    Path code;
+    try {
+      code = Path.of(Beans.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException("the command's classes are not in a file", e);
+    }
+    WebResourceRoot root = new StandardRoot(war);
+    if (Files.isDirectory(code)) {
+      String sources = code.resolve("../../src/main/webapp").normalize().toString();
+      root.createWebResourceSet(ResourceSetType.PRE, "/", sources, null, "/");
+    } else {
+      root.createWebResourceSet(ResourceSetType.PRE, "/", code.toString(), null, "/webapp");
+    }
+    return root;
+  }
+}
