@@ -429,6 +429,26 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <!-- target/bin/nova-kms and target/lib. -->
+            <id>command-files</id>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>provided</classpathScope>
+              <arguments>
+                <argument>${short.jvm}</argument>
+                <argument>src/build/java/CommandFiles.java</argument>
+                <argument>${project.basedir}</argument>
+                <argument>${project.build.directory}</argument>
+                <argument>${project.build.outputTimestamp}</argument>
+                <classpath />
+              </arguments>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -26,8 +26,8 @@ import java.util.zip.ZipOutputStream;
  * </pre>
  */
 final class CommandFiles {
-  /** Libraries that only the compiler or the build needs. */
-  private static final List<String> UNUSED = List.of("rxjava-", "snakeyaml-");
+  /** Libraries that only the build needs, and bundles of API jars that are also there singly. */
+  private static final List<String> UNUSED = List.of("rxjava-", "snakeyaml-", "jakarta.jakartaee-");
 
   private CommandFiles() {}
 

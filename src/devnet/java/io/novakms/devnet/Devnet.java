@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -151,6 +152,9 @@ public final class Devnet implements AutoCloseable {
   /** Registers one more app, with an instance. */
   public DevnetApp addApp(String name) {
     CapsuleEmulator capsule = newTee(EnclaveImage.named("app"));
+    capsule.useKms(
+        new ActiveNodes(this::chain, this::nodes),
+        AppHttp.trusting(authority, Duration.ofSeconds(10)));
     Wallet wallet = Wallet.parse(capsule.identity().address());
     TeePublicKey key = TeePublicKey.parse(capsule.identity().teePubkey());
     AppId id = chain().registerApp(name, Optional.empty(), Optional.empty());

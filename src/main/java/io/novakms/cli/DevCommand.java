@@ -103,7 +103,8 @@ final class DevCommand extends Subcommand {
               app.path("wallet").asText(),
               app.path("capsule_url").asText()));
     }
-    output.line("# Environment of app 2, for the Python, TypeScript and Java clients and nova-kms:");
+    output.line(
+        "# Environment of app 2, for the Python, TypeScript and Java clients and nova-kms:");
     for (Map.Entry<String, JsonNode> variable : cluster.path("env").properties()) {
       output.line("export " + variable.getKey() + "=" + quoted(variable.getValue().asText()));
     }

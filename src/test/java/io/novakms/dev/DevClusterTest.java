@@ -125,8 +125,10 @@ class DevClusterTest {
   /** The expected values were computed with Python's hmac module and eth-account. */
   @Test
   void seedGivesTheSameKeysInEveryRelease() {
-    assertThat(cluster.owner().wallet().address()).isEqualTo("0x8e8d6af84536dbd43e25bc956be0b67b7e574570");
-    assertThat(cluster.description().path("master_secret_hash").asText()).isEqualTo("0xaaf14a58c24d56e2b1147343b0460f5ccad5d7d82d56b74bab7267082253b8ac");
+    assertThat(cluster.owner().wallet().address())
+        .isEqualTo("0x8e8d6af84536dbd43e25bc956be0b67b7e574570");
+    assertThat(cluster.description().path("master_secret_hash").asText())
+        .isEqualTo("0xaaf14a58c24d56e2b1147343b0460f5ccad5d7d82d56b74bab7267082253b8ac");
   }
 
   @Test

@@ -1,18 +1,18 @@
 package io.novakms.dev.capsule;
 
-import java.util.List;
-import java.util.function.Supplier;
-import io.novakms.caller.NodeAddress;
-import io.novakms.caller.Transport;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.NodeAddress;
+import io.novakms.caller.Transport;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A Capsule API (protocol, section 9) for one identity, on the loopback interface: what an enclave

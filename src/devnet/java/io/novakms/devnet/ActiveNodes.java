@@ -1,0 +1,41 @@
+package io.novakms.devnet;
+
+import io.novakms.caller.NodeAddress;
+import io.novakms.model.KmsException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.web3j.abi.TypeReference;
+import org.web3j.abi.datatypes.Address;
+import org.web3j.abi.datatypes.DynamicArray;
+import org.web3j.abi.datatypes.generated.Uint256;
+
+/** Finds the nodes that the registry lists as ACTIVE, as the Capsule runtime of an app does. */
+record ActiveNodes(Supplier<DevChain> chain, Supplier<List<DevnetNode>> nodes)
+    implements Supplier<List<NodeAddress>> {
+
+  @Override
+  public List<NodeAddress> get() {
+    List<?> active = activeWallets();
+    return nodes.get().stream()
+        .filter(node -> active.contains(new Address(node.wallet().address())))
+        .map(node -> new NodeAddress(node.url(), node.wallet(), node.teePublicKey()))
+        .toList();
+  }
+
+  private List<?> activeWallets() {
+    DevChain contracts = chain.get();
+    try {
+      return (List<?>)
+          contracts
+              .appRegistry()
+              .call(
+                  "getActiveInstances",
+                  List.of(new TypeReference<DynamicArray<Address>>() {}),
+                  new Uint256(contracts.kmsAppId().value()))
+              .get(0)
+              .getValue();
+    } catch (RuntimeException e) {
+      throw new KmsException(KmsException.Kind.UNAVAILABLE, "the chain does not answer", e);
+    }
+  }
+}
