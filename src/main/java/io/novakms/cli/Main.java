@@ -1,5 +1,6 @@
 package io.novakms.cli;
 
+import io.novakms.caller.CallException;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
 import io.novakms.config.TypedUrl;
@@ -120,9 +121,21 @@ public final class Main {
     return code.number();
   }
 
+  private static ExitCode codeOf(CallException call) {
+    boolean isRefusal =
+        call.status() >= 400 && call.status() < 500 && call.status() != 429 || call.status() == 507;
+    if (!isRefusal || call.code().equals(CallException.NOT_BELIEVED)) {
+      return ExitCode.UNAVAILABLE;
+    }
+    return call.status() == 404 ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
+  }
+
   private static ExitCode codeOf(Exception e) {
     if (e instanceof CommandException known) {
       return known.code();
+    }
+    if (e instanceof CallException call) {
+      return codeOf(call);
     }
     if (e instanceof ChainException) {
       return ExitCode.UNAVAILABLE;

@@ -1,15 +1,12 @@
 package io.novakms.custodian;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.attestation.Attestation;
-import io.novakms.attestation.AttestationException;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.model.Measurement;
+import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.ToolException;
 import java.security.SecureRandom;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.Optional;
 
 /**
@@ -17,13 +14,8 @@ import java.util.Optional;
  * the teePubkey that the node says it has: what is sealed for that key opens in that image only.
  */
 final class ImageProof {
-  private static final String PATH = "/.well-known/attestation";
-  private static final int NONCE_BYTES = 32;
-  private static final int NOT_FOUND = 404;
-
-  private final AttestationVerifier verifier;
+  private final AttestationCheck check;
   private final Optional<Measurement> wanted;
-  private final SecureRandom random;
   private final Report report;
 
   /**
@@ -36,9 +28,8 @@ final class ImageProof {
       Optional<Measurement> wanted,
       SecureRandom random,
       Report report) {
-    this.verifier = verifier;
+    this.check = new AttestationCheck(verifier, random);
     this.wanted = wanted;
-    this.random = random;
     this.report = report;
   }
 
@@ -50,7 +41,7 @@ final class ImageProof {
    *     image that is wanted
    */
   Optional<Attestation> show(NodeClient node, NodeClient.ReportedIdentity reported) {
-    Optional<Attestation> proven = ask(node, reported);
+    Optional<Attestation> proven = check.ask(node, reported);
     if (proven.isEmpty()) {
       report.line("image", "NOT PROVEN: the node is in no enclave, or older than such proofs");
     } else {
@@ -60,43 +51,6 @@ final class ImageProof {
     }
     if (wanted.isPresent() && !proven.map(Attestation::measurement).equals(wanted)) {
       throw new ToolException("the node does not prove that it runs the image " + wanted.get());
-    }
-    return proven;
-  }
-
-  private Optional<Attestation> ask(NodeClient node, NodeClient.ReportedIdentity reported) {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
-    NodeClient.Content answer =
-        node.postForContent(
-            PATH,
-            JsonNodeFactory.instance
-                .objectNode()
-                .put("nonce", Base64.getEncoder().encodeToString(nonce)));
-    if (answer.status() == NOT_FOUND) {
-      return Optional.empty();
-    }
-    if (!answer.isGood()) {
-      throw new ToolException(
-          "the node did not prove what it runs: it answered with HTTP status " + answer.status());
-    }
-    return Optional.of(verified(answer.bytes(), nonce, reported));
-  }
-
-  private Attestation verified(
-      byte[] document, byte[] nonce, NodeClient.ReportedIdentity reported) {
-    Attestation proven;
-    try {
-      proven = verifier.verify(document);
-    } catch (AttestationException e) {
-      throw new ToolException("the node did not prove what it runs: " + e.getMessage());
-    }
-    if (proven.nonce().filter(repeated -> Arrays.equals(repeated, nonce)).isEmpty()) {
-      throw new ToolException("the node's proof is of another request: it may be an old one");
-    }
-    if (!proven.wallet().equals(Optional.of(reported.wallet()))
-        || !proven.publicKey().equals(Optional.of(reported.key()))) {
-      throw new ToolException("the node's proof is of an enclave with other keys than the node's");
     }
     return proven;
   }

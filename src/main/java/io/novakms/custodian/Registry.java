@@ -1,23 +1,16 @@
 package io.novakms.custodian;
 
-import io.novakms.config.KmsConfig;
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
 import io.novakms.registry.Web3Chain;
-import io.novakms.registry.rpc.ChainListener;
 import io.novakms.secret.custody.ClusterIdentity;
-import io.novakms.tee.KeystoreTee;
-import io.novakms.tee.TeeKeys;
 import io.novakms.tool.Machine;
 import io.novakms.tool.ToolException;
 import io.novakms.wiring.World;
 import java.math.BigInteger;
 import java.net.URI;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -27,9 +20,6 @@ import java.util.Optional;
  * @param snapshot what they said
  */
 record Registry(ChainSnapshot snapshot) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int BATCH = 1_000;
-
   /**
    * Reads them.
    *
@@ -38,31 +28,10 @@ record Registry(ChainSnapshot snapshot) {
    * @throws ToolException where that can't be done, or it is another chain
    */
   static Registry read(ClusterIdentity cluster, URI rpc) {
-    KmsConfig.Chain config =
-        new KmsConfig.Chain(
-            List.of(rpc),
-            cluster.appRegistry(),
-            cluster.kmsRegistry(),
-            cluster.kmsAppId(),
-            0,
-            Duration.ZERO,
-            TIMEOUT,
-            BATCH,
-            TIMEOUT,
-            TIMEOUT);
-    CryptoProviders crypto = CryptoProviders.available();
-    // A chain can send transactions; this one never does, so its keys are of no account.
-    KeystoreTee none = new KeystoreTee(TeeKeys.generate(crypto), crypto);
     World world = Machine.world(Optional.empty());
     try (Web3Chain chain =
-        new Web3Chain(
-            config,
-            none,
-            world.clock(),
-            world.ticker(),
-            world.chain(),
-            world.scheduler(),
-            ChainListener.NONE)) {
+        Machine.chain(
+            world, rpc, cluster.appRegistry(), cluster.kmsRegistry(), cluster.kmsAppId())) {
       BigInteger id = chain.chainId();
       if (!id.equals(cluster.chainId())) {
         throw new ToolException(

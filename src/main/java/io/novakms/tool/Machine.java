@@ -3,10 +3,14 @@ package io.novakms.tool;
 import io.novakms.config.ConfigException;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.registry.Web3Chain;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.tee.KeystoreTee;
+import io.novakms.tee.TeeKeys;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ServerWorld;
 import java.net.URI;
@@ -26,21 +30,43 @@ public final class Machine {
   /** Opens the chain's provider at {@code url}. The caller closes it. */
   public static JsonRpc provider(World world, URI url) {
     // Only nodes use the addresses and the app of this record.
-    KmsConfig.Chain config =
-        new KmsConfig.Chain(
-            List.of(url),
-            Wallet.NOBODY,
-            Wallet.NOBODY,
-            AppId.of(1),
-            0,
-            Duration.ZERO,
-            TIMEOUT,
-            BATCH,
-            TIMEOUT,
-            TIMEOUT);
+    KmsConfig.Chain config = settings(url, Wallet.NOBODY, Wallet.NOBODY, AppId.of(1));
     return JsonRpc.toAll(
             config, world.chain(), world.scheduler(), world.ticker(), ChainListener.NONE)
         .get(0);
+  }
+
+  /**
+   * Opens a reader of a cluster's members, which sees them as a node does. The caller closes it.
+   */
+  public static Web3Chain chain(
+      World world, URI url, Wallet appRegistry, Wallet kmsRegistry, AppId kmsApp) {
+    CryptoProviders crypto = CryptoProviders.available();
+    // This reader never sends a transaction, so any keys will do.
+    KeystoreTee unused = new KeystoreTee(TeeKeys.generate(crypto), crypto);
+    return new Web3Chain(
+        settings(url, appRegistry, kmsRegistry, kmsApp),
+        unused,
+        world.clock(),
+        world.ticker(),
+        world.chain(),
+        world.scheduler(),
+        ChainListener.NONE);
+  }
+
+  private static KmsConfig.Chain settings(
+      URI url, Wallet appRegistry, Wallet kmsRegistry, AppId kmsApp) {
+    return new KmsConfig.Chain(
+        List.of(url),
+        appRegistry,
+        kmsRegistry,
+        kmsApp,
+        0,
+        Duration.ZERO,
+        TIMEOUT,
+        BATCH,
+        TIMEOUT,
+        TIMEOUT);
   }
 
   /**
