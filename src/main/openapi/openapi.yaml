@@ -112,6 +112,23 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /.well-known/cluster-key:
+    get:
+      tags: [public]
+      operationId: clusterKey
+      summary: Returns this node's endorsement of the key that signs key proofs
+      description: A verifier needs the endorsements of a majority of the current members.
+      security: []
+      responses:
+        "200":
+          description: The endorsement.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ClusterKeyResponse"}}}
+          headers: *always
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /console:
     get:
       tags: [public]
@@ -654,7 +671,7 @@ paths:
                   - {$ref: "#/components/schemas/SealedErrorBody"}
                   - {properties: {code: {enum: [bad_request, reserved_path]}}}
           headers: *app-error
-        "403": {$ref: "#/components/responses/AppRefused"}
+        "403": {$ref: "#/components/responses/AppRefusedOrDenied"}
         "413": {$ref: "#/components/responses/AppTooLarge"}
         "415": {$ref: "#/components/responses/AppNotJson"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
@@ -718,7 +735,7 @@ paths:
               x-sealed-schema: {$ref: "#/components/schemas/SignResponse"}
           headers: *app
         "400": {$ref: "#/components/responses/AppBadRequest"}
-        "403": {$ref: "#/components/responses/AppRefused"}
+        "403": {$ref: "#/components/responses/AppRefusedOrDenied"}
         "413": {$ref: "#/components/responses/AppTooLarge"}
         "415": {$ref: "#/components/responses/AppNotJson"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
@@ -1135,6 +1152,17 @@ components:
               - {$ref: "#/components/schemas/SealedErrorBody"}
               - {properties: {code: {enum: [forbidden, unauthorized]}}}
       headers: *app-error
+    AppRefusedOrDenied:
+      description: >-
+        `unauthorized` and `forbidden`: as on the other routes of apps. `policy_denied`: the key's
+        policy forbids the request; the message names the closest rule and the field that failed.
+      content:
+        application/json:
+          schema:
+            allOf:
+              - {$ref: "#/components/schemas/SealedErrorBody"}
+              - {properties: {code: {enum: [forbidden, policy_denied, unauthorized]}}}
+      headers: *app-error
     AppTooLarge:
       description: The body, or what it holds or asks for, is over a limit.
       content:
@@ -1522,6 +1550,27 @@ components:
           description: The keccak256 of the secret, in hex
           type: string
           pattern: "^[0-9a-f]{64}$"
+    ClusterKeyResponse:
+      description: A node's endorsement of the key that signs key proofs.
+      type: object
+      required:
+        [chain_id, kms_registry, master_secret_hash, signer, latest_generation, node, signature]
+      properties:
+        chain_id: {description: The registries' chain, type: integer, minimum: 1}
+        kms_registry: {description: KMSRegistry, type: string, pattern: "^0x[0-9a-f]{40}$"}
+        master_secret_hash:
+          description: The hash of the master secret from which the cluster key is derived
+          type: string
+          pattern: "^0x[0-9a-f]{64}$"
+        signer: {description: The cluster key, type: string, pattern: "^0x[0-9a-f]{40}$"}
+        latest_generation: {$ref: "#/components/schemas/Generation", description: The newest one}
+        node: {description: This node's wallet, type: string, pattern: "^0x[0-9a-f]{40}$"}
+        signature:
+          description: >-
+            The wallet's EIP-191 signature of `NovaKMS:ClusterKey:<chain_id>:<kms_registry>:`
+            followed by `<master_secret_hash>:<signer>:<latest_generation>`
+          type: string
+          pattern: "^0x[0-9a-f]{130}$"
     ConsoleMember:
       description: One node as the console shows it. What a peer says of itself is not signed.
       type: object
@@ -2316,6 +2365,8 @@ components:
           minimum: 1
           maximum: 1024
           default: 32
+        policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
+        generation: {$ref: "#/components/schemas/Generation", description: Must be 0}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2334,6 +2385,12 @@ components:
           type: string
           pattern: "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$"
         length: {description: Length of the key in bytes, type: integer, format: int32}
+        policy_hash:
+          description: The hash of the key's policy; present only if the request had a policy
+          type: string
+          pattern: "^0x[0-9a-f]{64}$"
+        generation: {$ref: "#/components/schemas/Generation", description: The key's generation}
+        latest_generation: {$ref: "#/components/schemas/Generation", description: The newest one}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     Envelope:
       description: >-
@@ -2375,6 +2432,10 @@ components:
           type: integer
           format: int64
           minimum: 0
+    Generation:
+      description: A generation of the master secret. Only generation 0 exists.
+      type: integer
+      minimum: 0
     HealthResponse:
       description: "`GET /health` of an open gate; a closed one is an error."
       type: object
@@ -2410,6 +2471,43 @@ components:
         accepted:
           $ref: "#/components/schemas/ProposalData"
           description: The latest proposal that it accepted
+    KeyPolicy:
+      description: >-
+        The restrictions on a key, with `callers`, `allow` or both; at most 8 KiB in normal form.
+        Its hash is an input of the key derivation, so a different policy gives a different key.
+        The manual's page on policies describes every member.
+      type: object
+      required: [policy]
+      properties:
+        policy: {description: "The version of the format: 1", type: [integer, string]}
+        callers:
+          description: >-
+            The app versions that may use the key: `min_version`, `min_version_age_seconds`,
+            `measurements`
+          type: object
+          additionalProperties: {type: [integer, string, array]}
+        allow:
+          description: >-
+            Up to 32 distinct rules for a secp256k1 signing key, each with one of `transaction`,
+            `typed_data` and `message`
+          type: array
+          minItems: 1
+          items: {type: object}
+    KeyProof:
+      description: The cluster key's proof that a public key belongs to an app.
+      type: object
+      required: [chain_id, kms_registry, signer, signature]
+      properties:
+        chain_id: {description: The domain's `chainId`, type: integer, minimum: 1}
+        kms_registry:
+          description: The domain's `verifyingContract`
+          type: string
+          pattern: "^0x[0-9a-f]{40}$"
+        signer: {description: The cluster key, type: string, pattern: "^0x[0-9a-f]{40}$"}
+        signature:
+          description: The EIP-712 signature of the struct `AppKey`, with v 27 or 28
+          type: string
+          pattern: "^0x[0-9a-f]{130}$"
     LookupKey:
       description: The last key of the page before; missing at first
       type: object
@@ -2735,6 +2833,11 @@ components:
           type: string
           enum: [secp256k1, p256, ed25519]
           default: secp256k1
+        policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
+        generation: {$ref: "#/components/schemas/Generation", description: Must be 0}
+        proof:
+          description: Whether to add the cluster key's proof that this key belongs to the app
+          type: boolean
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2758,6 +2861,14 @@ components:
           description: The Ethereum address; of secp256k1 only
           type: string
           pattern: "^0x[0-9a-f]{40}$"
+        policy_hash:
+          description: The hash of the key's policy; present only if the request had a policy
+          type: string
+          pattern: "^0x[0-9a-f]{64}$"
+        generation: {$ref: "#/components/schemas/Generation", description: The key's generation}
+        latest_generation: {$ref: "#/components/schemas/Generation", description: The newest one}
+        policy: {$ref: "#/components/schemas/KeyPolicy", description: The policy in normal form}
+        proof: {$ref: "#/components/schemas/KeyProof", description: Present on request}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     Reason:
       description: Why a node does not serve.
@@ -3062,6 +3173,8 @@ components:
         authorization:
           description: "An EIP-7702 authorization for secp256k1: `chainId`, `address` and `nonce`"
           type: object
+        policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
+        generation: {$ref: "#/components/schemas/Generation", description: Must be 0}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3100,6 +3213,12 @@ components:
             `nonce`, `yParity`, `r` and `s`, all in hex with `0x`
           type: object
           additionalProperties: {type: string, pattern: "^0x[0-9a-f]+$"}
+        policy_hash:
+          description: The hash of the key's policy; present only if the request had a policy
+          type: string
+          pattern: "^0x[0-9a-f]{64}$"
+        generation: {$ref: "#/components/schemas/Generation", description: The key's generation}
+        latest_generation: {$ref: "#/components/schemas/Generation", description: The newest one}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     SnapshotPageRequest:
       description: >-

@@ -1,5 +1,7 @@
 package io.novakms.auth;
 
+import io.novakms.model.Wallet;
+import io.novakms.proof.ClusterKeyStatement;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeIdentity;
 import java.util.Optional;
@@ -12,6 +14,9 @@ import java.util.function.Supplier;
  */
 public final class ResponseSigner {
   private final Tee tee;
+
+  /** The last endorsement; null before the first. */
+  private volatile Endorsement endorsed;
 
   /** Signs with the wallet of {@code tee}. */
   public ResponseSigner(Tee tee) {
@@ -46,6 +51,25 @@ public final class ResponseSigner {
     TeeIdentity identity = new TeeIdentity(tee.wallet(), tee.publicKey());
     return new ProvenIdentity(
         identity, tee.sign("NovaKMS:Identity:" + nonce + ":" + identity.publicKey().hex()));
+  }
+
+  /** The EIP-191 signature of {@code statement} by the wallet {@code node}. */
+  public record Endorsement(ClusterKeyStatement statement, Wallet node, String signature) {}
+
+  /**
+   * Endorses the cluster key. The result is cached, so that unauthenticated callers can't keep the
+   * TEE busy.
+   *
+   * @throws io.novakms.tee.TeeException if the TEE does not sign
+   */
+  public Endorsement endorse(ClusterKeyStatement statement) {
+    Endorsement last = endorsed;
+    Wallet node = tee.wallet();
+    if (last == null || !last.statement().equals(statement) || !last.node().equals(node)) {
+      last = new Endorsement(statement, node, tee.sign(statement.text()));
+      endorsed = last;
+    }
+    return last;
   }
 
   /**

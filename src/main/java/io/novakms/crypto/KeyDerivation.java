@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.model.AppId;
+import io.novakms.model.PolicyHash;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -28,6 +29,9 @@ public final class KeyDerivation {
   /** The path of an app's data key. */
   static final String DATA_KEY_PATH = "data_key";
 
+  private static final String APP_SALT = "nova-kms:app:";
+  private static final String SIGNING_SALT = "nova-kms:signing:";
+  private static final String POLICY_SALT = ":policy:";
   private static final String SEPARATOR = ":";
   private static final String SYNC_KEY_PATH = "sync_hmac_key";
   private static final String JOURNAL_KEY_PATH = "journal";
@@ -61,12 +65,20 @@ public final class KeyDerivation {
    * @throws io.novakms.model.KmsException of kind UNAVAILABLE where the secret was destroyed
    */
   public byte[] derive(AppId app, String path, String context, int length) {
+    secret.requireIntact();
+    return expand(extracted.get(app, owner -> extract(APP_SALT + owner)), path, context, length);
+  }
+
+  /** As {@link #derive(AppId, String, String, int)}, for the key that is bound to a policy. */
+  public byte[] derive(AppId app, PolicyHash policy, String path, String context, int length) {
+    return expand(extract(APP_SALT + app + POLICY_SALT + policy.hex()), path, context, length);
+  }
+
+  private byte[] expand(SecretKey extract, String path, String context, int length) {
     if (length < 1 || length > MAX_BYTES) {
       throw new IllegalArgumentException("a key has 1 to " + MAX_BYTES + " bytes, not " + length);
     }
-    byte[] info = utf8(info(path, context));
-    secret.requireIntact();
-    return hkdf.expand(extracted.get(app, owner -> extract("nova-kms:app:" + owner)), info, length);
+    return hkdf.expand(extract, utf8(info(path, context)), length);
   }
 
   /**
@@ -87,9 +99,24 @@ public final class KeyDerivation {
    * @throws io.novakms.model.KmsException of kind UNAVAILABLE where the secret was destroyed
    */
   public SigningKey signingKey(AppId app, SigningAlgorithm algorithm, String name) {
+    return signingKey(SIGNING_SALT + app, algorithm.word() + SEPARATOR + name, algorithm);
+  }
+
+  /** As {@link #signingKey(AppId, SigningAlgorithm, String)}, for the key bound to a policy. */
+  public SigningKey signingKey(
+      AppId app, PolicyHash policy, SigningAlgorithm algorithm, String name) {
+    String salt = SIGNING_SALT + app + POLICY_SALT + policy.hex();
+    return signingKey(salt, algorithm.word() + SEPARATOR + name, algorithm);
+  }
+
+  /** Returns the key that signs key proofs, for the caller to close. No app can derive it. */
+  public SigningKey clusterKey() {
+    return signingKey("nova-kms:cluster", "proofs", SigningAlgorithm.SECP256K1);
+  }
+
+  private SigningKey signingKey(String salt, String info, SigningAlgorithm algorithm) {
     SigningScheme scheme = algorithm.scheme(providers);
-    byte[] info = utf8(algorithm.word() + SEPARATOR + name);
-    byte[] material = hkdf.expand(extract("nova-kms:signing:" + app), info, scheme.materialBytes());
+    byte[] material = hkdf.expand(extract(salt), utf8(info), scheme.materialBytes());
     try {
       return new SigningKey(scheme, material);
     } finally {

@@ -2,6 +2,7 @@ package io.novakms.http;
 
 import io.novakms.http.api.AttestationResource;
 import io.novakms.http.api.BatchResource;
+import io.novakms.http.api.ClusterKeyResource;
 import io.novakms.http.api.CustodyResource;
 import io.novakms.http.api.DataResource;
 import io.novakms.http.api.DeriveResource;
@@ -39,6 +40,7 @@ public class NovaKmsApplication extends Application {
         StatusResource.class,
         IdentityResource.class,
         AttestationResource.class,
+        ClusterKeyResource.class,
         NonceResource.class,
         NodesResource.class,
         DeriveResource.class,

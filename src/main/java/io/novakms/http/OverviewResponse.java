@@ -26,6 +26,7 @@ public record OverviewResponse(
           new Endpoint("GET", "/nodes", "anyone", "the nodes of the cluster"),
           new Endpoint("GET", "/identity?nonce=<nonce>", "anyone", "proves who the node is"),
           new Endpoint("POST", "/.well-known/attestation", "anyone", "proves what runs here"),
+          new Endpoint("GET", "/.well-known/cluster-key", "anyone", "the signer of key proofs"),
           new Endpoint("POST", "/kms/derive", "app", "a key of the app's own"),
           new Endpoint("POST", "/kms/public-key", "app", "a signing key's address"),
           new Endpoint("POST", "/kms/sign", "app", "a signature by a key that never leaves"),

@@ -1,10 +1,12 @@
 package io.novakms.registry;
 
 import io.novakms.model.AppId;
+import io.novakms.model.AppVersion;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * An app instance that may call: ACTIVE and zkVerified, of an ACTIVE app, on a version that is not
@@ -14,8 +16,14 @@ import java.util.Objects;
  * @param instanceId its number in the registry
  * @param key the key that envelopes from and to it are sealed with
  * @param wallet its identity
+ * @param version the version that it runs; empty if that is unknown
  */
-public record AppCaller(AppId appId, BigInteger instanceId, TeePublicKey key, Wallet wallet) {
+public record AppCaller(
+    AppId appId,
+    BigInteger instanceId,
+    TeePublicKey key,
+    Wallet wallet,
+    Optional<AppVersion> version) {
   /** Checks that everything is there, and that the app is not the cluster itself. */
   public AppCaller {
     Objects.requireNonNull(instanceId, "instanceId");
@@ -25,5 +33,10 @@ public record AppCaller(AppId appId, BigInteger instanceId, TeePublicKey key, Wa
     if (appId.equals(AppId.CLUSTER)) {
       throw new IllegalArgumentException("app id 0 is the cluster's, and no caller speaks for it");
     }
+  }
+
+  /** Creates a caller of unknown version, which can use no key whose policy restricts callers. */
+  public AppCaller(AppId appId, BigInteger instanceId, TeePublicKey key, Wallet wallet) {
+    this(appId, instanceId, key, wallet, Optional.empty());
   }
 }

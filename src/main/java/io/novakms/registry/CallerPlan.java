@@ -1,6 +1,7 @@
 package io.novakms.registry;
 
 import io.novakms.model.AppId;
+import io.novakms.model.AppVersion;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
@@ -64,7 +65,9 @@ final class CallerPlan implements ReadPlan {
       check(instance.zkVerified(), "its instance's attestation is not verified");
       checkApp(instance, answers.decode(app(instance), AppRecord::translate));
       checkVersion(instance, answers.decode(version(instance), VersionRecord::translate));
-      return new AppCaller(instance.appId(), instance.id(), key(instance), wallet);
+      AppVersion version = answers.decode(version(instance), VersionRecord::forPolicies);
+      return new AppCaller(
+          instance.appId(), instance.id(), key(instance), wallet, Optional.of(version));
     } catch (UnreadableException e) {
       if (e.isUnanswered()) {
         throw new ChainException("the record of " + wallet + ": " + e.getMessage(), e);

@@ -1,5 +1,7 @@
 package io.novakms.registry;
 
+import io.novakms.model.AppVersion;
+import io.novakms.model.Hex;
 import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
@@ -12,7 +14,9 @@ import java.math.BigInteger;
  */
 public record VersionRecord(BigInteger id, VersionStatus status) {
   private static final int ID = 0;
+  private static final int MEASUREMENT = 2;
   private static final int STATUS = 7;
+  private static final int ENROLLED_AT = 8;
 
   /**
    * Decodes the answer {@code hex}.
@@ -22,5 +26,14 @@ public record VersionRecord(BigInteger id, VersionStatus status) {
   static VersionRecord translate(String hex) {
     AbiReader struct = AbiReader.of(hex).at(0);
     return new VersionRecord(struct.number(ID), struct.constant(STATUS, VersionStatus.values()));
+  }
+
+  /** Decodes the members of the same struct by which key policies judge a caller. */
+  static AppVersion forPolicies(String hex) {
+    AbiReader struct = AbiReader.of(hex).at(0);
+    return new AppVersion(
+        struct.number(ID),
+        Hex.encodePrefixed(struct.word(MEASUREMENT)),
+        struct.number(ENROLLED_AT));
   }
 }

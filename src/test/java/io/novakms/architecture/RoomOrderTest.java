@@ -28,6 +28,8 @@ class RoomOrderTest {
           "crypto",
           "attestation",
           "signing",
+          "policy",
+          "proof",
           "store",
           "journal",
           "tee",

@@ -39,7 +39,9 @@ class DeriveRouteTest extends ServedApp {
     asked.set("length", vector.path("length"));
     JsonNode answer = app.call("POST", DERIVE, asked);
 
-    assertThat(answer.fieldNames()).toIterable().containsExactly("app_id", "path", "key", "length");
+    assertThat(answer.fieldNames())
+        .toIterable()
+        .containsExactly("app_id", "path", "key", "length", "generation", "latest_generation");
     assertThat(answer.path("app_id").isIntegralNumber()).isTrue();
     assertThat(answer.path("app_id").bigIntegerValue()).isEqualTo(id.value());
     assertThat(answer.path("path").textValue()).isEqualTo(path);

@@ -4,6 +4,7 @@ import io.novakms.audit.AuditLog;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
+import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.DirectRoutes;
@@ -18,6 +19,7 @@ import io.novakms.metrics.NodeMetrics;
 import io.novakms.node.Gate;
 import io.novakms.node.NodeObserver;
 import io.novakms.peer.PeerHealthMonitor;
+import io.novakms.registry.ChainFacts;
 import io.novakms.secret.custody.Custody;
 import io.novakms.sync.SyncService;
 import io.novakms.tee.Envelopes;
@@ -176,6 +178,8 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(InProcessServer.this::guard).to(RequestGuard.class);
                 bindFactory(InProcessServer.this::data).to(AppData.class);
                 bindFactory(InProcessServer.this::keys).to(KeyOperations.class);
+                bindFactory(() -> node.graph.chainFacts()).to(ChainFacts.class);
+                bindFactory(() -> node.signer).to(ResponseSigner.class);
               }
             });
   }

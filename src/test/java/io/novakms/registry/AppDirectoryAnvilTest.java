@@ -83,8 +83,9 @@ class AppDirectoryAnvilTest {
 
     AppCaller caller = chain.find(APP);
 
-    assertThat(caller)
-        .isEqualTo(new AppCaller(app, instance, TeePublicKey.parse(Structs.TEE_PUBLIC_KEY), APP));
+    TeePublicKey key = TeePublicKey.parse(Structs.TEE_PUBLIC_KEY);
+    assertThat(caller).isEqualTo(new AppCaller(app, instance, key, APP, caller.version()));
+    assertThat(caller.version().orElseThrow().id()).isEqualTo(FIRST_VERSION);
     assertThat(node.requests()).isEqualTo(2);
   }
 

@@ -112,8 +112,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "all apps have the same keys",
             "http/api/KeyOperations.java",
-            "request.secret().keys().derive(app,",
-            "request.secret().keys().derive(AppId.of(7),"),
+            "KeyScope.ofDerivedKey(app,",
+            "KeyScope.ofDerivedKey(AppId.of(7),"),
         new Mutant(
             "a clock that is a little off closes the gate",
             "node/ClockSkewMonitor.java",

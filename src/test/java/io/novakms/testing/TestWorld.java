@@ -17,6 +17,7 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.registry.AppCaller;
 import io.novakms.registry.AppDirectory;
+import io.novakms.registry.ChainFacts;
 import io.novakms.store.ChangeFeed;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncHandler;
@@ -47,6 +48,9 @@ public final class TestWorld extends OfflineWorld {
 
   /** What ticks do. */
   public final ScriptedHeart heart;
+
+  /** The chain's id and time. */
+  public final FakeChainFacts chainFacts = new FakeChainFacts();
 
   private volatile SyncHandler snapshots;
 
@@ -82,6 +86,11 @@ public final class TestWorld extends OfflineWorld {
   @Override
   public AppDirectory apps(AppDirectory real) {
     return this::find;
+  }
+
+  @Override
+  public ChainFacts chainFacts(ChainFacts real) {
+    return chainFacts;
   }
 
   @Override

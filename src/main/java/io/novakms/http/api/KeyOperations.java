@@ -1,22 +1,31 @@
 package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
+import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningKey;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
+import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
+import io.novakms.policy.Policy;
+import io.novakms.policy.PolicyDeniedException;
+import io.novakms.proof.AppKeyStatement;
 import io.novakms.registry.AppCaller;
 import io.novakms.registry.ChainFacts;
 import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Derives keys, returns public keys and signs for authenticated callers (protocol, sections 3 and
@@ -35,39 +44,60 @@ public class KeyOperations {
     this.metrics = metrics;
   }
 
+  /** The cluster key's signature of an {@link AppKeyStatement}, and its EIP-712 domain. */
+  record Proof(BigInteger chainId, String kmsRegistry, String signer, String signature) {}
+
   /** Derives a key of the calling app. */
   public JsonNode derive(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
     DeriveRequest asked = DeriveRequest.of(request.body());
     request.audit().target(Target.path(asked.path()));
-    byte[] key = request.secret().keys().derive(app, asked.path(), asked.context(), asked.length());
-    return Json.tree(DeriveResponse.of(app, asked.path(), key));
+    KeyScope scope = KeyScope.ofDerivedKey(app, request.body());
+    scope.policy().ifPresent(policy -> enforce(policy, request.caller(), Optional.empty()));
+    byte[] key = scope.derive(request.secret().keys(), asked);
+    return scope.echoedIn(DeriveResponse.of(app, asked.path(), key));
   }
 
-  /** Returns the public half of a signing key of the calling app. */
+  /** Returns the public half of a signing key of the calling app, and on request its proof. */
   public JsonNode publicKey(AuthenticatedRequest<AppCaller> request) {
     return publicKeyOf(request.caller().appId(), request);
   }
 
-  /** Returns the public half of a signing key of {@code app}, for which the caller may act. */
+  /** As {@link #publicKey}, for a key of {@code app}, for which the caller may act. */
   public JsonNode publicKeyOf(AppId app, AuthenticatedRequest<?> request) {
-    PublicKeyRequest asked = PublicKeyRequest.of(new Fields(request.body()));
+    Fields fields = new Fields(request.body());
+    PublicKeyRequest asked = PublicKeyRequest.of(fields);
     request.audit().target(Target.key(asked.key()));
-    try (SigningKey key = request.secret().keys().signingKey(app, asked.algorithm(), asked.key())) {
-      return Json.tree(PublicKeyResponse.of(app, asked, key));
+    KeyScope scope = KeyScope.ofSigningKey(app, request.body(), asked.algorithm());
+    KeyDerivation keys = request.secret().keys();
+    PublicKeyResponse publicKey;
+    try (SigningKey key = scope.signingKey(keys, asked.algorithm(), asked.key())) {
+      publicKey = PublicKeyResponse.of(app, asked, key);
     }
+    ObjectNode response = scope.echoedIn(publicKey);
+    if (scope.policy().isPresent()) {
+      request.reserveTexts(Policy.MAX_BYTES);
+      response.set("policy", scope.policy().get().json());
+    }
+    if (fields.flag("proof")) {
+      response.set("proof", Json.tree(prove(scope.statement(asked, publicKey.publicKey()), keys)));
+    }
+    return response;
   }
 
-  /** Signs with a key of the calling app. */
+  /** Signs with a key of the calling app, if the key's policy allows it. */
   public JsonNode sign(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
     // Before the rest is checked, so that the event of a refusal names the key.
     request.audit().target(Target.key(new Fields(request.body()).key("key")));
     SignRequest asked = SignRequest.of(request.body());
     request.audit().action("sign." + asked.kind().word());
+    KeyScope scope = KeyScope.ofSigningKey(app, request.body(), asked.algorithm());
     Signable signable = asked.signable();
+    scope.policy().ifPresent(policy -> enforce(policy, request.caller(), Optional.of(signable)));
     byte[] signature;
-    try (SigningKey key = request.secret().keys().signingKey(app, asked.algorithm(), asked.key())) {
+    try (SigningKey key =
+        scope.signingKey(request.secret().keys(), asked.algorithm(), asked.key())) {
       if (signable instanceof EthereumTransaction transaction) {
         transaction.from().ifPresent(from -> requireSender(from, key));
         // The response holds the transaction in hex.
@@ -76,7 +106,35 @@ public class KeyOperations {
       signature = key.sign(signable.input());
     }
     metrics.signatures().count(asked.algorithm(), asked.kind());
-    return Json.tree(SignResponse.of(app, asked, signable, signature));
+    return scope.echoedIn(SignResponse.of(app, asked, signable, signature));
+  }
+
+  private void enforce(Policy policy, AppCaller caller, Optional<Signable> signable) {
+    Instant blockTime = chain.newestBlockTime();
+    try {
+      if (policy.callers().isPresent()) {
+        policy.checkCaller(caller.version().orElseThrow(KeyOperations::unknownVersion), blockTime);
+      }
+      signable.ifPresent(content -> policy.checkSignable(content, blockTime));
+    } catch (PolicyDeniedException e) {
+      metrics.signatures().countDenial(e.part());
+      throw e;
+    }
+  }
+
+  private Proof prove(AppKeyStatement statement, KeyDerivation keys) {
+    BigInteger chainId = chain.chainId();
+    try (SigningKey key = keys.clusterKey()) {
+      return new Proof(
+          chainId,
+          chain.kmsRegistry().address(),
+          key.address().orElseThrow().address(),
+          Hex.encodePrefixed(key.sign(statement.digest(chainId, chain.kmsRegistry()))));
+    }
+  }
+
+  private static KmsException unknownVersion() {
+    return new KmsException(Kind.UNAVAILABLE, "the caller's version is not known to this node");
   }
 
   private static void requireSender(Wallet from, SigningKey key) {

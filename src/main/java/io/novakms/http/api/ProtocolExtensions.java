@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 /** The protocol extensions that {@code /status} lists under {@code node.protocol}. */
 final class ProtocolExtensions {
   /** The extensions that clients use. {@link SyncExtensions} has those between nodes. */
-  private static final List<String> FOR_CLIENTS = List.of("paged_list", "batch");
+  private static final List<String> FOR_CLIENTS =
+      List.of("paged_list", "batch", "key_policies", "key_proofs");
 
   /** All extensions of this node. */
   static final List<String> NAMES =

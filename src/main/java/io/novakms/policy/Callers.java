@@ -1,0 +1,76 @@
+package io.novakms.policy;
+
+import static io.novakms.signing.StrictFields.refused;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.AppVersion;
+import io.novakms.signing.StrictFields;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The versions of an app that may use a key. All given conditions must hold.
+ *
+ * @param minVersion the lowest version id
+ * @param minVersionAgeSeconds how long ago the version must have been enrolled
+ * @param measurements the allowed code measurements; empty if any is allowed
+ */
+public record Callers(
+    Optional<BigInteger> minVersion,
+    Optional<BigInteger> minVersionAgeSeconds,
+    List<String> measurements) {
+  private static final String MIN_VERSION = "min_version";
+  private static final String MIN_AGE = "min_version_age_seconds";
+  private static final String MEASUREMENTS = "measurements";
+
+  static Callers parse(String path, JsonNode json) {
+    StrictFields fields =
+        new StrictFields(path, json).only(List.of(MIN_VERSION, MIN_AGE, MEASUREMENTS));
+    if (json.isEmpty()) {
+      throw refused(path, "must not be empty: add a condition, or omit it");
+    }
+    return new Callers(
+        integer(fields, MIN_VERSION),
+        integer(fields, MIN_AGE),
+        fields.has(MEASUREMENTS)
+            ? PolicyValues.set(fields, MEASUREMENTS, Callers::measurement, PolicyValues::asText)
+            : List.of());
+  }
+
+  private static Optional<BigInteger> integer(StrictFields fields, String name) {
+    return fields.has(name) ? Optional.of(PolicyValues.integer(fields, name)) : Optional.empty();
+  }
+
+  private static String measurement(String path, JsonNode value) {
+    return PolicyValues.hex(path, value, PolicyValues.WORD_BYTES);
+  }
+
+  ObjectNode json() {
+    ObjectNode json = PolicyValues.object();
+    minVersion.ifPresent(min -> json.put(MIN_VERSION, min.toString()));
+    minVersionAgeSeconds.ifPresent(min -> json.put(MIN_AGE, min.toString()));
+    if (!measurements.isEmpty()) {
+      json.set(MEASUREMENTS, PolicyValues.array(measurements, PolicyValues::asText));
+    }
+    return json;
+  }
+
+  Match match(AppVersion version, Instant blockTime) {
+    Match match = new Match();
+    minVersion.ifPresent(
+        min -> match.require(MIN_VERSION, version.id().compareTo(min) >= 0, "its id is lower"));
+    if (minVersionAgeSeconds.isPresent()) {
+      BigInteger age =
+          BigInteger.valueOf(blockTime.getEpochSecond()).subtract(version.enrolledAt());
+      boolean isOldEnough = age.compareTo(minVersionAgeSeconds.get()) >= 0;
+      match
+          .require(MIN_AGE, version.enrolledAt().signum() != 0, "its enrollment time is unknown")
+          .require(MIN_AGE, isOldEnough, "it was enrolled too recently");
+    }
+    boolean isListed = measurements.isEmpty() || measurements.contains(version.measurement());
+    return match.require(MEASUREMENTS, isListed, "its code measurement is not listed");
+  }
+}

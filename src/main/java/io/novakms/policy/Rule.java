@@ -1,0 +1,39 @@
+package io.novakms.policy;
+
+import static io.novakms.signing.StrictFields.refused;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.signing.Signable;
+import io.novakms.signing.StrictFields;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** One entry of a policy's {@code allow}: something that the key may sign. */
+public sealed interface Rule permits TransactionRule, TypedDataRule, MessageRule {
+  /** Returns the rule's position in the policy as the caller wrote it, for messages. */
+  String path();
+
+  /** Returns the normal form. */
+  ObjectNode json();
+
+  /** Checks {@code signable} against this rule; empty if the rule is about another kind. */
+  Optional<Match> match(Signable signable, Instant blockTime);
+
+  /** Parses an object with exactly one of the members that name a kind of rule. */
+  static Rule parse(String path, JsonNode json) {
+    StrictFields fields =
+        new StrictFields(path, json).only(List.of("transaction", "typed_data", "message"));
+    if (json.size() != 1) {
+      throw refused(path, "must have exactly one of 'transaction', 'typed_data' and 'message'");
+    }
+    String kind = json.fieldNames().next();
+    StrictFields body = new StrictFields(fields.path(kind), json.get(kind));
+    return switch (kind) {
+      case "transaction" -> TransactionRule.parse(fields.path(kind), body);
+      case "typed_data" -> TypedDataRule.parse(fields.path(kind), body);
+      default -> MessageRule.parse(fields.path(kind), body);
+    };
+  }
+}

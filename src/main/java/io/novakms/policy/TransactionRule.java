@@ -1,0 +1,90 @@
+package io.novakms.policy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.Wallet;
+import io.novakms.signing.EthereumTransaction;
+import io.novakms.signing.Signable;
+import io.novakms.signing.StrictFields;
+import io.novakms.signing.TransactionType;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Allows transactions of types 0 to 2 to listed addresses on one chain.
+ *
+ * @param maxValue the most wei that one transaction may send
+ * @param maxFee the most wei that one transaction may pay for gas
+ * @param call the allowed call; empty if the call data must be empty
+ */
+public record TransactionRule(
+    String path,
+    BigInteger chainId,
+    List<Wallet> to,
+    BigInteger maxValue,
+    BigInteger maxFee,
+    Optional<ContractCall> call,
+    Optional<NonceLimit> nonceLimit)
+    implements Rule {
+  private static final List<String> MEMBERS =
+      List.of("chain_id", "to", "max_value", "max_fee", "function", "arguments", "nonce_limit");
+
+  /** A type that nodes learn to sign later must not widen the policies of existing keys. */
+  private static final Set<TransactionType> TYPES =
+      EnumSet.of(TransactionType.LEGACY, TransactionType.EIP2930, TransactionType.EIP1559);
+
+  static TransactionRule parse(String path, StrictFields rule) {
+    rule.only(MEMBERS);
+    return new TransactionRule(
+        path,
+        PolicyValues.positive(rule, "chain_id"),
+        PolicyValues.set(rule, "to", PolicyValues::address, PolicyValues::asText),
+        PolicyValues.integer(rule, "max_value"),
+        PolicyValues.integer(rule, "max_fee"),
+        ContractCall.parse(rule),
+        rule.has("nonce_limit")
+            ? Optional.of(NonceLimit.parse(rule.path("nonce_limit"), rule.get("nonce_limit")))
+            : Optional.empty());
+  }
+
+  @Override
+  public ObjectNode json() {
+    ObjectNode rule =
+        PolicyValues.object()
+            .put("chain_id", chainId.toString())
+            .put("max_value", maxValue.toString())
+            .put("max_fee", maxFee.toString());
+    rule.set("to", PolicyValues.array(to, PolicyValues::asText));
+    call.ifPresent(allowed -> allowed.writeTo(rule));
+    nonceLimit.ifPresent(limit -> rule.set("nonce_limit", limit.json()));
+    return PolicyValues.object().set("transaction", rule);
+  }
+
+  @Override
+  public Optional<Match> match(Signable signable, Instant blockTime) {
+    if (!(signable instanceof EthereumTransaction tx)) {
+      return Optional.empty();
+    }
+    Match match =
+        new Match()
+            .require("type", TYPES.contains(tx.type()), "only types 0, 1 and 2 are allowed")
+            .require("chain_id", tx.chainId().equals(chainId), "the chain is different")
+            .require("to", tx.to().filter(to::contains).isPresent(), "the recipient is not listed");
+    if (call.isPresent()) {
+      call.get().check(tx.data(), match);
+    } else {
+      match.require("data", tx.data().length == 0, "a rule without 'function' allows no data");
+    }
+    match
+        .require("max_value", tx.value().compareTo(maxValue) <= 0, "the value is higher")
+        .require("max_fee", tx.maxFee().compareTo(maxFee) <= 0, "gas limit times price is higher");
+    nonceLimit.ifPresent(
+        limit ->
+            match.require(
+                "nonce_limit", limit.allows(tx.nonce(), blockTime), "the nonce is over the limit"));
+    return Optional.of(match);
+  }
+}

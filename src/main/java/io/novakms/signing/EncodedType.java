@@ -1,0 +1,72 @@
+package io.novakms.signing;
+
+import static io.novakms.signing.StrictFields.refused;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.KmsException;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A canonical {@code encodeType} string of EIP-712: the primary struct, followed by the structs
+ * that it refers to, sorted by name.
+ *
+ * @param text the whole string
+ * @param name the name of the primary struct
+ * @param members the type of each member of the primary struct, by name and in order
+ */
+public record EncodedType(String text, String name, Map<String, String> members) {
+  private static final Pattern STRUCT = Pattern.compile("\\G([^()]++)\\(([^()]*+)\\)");
+
+  /**
+   * Parses {@code text}, which is accepted only if some typed data is signed with exactly it.
+   *
+   * @throws KmsException BAD_REQUEST, naming {@code path}, if it is not canonical
+   */
+  public static EncodedType parse(String path, String text) {
+    ObjectNode declared = declarations(text);
+    if (declared.isEmpty()) {
+      throw notCanonical(path);
+    }
+    String name = declared.fieldNames().next();
+    StructTypes types;
+    try {
+      types = StructTypes.parse(path, declared, declared.objectNode());
+    } catch (KmsException e) {
+      throw notCanonical(path);
+    }
+    if (!types.encoded(name).equals(text)) {
+      throw notCanonical(path);
+    }
+    Map<String, String> members = new LinkedHashMap<>();
+    types.members(name).forEach(member -> members.put(member.name(), member.type()));
+    return new EncodedType(text, name, Collections.unmodifiableMap(members));
+  }
+
+  /** Reads leniently; encoding the result again exposes whatever was skipped. */
+  private static ObjectNode declarations(String text) {
+    ObjectNode types = JsonNodeFactory.instance.objectNode();
+    for (Matcher struct = STRUCT.matcher(text); struct.find(); ) {
+      ArrayNode members = types.putArray(struct.group(1));
+      for (String member : struct.group(2).split(",")) {
+        String[] words = member.split(" ");
+        if (words.length == 2) {
+          members.addObject().put("type", words[0]).put("name", words[1]);
+        }
+      }
+    }
+    return types;
+  }
+
+  private static KmsException notCanonical(String path) {
+    return refused(
+        path,
+        "must be a complete EIP-712 encodeType string, such as Mail(Person to,string text)"
+            + "Person(address wallet): no blank after a comma, referenced structs sorted by name");
+  }
+}

@@ -1,0 +1,236 @@
+package io.novakms.http;
+
+import static io.novakms.http.ErrorShape.assertOk;
+import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.policy.PolicyVectors.CASES;
+import static io.novakms.policy.PolicyVectors.RELEASED;
+import static io.novakms.policy.PolicyVectors.SPECIFIED;
+import static io.novakms.policy.PolicyVectors.cases;
+import static io.novakms.testing.TestApp.DERIVE;
+import static io.novakms.testing.TestApp.PUBLIC_KEY;
+import static io.novakms.testing.TestApp.SIGN;
+import static io.novakms.testing.TestApp.object;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.AppVersion;
+import io.novakms.model.Hex;
+import io.novakms.policy.PolicyVectors;
+import io.novakms.registry.AppCaller;
+import io.novakms.testing.AuditLines;
+import io.novakms.testing.TestApp;
+import io.novakms.testing.TestApp.Exchange;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keys with policies, through the routes of apps. */
+class PolicyRouteTest extends ServedApp {
+  private static final long NOW = 1_767_225_600;
+  private static final JsonNode GREETINGS =
+      StrictJson.value("{\"policy\": 1, \"allow\": [{\"message\": {\"prefix\": \"hello\"}}]}");
+  private static final JsonNode TIME_LOCK =
+      StrictJson.value("{\"policy\": 1, \"callers\": {\"min_version_age_seconds\": 100}}");
+
+  @AutoClose private final AuditLines log = new AuditLines();
+
+  static Stream<Named<JsonNode>> evaluations() {
+    return cases(CASES, "evaluations");
+  }
+
+  @Test
+  void keysAreThoseOfTheSpecificationAndOfTheRelease() {
+    restartAsIn(RELEASED);
+
+    for (JsonNode vector : SPECIFIED.get("policies")) {
+      assertKeysOf(vector);
+    }
+    for (JsonNode vector : RELEASED.get("policies")) {
+      assertKeysOf(vector);
+    }
+  }
+
+  private void assertKeysOf(JsonNode vector) {
+    JsonNode key = app.call("POST", PUBLIC_KEY, with(vector.get("policy")).put("key", "treasury"));
+    assertThat(key.get("address")).isEqualTo(vector.get("address"));
+    assertThat(key.get("policy_hash")).isEqualTo(vector.get("policy_hash"));
+    assertThat(key.get("policy")).isEqualTo(StrictJson.value(vector.get("normal_form").asText()));
+    if (vector.has("derived_key")) {
+      String measurement = vector.at("/policy/callers/measurements/0").asText("0x");
+      JsonNode derived =
+          instanceOf(new AppVersion(BigInteger.TEN, measurement, BigInteger.ONE))
+              .call("POST", DERIVE, with(vector.get("policy")));
+      assertThat(Hex.encode(Base64.getDecoder().decode(derived.get("key").textValue())))
+          .isEqualTo(vector.get("derived_key").textValue());
+      assertThat(derived.get("policy_hash")).isEqualTo(vector.get("policy_hash"));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("evaluations")
+  void signsExactlyWhatThePolicyAllows(JsonNode example) {
+    runs(app, PolicyVectors.caller(example));
+    node.world.chainFacts.setBlockTime(example.get("block_time").longValue());
+    ObjectNode request = with(example.get("policy")).setAll((ObjectNode) example.get("request"));
+
+    Exchange exchange = app.send("POST", SIGN, request);
+
+    if (example.get("allowed").booleanValue()) {
+      assertOk(exchange);
+    } else {
+      assertRefused(exchange, 403, "policy_denied", example.get("field").textValue());
+    }
+  }
+
+  @Test
+  void onlyARequestWithThePolicyReachesItsKey() {
+    JsonNode key = app.call("POST", PUBLIC_KEY, with(GREETINGS));
+
+    JsonNode restricted = app.call("POST", SIGN, with(GREETINGS).put("message", "hello"));
+    JsonNode free = app.call("POST", SIGN, object().put("key", "k").put("message", "hello"));
+
+    assertThat(signerOfHello(restricted)).isEqualTo(key.get("address").textValue());
+    assertThat(restricted.get("policy_hash")).isEqualTo(key.get("policy_hash"));
+    assertThat(signerOfHello(free)).isNotEqualTo(key.get("address").textValue());
+    assertThat(free.has("policy_hash")).isFalse();
+  }
+
+  @Test
+  void denialNamesTheClosestRuleAndNoValue() {
+    JsonNode example =
+        evaluations()
+            .filter(one -> one.getName().contains("closest"))
+            .findFirst()
+            .get()
+            .getPayload();
+    ObjectNode request = with(example.get("policy")).setAll((ObjectNode) example.get("request"));
+
+    Exchange denied = app.send("POST", SIGN, request);
+
+    assertThat(StrictJson.object(denied.answer().body()).get("message").textValue())
+        .isEqualTo(
+            "the key's policy does not allow this; the closest rule, policy.allow[1].transaction,"
+                + " fails at 'arguments[1]': the argument is missing or not allowed");
+    assertSigned(denied);
+  }
+
+  @Test
+  void timeComesFromTheChainAndNotFromTheNodesClock() {
+    TestApp young = instanceOf(new AppVersion(BigInteger.TWO, "0x", BigInteger.valueOf(NOW)));
+
+    later(Duration.ofDays(1));
+    assertRefused(young.send("POST", DERIVE, with(TIME_LOCK)), 403, "policy_denied");
+
+    node.world.chainFacts.setBlockTime(NOW + 100);
+    assertOk(young.send("POST", DERIVE, with(TIME_LOCK)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"secp256k1", "p256", "ed25519"})
+  void callersRestrictSigningButNotThePublicKey(String algorithm) {
+    runs(app, new AppVersion(BigInteger.TWO, "0x", BigInteger.valueOf(NOW)));
+    ObjectNode request = with(TIME_LOCK).put("algorithm", algorithm).put("message", "m");
+
+    assertRefused(app.send("POST", SIGN, request), 403, "policy_denied");
+    JsonNode restricted = app.call("POST", PUBLIC_KEY, request);
+    assertThat(restricted.get("public_key"))
+        .isNotEqualTo(app.call("POST", PUBLIC_KEY, request.without("policy")).get("public_key"));
+  }
+
+  @Test
+  void callerOfUnknownVersionGetsNoRestrictedKey() {
+    assertRefused(app.send("POST", DERIVE, with(TIME_LOCK)), 503, "service_unavailable");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    DERIVE + ", secp256k1",
+    SIGN + ", p256",
+    SIGN + ", ed25519",
+    PUBLIC_KEY + ", p256",
+    PUBLIC_KEY + ", ed25519"
+  })
+  void rulesAreRefusedForKeysThatCannotEnforceThem(String route, String algorithm) {
+    ObjectNode request = with(GREETINGS).put("algorithm", algorithm).put("message", "hello");
+
+    assertRefused(app.send("POST", route, request), 400, "bad_request", "'policy.allow'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DERIVE, PUBLIC_KEY, SIGN})
+  void nullPolicyIsNotTakenForNoPolicy(String route) {
+    ObjectNode request = with(GREETINGS).put("message", "m").putNull("policy");
+
+    assertRefused(app.send("POST", route, request), 400, "bad_request", "'policy'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DERIVE, PUBLIC_KEY, SIGN})
+  void onlyGenerationZeroExists(String route) {
+    ObjectNode request = object().put("key", "k").put("path", "disk").put("message", "m");
+
+    JsonNode response = app.call("POST", route, request);
+
+    assertThat(response.get("generation")).hasToString("0");
+    assertThat(response.get("latest_generation")).hasToString("0");
+    assertThat(app.call("POST", route, request.put("generation", 0))).isEqualTo(response);
+    assertRefused(
+        app.send("POST", route, request.put("generation", 1)), 400, "bad_request", "'generation'");
+  }
+
+  @Test
+  void denialsAreAuditedAndCounted() {
+    runs(app, new AppVersion(BigInteger.TWO, "0x", BigInteger.valueOf(NOW)));
+
+    app.send("POST", SIGN, with(GREETINGS).put("message", "goodbye"));
+    app.send("POST", SIGN, with(GREETINGS).put("digest", "11".repeat(32)));
+    app.send("POST", DERIVE, with(TIME_LOCK));
+
+    assertThat(log.events())
+        .extracting(e -> e.path("event").asText() + " " + e.path("detail").asText())
+        .containsExactly(
+            "sign.message policy_denied", "sign.digest policy_denied", "derive policy_denied");
+    assertThat(metrics().value("nova_kms_policy_denied_total", "part", "allow")).isEqualTo(2);
+    assertThat(metrics().value("nova_kms_policy_denied_total", "part", "callers")).isEqualTo(1);
+  }
+
+  private TestApp instanceOf(AppVersion version) {
+    return runs(new TestApp(node, http, APP), version);
+  }
+
+  private TestApp runs(TestApp instance, AppVersion version) {
+    AppCaller caller =
+        new AppCaller(
+            APP,
+            BigInteger.ONE,
+            instance.caller().publicKey(),
+            instance.wallet(),
+            Optional.of(version));
+    node.registry.put(instance.wallet(), () -> caller);
+    return instance;
+  }
+
+  /** Returns a request that names both a signing key and a derived key. */
+  private static ObjectNode with(JsonNode policy) {
+    return object().put("key", "k").put("path", "disk").set("policy", policy);
+  }
+
+  private static String signerOfHello(JsonNode response) {
+    return new Eip191(CryptoProviders.available())
+        .recover("hello", response.get("signature").textValue())
+        .address();
+  }
+}

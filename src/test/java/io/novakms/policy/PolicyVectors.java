@@ -1,0 +1,47 @@
+package io.novakms.policy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.novakms.model.AppVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Named;
+
+/** The known answers for policies and proofs. The clients' tests read the same files. */
+public final class PolicyVectors {
+  /** The known answers of the specification. */
+  public static final JsonNode SPECIFIED = load("/vectors/extensions.json");
+
+  /** Further valid policies, refused policies and evaluations. */
+  public static final JsonNode CASES = load("/vectors/policies.json");
+
+  /** Normal forms, hashes and keys of a release, which must never change. */
+  public static final JsonNode RELEASED = load("/released/policies/keys.json");
+
+  private PolicyVectors() {}
+
+  /** Returns the cases of a section, named for the test report. */
+  public static Stream<Named<JsonNode>> cases(JsonNode file, String section) {
+    return StreamSupport.stream(file.required(section).spliterator(), false)
+        .map(one -> Named.of(one.path("name").asText(section), one));
+  }
+
+  /** Returns the calling version of an evaluation case. */
+  public static AppVersion caller(JsonNode evaluation) {
+    JsonNode caller = evaluation.get("caller");
+    return new AppVersion(
+        caller.get("version_id").bigIntegerValue(),
+        caller.get("measurement").textValue(),
+        caller.get("enrolled_at").bigIntegerValue());
+  }
+
+  private static JsonNode load(String resource) {
+    try {
+      return new ObjectMapper().readTree(PolicyVectors.class.getResourceAsStream(resource));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
