@@ -183,8 +183,8 @@ final class NodeBean {
         none -> node.backup());
     bean.operation(
         "restore",
-        "Merges a backup, for up to 5 minutes; what is newer stays as it is. A damaged one is refused"
-            + " as a whole",
+        "Merges a backup and pushes it to the other members, for up to 5 minutes each. Newer records"
+            + " are kept, and a damaged backup is refused as a whole",
         RESTORE,
         file -> node.restore((String) file),
         text("file", "The name of the file in KMS_DATA_DIR"));

@@ -128,10 +128,11 @@ final class NodeFields {
           .with("bytes", LONG.of(Backups.Written::bytes))
           .as("BackupData");
 
-  static final Shown<Backups.Restored> RESTORE =
-      new Fields<Backups.Restored>()
-          .with("records", LONG.of(Backups.Restored::records))
-          .with("changed", LONG.of(Backups.Restored::changed))
+  static final Shown<NodeOperations.Restoration> RESTORE =
+      new Fields<NodeOperations.Restoration>()
+          .with("records", LONG.of(done -> done.totals().records()))
+          .with("changed", LONG.of(done -> done.totals().changed()))
+          .with("delivery", DELIVERY.of(NodeOperations.Restoration::delivery))
           .as("RestoreData");
 
   static final Shown<OtherNode> PEER =

@@ -1,13 +1,10 @@
 package io.novakms.admin;
 
-import io.novakms.audit.AuditEvent;
-import io.novakms.audit.AuditEvent.Outcome;
+import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.TypedAddress;
-import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Backups;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.node.DrainResult;
 import io.novakms.node.Gate;
@@ -18,21 +15,13 @@ import io.novakms.quorum.CatchUp;
 import io.novakms.sync.snapshot.PullReport;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Optional;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
-/**
- * What the {@link NodeBean} does. Each operation is an event in the audit log when it has ended.
- * What goes wrong is told in exceptions of the JDK, as a console has no other classes.
- */
+/** The operations of the {@link NodeBean}, which operators call through JMX or over HTTP. */
 @Dependent
 public class NodeOperations {
-  private static final System.Logger LOG = LogContext.logger("io.novakms.admin");
-
   /** How long an operator may be kept waiting for a drain. */
   static final Duration LONGEST_DRAIN = Duration.ofMinutes(5);
 
@@ -47,21 +36,43 @@ public class NodeOperations {
   private final Gate gate;
   private final Backups backups;
   private final CatchUp catchUp;
-  private final AuditLog audit;
+  private final OperationRunner runner;
 
   /** Operations that {@code maintenance}, {@code backups} and {@code catchUp} carry out. */
   @Inject
   public NodeOperations(
       Maintenance maintenance, Gate gate, Backups backups, CatchUp catchUp, AuditLog audit) {
+    this(maintenance, gate, backups, catchUp, new JmxRunner(audit));
+  }
+
+  private NodeOperations(
+      Maintenance maintenance,
+      Gate gate,
+      Backups backups,
+      CatchUp catchUp,
+      OperationRunner runner) {
     this.maintenance = maintenance;
     this.gate = gate;
     this.backups = backups;
     this.catchUp = catchUp;
-    this.audit = audit;
+    this.runner = runner;
+  }
+
+  /** The totals of a restored backup, and how far its records have reached the other members. */
+  record Restoration(Backups.Restored totals, DrainResult delivery) {}
+
+  /** Returns the same operations, run and reported by {@code other}. */
+  NodeOperations runBy(OperationRunner other) {
+    return new NodeOperations(maintenance, gate, backups, catchUp, other);
+  }
+
+  /** Pushes restored records, so that they do not depend on this node alone. */
+  Restoration pushed(Backups.Restored totals) {
+    return new Restoration(totals, maintenance.pushNow(BACKUP));
   }
 
   boolean tickNow() {
-    return audited(
+    return runner.run(
         "admin.tick",
         null,
         maintenance::tickNow,
@@ -69,11 +80,11 @@ public class NodeOperations {
   }
 
   DrainResult pushNow() {
-    return audited("admin.push", null, () -> maintenance.pushNow(PUSH), DrainResult::summary);
+    return runner.run("admin.push", null, () -> maintenance.pushNow(PUSH), DrainResult::summary);
   }
 
   PullReport pullSnapshot(String wallet) {
-    return audited(
+    return runner.run(
         "admin.pull_snapshot",
         wallet == null ? null : Target.peer(wallet),
         () -> maintenance.pullSnapshot(parse(wallet), PULL),
@@ -81,12 +92,12 @@ public class NodeOperations {
   }
 
   DrainResult drain(int seconds) {
-    return audited(
+    return runner.run(
         "admin.drain",
         null,
         () -> {
           if (seconds < 0 || seconds > LONGEST_DRAIN.toSeconds()) {
-            throw new UnfitArgument("seconds is 0 to " + LONGEST_DRAIN.toSeconds());
+            throw new UnfitArgument("seconds must be from 0 to " + LONGEST_DRAIN.toSeconds());
           }
           return maintenance.drain(Duration.ofSeconds(seconds));
         },
@@ -94,7 +105,7 @@ public class NodeOperations {
   }
 
   Backups.Written backup() {
-    return audited(
+    return runner.run(
         "admin.backup",
         null,
         () -> {
@@ -105,20 +116,22 @@ public class NodeOperations {
         written -> written.file() + ": " + written.records() + " records");
   }
 
-  Backups.Restored restore(String file) {
-    return audited(
+  Restoration restore(String file) {
+    return runner.run(
         "admin.restore",
         null,
         () -> {
+          Backups.Restored totals;
           try (GatePermit permit = gate.enterAsPeer()) {
-            return backups.restore(permit.secret().secret(), String.valueOf(file), BACKUP);
+            totals = backups.restore(permit.secret().secret(), String.valueOf(file), BACKUP);
           }
+          return pushed(totals);
         },
-        restored -> restored.records() + " records, " + restored.changed() + " changed");
+        done -> done.totals().records() + " records, " + done.totals().changed() + " changed");
   }
 
   Collection<Wallet> declareLost(String wallets) {
-    return audited(
+    return runner.run(
         "admin.declare_lost",
         wallets == null ? null : Target.peer(wallets),
         () -> {
@@ -139,7 +152,7 @@ public class NodeOperations {
   }
 
   boolean resume() {
-    return audited(
+    return runner.run(
         "admin.resume",
         null,
         () -> {
@@ -147,64 +160,6 @@ public class NodeOperations {
           return gate.state() instanceof Serving;
         },
         open -> open ? "the gate is open" : "the gate is still closed");
-  }
-
-  /**
-   * The operator's mistake, in this node's own words. It has a type of its own, since any other
-   * exception, an {@link IllegalArgumentException} too, is a fault of this node. No console gets to
-   * see it, but one of the JDK's in its place.
-   */
-  private static final class UnfitArgument extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    UnfitArgument(String message) {
-      super(message);
-    }
-  }
-
-  private interface Work<T> {
-    T run() throws InterruptedException;
-  }
-
-  private <T> T audited(String action, Target target, Work<T> work, Function<T, String> words) {
-    try {
-      T done = work.run();
-      write(action, target, Outcome.OK, words.apply(done));
-      return done;
-    } catch (UnfitArgument e) {
-      write(action, target, Outcome.REFUSED, e.getMessage());
-      throw new IllegalArgumentException(e.getMessage());
-    } catch (KmsException e) {
-      if (e.kind() == KmsException.Kind.INTERNAL) {
-        throw fault(action, target, e);
-      }
-      write(action, target, Outcome.REFUSED, e.getMessage());
-      throw new IllegalStateException(e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      write(action, target, Outcome.FAILED, "interrupted");
-      throw new IllegalStateException("it was interrupted");
-    } catch (RuntimeException e) {
-      throw fault(action, target, e);
-    }
-  }
-
-  /** An unexpected exception: its class and message go to the log only. */
-  private IllegalStateException fault(String action, Target target, RuntimeException e) {
-    LOG.log(Level.ERROR, action + " failed", e);
-    write(action, target, Outcome.FAILED, KmsException.Kind.INTERNAL.code());
-    return new IllegalStateException("a fault of this node; its log has more");
-  }
-
-  private void write(String action, Target target, Outcome outcome, String detail) {
-    audit.write(
-        new AuditEvent(
-            action,
-            JmxCaller.current(),
-            Optional.ofNullable(target),
-            outcome,
-            Optional.of(detail),
-            Optional.empty()));
   }
 
   private static Wallet parse(String wallet) {

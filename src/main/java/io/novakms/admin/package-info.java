@@ -1,7 +1,7 @@
 /**
- * The JMX entry: what an operator sees of this node, and has it do, from a server's own tools.
+ * What an operator can see of this node and make it do: through JMX, and through the signed routes
+ * that {@code http} builds on {@link io.novakms.admin.RemoteAdmin}.
  *
- * <p>May import every room but the other entries. Must stay out: decisions; it delegates. Who may
- * call it, the server decides.
+ * <p>May import every lower layer. It delegates, and does not decide who may call it.
  */
 package io.novakms.admin;

@@ -33,7 +33,9 @@ public record Actor(
     PEER,
     /** The keeper of a share of the master secret. */
     CUSTODIAN,
-    /** An operator that the server's management authenticated. */
+    /** A person who may set an app's secrets. */
+    APP_ADMIN,
+    /** An operator, authenticated by the server's management or by a wallet. */
     OPERATOR;
 
     /** What a caller that proves its wallet as {@code kind} came as. */

@@ -42,6 +42,19 @@ public final class CallerAuthentication {
   }
 
   /**
+   * Returns the person who signed a request, including its path and body.
+   *
+   * @param header yields the value of a header, or null if it is missing
+   * @throws KmsException of kind UNAUTHORIZED if the signature is missing, malformed, late or used
+   */
+  public Proof authenticatePerson(UnaryOperator<String> header, String path, byte[] body) {
+    return proofs.verify(
+        CallerKind.PERSON,
+        Credentials.read(CallerKind.PERSON, header),
+        ProofOfPossession.coveredRequest(path, body));
+  }
+
+  /**
    * Who seems to send a request, app or peer, before it is let in. Nothing is used up, so it proves
    * nothing yet; but no one else can have made these headers.
    *

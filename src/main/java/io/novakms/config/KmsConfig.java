@@ -382,6 +382,7 @@ public record KmsConfig(
    *     plain})
    * @param limitsPerWallet whether registered wallets have a rate limit of their own, which is the
    *     case unless the operator has set {@code RATE_LIMIT_PER_MINUTE}
+   * @param operators {@code KMS_OPERATORS}: the wallets that may call the {@code /admin} routes
    */
   public record Auth(
       Duration popTimeout,
@@ -392,7 +393,8 @@ public record KmsConfig(
       List<AddressBlock> trustedProxies,
       boolean devIdentity,
       boolean plainAuditNames,
-      boolean limitsPerWallet) {
+      boolean limitsPerWallet,
+      List<Wallet> operators) {
     /** Checks that limits are positive, and copies the list. */
     public Auth {
       Checks.positive(popTimeout, "the lifetime of a nonce");
@@ -401,6 +403,7 @@ public record KmsConfig(
       Checks.positive(nonceRateLimitPerMinute, "the rate limit of nonces");
       Checks.positive(publicRateLimitPerMinute, "the rate limit of public routes");
       trustedProxies = List.copyOf(trustedProxies);
+      operators = List.copyOf(operators);
     }
   }
 

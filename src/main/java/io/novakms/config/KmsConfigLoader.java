@@ -147,7 +147,8 @@ public final class KmsConfigLoader {
             values.find(Settings.TRUSTED_PROXIES).orElse(List.of()),
             values.get(Settings.DEV_IDENTITY),
             values.get(Settings.AUDIT_NAMES),
-            values.raw(Settings.RATE_LIMIT).filter(value -> value.origin().isSet()).isEmpty()),
+            values.raw(Settings.RATE_LIMIT).filter(value -> value.origin().isSet()).isEmpty(),
+            values.find(Settings.OPERATORS).orElse(List.of())),
         new KmsConfig.Http(
             values.get(Settings.MAX_BODY),
             values.get(Settings.CONSOLE),

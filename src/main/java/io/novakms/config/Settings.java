@@ -240,6 +240,9 @@ final class Settings {
   static final Setting<List<AddressBlock>> TRUSTED_PROXIES =
       Setting.of("KMS_TRUSTED_PROXIES", ValueType.ADDRESS_BLOCKS).orNothing();
 
+  static final Setting<List<Wallet>> OPERATORS =
+      Setting.of("KMS_OPERATORS", ValueType.WALLETS).orNothing();
+
   static final Setting<Boolean> DEV_IDENTITY =
       Setting.of("KMS_DEV_IDENTITY", ValueType.BOOLEAN).orPackagedDefault();
 

@@ -74,6 +74,11 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   static final ValueType<Wallet> CONTRACT =
       new ValueType<>("an address: 40 hex digits, not all zero", ValueType::contract);
 
+  static final ValueType<List<Wallet>> WALLETS =
+      new ValueType<>(
+          "addresses of wallets, separated by commas",
+          text -> TypedText.entries(text, TypedAddress::parse));
+
   static final ValueType<AppId> SERVED_APP =
       new ValueType<>("a whole number from 1 to 2^256 - 1", ValueType::servedApp);
 

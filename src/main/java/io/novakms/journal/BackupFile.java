@@ -56,7 +56,7 @@ final class BackupFile implements Closeable {
     SegmentHeader header =
         length < encoded.length ? null : SegmentHeader.decode(encoded).orElse(null);
     if (header == null || header.purpose() != Purpose.BACKUP) {
-      throw new DamagedException(name, 0, "it is no backup, or its header is damaged");
+      throw new DamagedException(name, 0, "it is not a backup, or its header is damaged");
     }
     if (!header.identity().secret().equals(secret)) {
       throw new DamagedException(name, 0, "it is a backup of another master secret");
@@ -83,14 +83,32 @@ final class BackupFile implements Closeable {
    * @throws DamagedException at the first byte that is not as it was written
    */
   void read(Consumer<Change> visitor) throws IOException {
+    requireEndAt(readFrom(SegmentHeader.BYTES, visitor));
+  }
+
+  /**
+   * Shows {@code visitor} the records from {@code start} on, as far as they are complete and
+   * undamaged, and returns the offset after the last of them.
+   */
+  long readFrom(long start, Consumer<Change> visitor) throws IOException {
     FrameReader reader = new FrameReader(file, codec, file.size());
-    long offset = SegmentHeader.BYTES;
+    long offset = start;
     Frame frame = reader.at(offset);
     while (frame != null && frame.kind() == FrameKind.ENTRY) {
       visitor.accept(codec.decode(frame, codec.open(frame), EntryCodec::decode));
       offset = frame.end();
       frame = reader.at(offset);
     }
+    return offset;
+  }
+
+  /**
+   * Checks that the seal is at {@code offset}, and that the file ends with it.
+   *
+   * @throws DamagedException otherwise
+   */
+  void requireEndAt(long offset) throws IOException {
+    Frame frame = new FrameReader(file, codec, file.size()).at(offset);
     if (frame == null || frame.kind() != FrameKind.CLOSED) {
       throw new DamagedException(name, offset, "a record is damaged, or the end is missing");
     }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
@@ -58,6 +59,7 @@ public final class Backups {
   private final DataStore store;
   private final DurableLog log;
   private final AtomicBoolean underWay = new AtomicBoolean();
+  private volatile Instant lastCompleted;
 
   /** The threads that read and write files, and how the caller waits for them. */
   public record DiskThreads(Executor disk, Scheduler scheduler) {}
@@ -150,37 +152,48 @@ public final class Backups {
 
   private Written write(Disk directory, MasterSecret secret, Runnable requireAwaited)
       throws IOException {
-    JournalIdentity identity = new JournalIdentity(self.get(), secret.hash());
-    String name =
-        "backup-"
-            + TIME.format(clock.instant())
-            + "-"
-            + secret.hash().hex().substring(0, SECRET_DIGITS)
-            + ".backup";
+    String name = newName(secret);
     if (directory.list().contains(name)) {
       throw new KmsException(Kind.UNAVAILABLE, name + " is there already: try again");
     }
     deleteUnfinished(directory);
     try {
       Written written;
-      byte[] salt = new byte[JournalKey.SALT_BYTES];
-      random.nextBytes(salt);
-      try (BackupFile file =
-          BackupFile.create(
-              name,
-              directory.create(name + UNFINISHED, 0),
-              identity,
-              secret.keys().journalKey(),
-              salt)) {
+      try (BackupFile file = create(name, directory.create(name + UNFINISHED, 0), secret)) {
         long records = copy(store.under(secret.hash()), file, requireAwaited);
         written = new Written(name, records, file.seal());
       }
       directory.rename(name + UNFINISHED, name);
       directory.sync();
+      completed();
       return written;
     } finally {
       deleteUnfinished(directory);
     }
+  }
+
+  /** Returns the name for a backup that begins now. */
+  String newName(MasterSecret secret) {
+    String hash = secret.hash().hex().substring(0, SECRET_DIGITS);
+    return "backup-" + TIME.format(clock.instant()) + "-" + hash + ".backup";
+  }
+
+  /** Begins a backup in the empty {@code file}. */
+  BackupFile create(String name, DiskFile file, MasterSecret secret) throws IOException {
+    byte[] salt = new byte[JournalKey.SALT_BYTES];
+    random.nextBytes(salt);
+    JournalIdentity identity = new JournalIdentity(self.get(), secret.hash());
+    return BackupFile.create(name, file, identity, secret.keys().journalKey(), salt);
+  }
+
+  /** Records that a backup is complete. */
+  void completed() {
+    lastCompleted = clock.instant();
+  }
+
+  /** Returns when this process last completed a backup, on disk or as a download. */
+  public Optional<Instant> lastCompleted() {
+    return Optional.ofNullable(lastCompleted);
   }
 
   private static void deleteUnfinished(Disk directory) throws IOException {
@@ -222,7 +235,8 @@ public final class Backups {
     }
     RecordsUnderSecret held = store.under(secret.hash());
     JournalKey key = secret.keys().journalKey();
-    try (BackupFile file = BackupFile.open(name, directory.open(name), secret.hash(), key)) {
+    try (BackupFile file =
+        BackupFile.open(name, directory.openForReading(name), secret.hash(), key)) {
       file.read(change -> requireAwaited.run());
       long[] counts = new long[2];
       file.read(
@@ -234,6 +248,11 @@ public final class Backups {
           });
       log.awaitDurable();
       return new Restored(counts[0], counts[1]);
+    } catch (DiskAccessException e) {
+      throw new KmsException(
+          Kind.BAD_REQUEST,
+          "nothing was merged: " + name + " cannot be used: " + e.getMessage(),
+          e);
     } catch (DamagedException e) {
       throw new KmsException(
           Kind.BAD_REQUEST,

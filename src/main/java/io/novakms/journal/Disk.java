@@ -32,6 +32,11 @@ public interface Disk {
    */
   DiskFile open(String name) throws IOException;
 
+  /** Opens a file that exists and will only be read, so it may be read-only. */
+  default DiskFile openForReading(String name) throws IOException {
+    return open(name);
+  }
+
   /** Gives a file another name, at once, in the place of any other file of that name. */
   void rename(String from, String to) throws IOException;
 

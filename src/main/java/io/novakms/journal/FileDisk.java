@@ -87,6 +87,12 @@ public final class FileDisk implements Disk {
   }
 
   @Override
+  public DiskFile openForReading(String name) throws IOException {
+    Path path = path(name);
+    return new ChannelFile(named(() -> FileChannel.open(path, StandardOpenOption.READ)), directory);
+  }
+
+  @Override
   public void rename(String from, String to) throws IOException {
     Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
   }

@@ -16,6 +16,7 @@ import io.novakms.diagnostics.CacheCounts;
 import io.novakms.diagnostics.Counts;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Judged;
+import io.novakms.journal.Backups;
 import io.novakms.model.Ticker;
 import io.novakms.node.ClockSkewMonitor;
 import io.novakms.node.Gate;
@@ -248,6 +249,15 @@ public final class NodeMetrics implements AutoCloseable {
           "purpose",
           purpose.word());
     }
+    return this;
+  }
+
+  /** Exports when the last backup was made. */
+  public NodeMetrics watch(Backups backups) {
+    meters.gauge(
+        "backup.timestamp.seconds",
+        "When this process last completed a backup, in Unix seconds; NaN if it has made none",
+        () -> Meters.seconds(backups.lastCompleted()));
     return this;
   }
 

@@ -41,7 +41,12 @@ import java.util.Set;
  * {@code CHAIN_TIMEOUT_SECONDS}, and every call to a few of them.
  */
 public final class Web3Chain
-    implements Chain, ChainFacts, AppDirectory, RegisteredApps.Register, AutoCloseable {
+    implements Chain,
+        ChainFacts,
+        AppDirectory,
+        RegisteredApps.Register,
+        AppOwners.Source,
+        AutoCloseable {
   private final List<JsonRpc> rpcs;
   private final ChainSource source;
   private final PinnedReads reads;
@@ -229,6 +234,18 @@ public final class Web3Chain
   }
 
   /** Closes idle connections to the chain's nodes. */
+  @Override
+  public Optional<Wallet> ownerIfActive(AppId app) {
+    OwnerPlan plan = new OwnerPlan(apps, app);
+    Reading reading = reads.read(plan, Optional.empty(), LastKnown.NONE);
+    Optional<Wallet> owner = plan.judge(reading.answers());
+    // An app that an earlier state lacks may exist in the newest.
+    if (owner.isEmpty() && reading.doubt().isPresent()) {
+      throw new ChainException(reading.doubt().get(), null);
+    }
+    return owner;
+  }
+
   @Override
   public void close() {
     rpcs.forEach(JsonRpc::close);

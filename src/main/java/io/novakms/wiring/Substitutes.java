@@ -3,6 +3,7 @@ package io.novakms.wiring;
 import io.novakms.node.Heartbeat;
 import io.novakms.peer.PeerTransport;
 import io.novakms.registry.AppDirectory;
+import io.novakms.registry.AppOwners;
 import io.novakms.registry.ChainFacts;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.sync.SyncHandler;
@@ -28,6 +29,11 @@ public interface Substitutes {
 
   /** The source of the chain's id and time. */
   default ChainFacts chainFacts(ChainFacts real) {
+    return real;
+  }
+
+  /** The source of apps' owners. */
+  default AppOwners.Source owners(AppOwners.Source real) {
     return real;
   }
 

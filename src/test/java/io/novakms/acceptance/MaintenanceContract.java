@@ -92,7 +92,7 @@ interface MaintenanceContract extends NodeContract {
   default void whatTheNodeRefusesReachesTheOperatorInItsWords() throws JMException, IOException {
     try (JmxNode jmx = asOperator()) {
       assertThatThrownBy(() -> jmx.invoke("drain", 1000))
-          .hasStackTraceContaining("seconds is 0 to 300");
+          .hasStackTraceContaining("seconds must be from 0 to 300");
     }
     assertThat(node().get("/health").statusCode()).isEqualTo(200);
   }

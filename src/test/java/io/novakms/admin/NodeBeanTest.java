@@ -171,7 +171,7 @@ class NodeBeanTest {
   void whatAnOperatorMustNotAskForIsRefusedInPlainWordsAndIsAnEvent() {
     assertThat(refusal("drain", 301))
         .isExactlyInstanceOf(IllegalArgumentException.class)
-        .hasMessage("seconds is 0 to 300");
+        .hasMessage("seconds must be from 0 to 300");
     assertThat(node.heart.gate().isDrained()).isFalse();
     assertThat(refusal("pullSnapshot", "0x12"))
         .isExactlyInstanceOf(IllegalArgumentException.class)
@@ -221,6 +221,7 @@ class NodeBeanTest {
       assertThat(written.get("records")).isEqualTo(1L);
       assertThat(merged.get("records")).isEqualTo(1L);
       assertThat(merged.get("changed")).isEqualTo(0L);
+      assertThat(((CompositeData) merged.get("delivery")).get("peers")).isEqualTo(1);
     }
     assertThat(events("detail"))
         .satisfiesExactly(

@@ -63,7 +63,7 @@ class NodeControlTest {
 
   @Test
   void whatTheNodeRefusesIsToldInItsWords() throws Exception {
-    assertThat(as("ops", "drain", "301")).isEqualTo(new Run(2, "seconds is 0 to 300"));
+    assertThat(as("ops", "drain", "301")).isEqualTo(new Run(2, "seconds must be from 0 to 300"));
     Run unknown = as("ops", "pull", Members.wallet(9).address());
     assertThat(unknown.printed()).contains("no other member has the wallet");
     assertThat(unknown.exit()).isEqualTo(2);
@@ -74,7 +74,7 @@ class NodeControlTest {
     RemoteProcess wrapping = new RemoteProcess(other, WrappingBeans.class);
     try {
       Run refused = wrapping.control(tool, "ops", "drain", "301");
-      assertThat(refused).isEqualTo(new Run(2, "seconds is 0 to 300"));
+      assertThat(refused).isEqualTo(new Run(2, "seconds must be from 0 to 300"));
     } finally {
       wrapping.close();
     }

@@ -55,7 +55,7 @@ class RemoteJmxTest {
 
       assertThatThrownBy(() -> invoke(server, "drain", 1000))
           .hasRootCauseExactlyInstanceOf(IllegalArgumentException.class)
-          .hasRootCauseMessage("seconds is 0 to 300");
+          .hasRootCauseMessage("seconds must be from 0 to 300");
     }
   }
 

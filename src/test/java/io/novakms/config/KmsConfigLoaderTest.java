@@ -104,7 +104,16 @@ class KmsConfigLoaderTest {
     assertThat(config.auth())
         .isEqualTo(
             new KmsConfig.Auth(
-                Duration.ofSeconds(120), 4096, 120, 30, 600, List.of(), false, false, true));
+                Duration.ofSeconds(120),
+                4096,
+                120,
+                30,
+                600,
+                List.of(),
+                false,
+                false,
+                true,
+                List.of()));
     assertThat(config.http())
         .isEqualTo(
             new KmsConfig.Http(
@@ -167,6 +176,7 @@ class KmsConfigLoaderTest {
             "RATE_LIMIT_PER_MINUTE", "18",
             "NONCE_RATE_LIMIT_PER_MINUTE", "19",
             "PUBLIC_RATE_LIMIT_PER_MINUTE", "20",
+            "KMS_OPERATORS", "0x" + "ab".repeat(20),
             "KMS_TRUSTED_PROXIES", "10.0.0.0/8, ::1",
             "KMS_DEV_IDENTITY", "true",
             "KMS_AUDIT_NAMES", "sha256",
@@ -241,7 +251,8 @@ class KmsConfigLoaderTest {
                     List.of(AddressBlock.parse("10.0.0.0/8"), AddressBlock.parse("::1")),
                     true,
                     false,
-                    false),
+                    false,
+                    List.of(Wallet.parse("ab".repeat(20)))),
                 new KmsConfig.Http(
                     2000,
                     false,

@@ -40,7 +40,8 @@ class KmsConfigTest {
   @Test
   void limitsArePositive() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new KmsConfig.Auth(SECOND, 0, 1, 1, 1, List.of(), false, true, true));
+        .isThrownBy(
+            () -> new KmsConfig.Auth(SECOND, 0, 1, 1, 1, List.of(), false, true, true, List.of()));
     assertThatIllegalArgumentException()
         .isThrownBy(
             () -> new KmsConfig.Http(0, true, SECOND, new KmsConfig.Exchange(SECOND, SECOND, 1)));
@@ -106,7 +107,8 @@ class KmsConfigTest {
   @Test
   void trustedProxiesCannotBeChangedFromOutside() {
     List<AddressBlock> proxies = new ArrayList<>(List.of(AddressBlock.parse("10.0.0.0/8")));
-    KmsConfig.Auth auth = new KmsConfig.Auth(SECOND, 1, 1, 1, 1, proxies, false, true, true);
+    KmsConfig.Auth auth =
+        new KmsConfig.Auth(SECOND, 1, 1, 1, 1, proxies, false, true, true, List.of());
 
     proxies.add(AddressBlock.parse("0.0.0.0/0"));
 

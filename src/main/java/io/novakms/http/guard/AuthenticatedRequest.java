@@ -76,6 +76,11 @@ public final class AuthenticatedRequest<C> {
     return new AuthenticatedRequest<>(this, fields, audit.operation(action), reserve);
   }
 
+  /** Returns the same request with another body, for a route that delegates to another one. */
+  public AuthenticatedRequest<C> withBody(JsonNode fields) {
+    return new AuthenticatedRequest<>(this, fields, audit, texts);
+  }
+
   /**
    * Counts this request as {@code requests} requests against its caller's rate limit.
    *

@@ -9,6 +9,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.http.message.Json;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
 import io.novakms.tee.Envelopes;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
@@ -56,6 +57,27 @@ public class Bindings {
     if (!bound.isMissingNode()) {
       binding.requireFits(bound, clock.millis(), window);
     }
+  }
+
+  /**
+   * Accepts a person's {@code body} only if it names this request, its time and its signer.
+   *
+   * @throws KmsException UNAUTHORIZED otherwise
+   */
+  void checkSigned(Binding binding, JsonNode body, Wallet signer) {
+    JsonNode bound = body.path(Binding.FIELD);
+    boolean isComplete =
+        bound.path("method").isTextual()
+            && bound.path("route").isTextual()
+            && bound.path("at_ms").isIntegralNumber()
+            && bound.path("at_ms").canConvertToLong();
+    if (!isComplete || !signer.address().equals(bound.path("signer").textValue())) {
+      throw new KmsException(
+          KmsException.Kind.UNAUTHORIZED,
+          "the envelope must contain 'bound' with 'method', 'route', 'at_ms' and 'signer', and"
+              + " 'signer' must be the signing wallet in lower case");
+    }
+    check(binding, body);
   }
 
   /**

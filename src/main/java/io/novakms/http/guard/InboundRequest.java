@@ -13,6 +13,7 @@ import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.NotSupportedException;
 import jakarta.ws.rs.core.MediaType;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -105,16 +106,49 @@ public final class InboundRequest {
    */
   public ObjectNode json(BodyLimit limit) {
     try {
-      ServletInputStream body = request.getInputStream();
-      // The exchange has it in memory as a whole, or up to where it is too long.
-      int length = body.available();
-      if (Math.max(length, request.getContentLengthLong()) > limit.bytes()) {
-        throw limit.tooLarge();
-      }
-      memory().add((long) BYTES_OF_A_BYTE * length);
-      return StrictJson.object(body);
+      return StrictJson.object(body(limit));
     } catch (IOException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "the body did not arrive in full", e);
+      throw incomplete(e);
     }
+  }
+
+  /** Parses a body that {@link #bytes} returned. */
+  ObjectNode json(byte[] body) {
+    try {
+      return StrictJson.object(new ByteArrayInputStream(body));
+    } catch (IOException e) {
+      throw incomplete(e);
+    }
+  }
+
+  /** Returns the body as it was sent, for a signature that covers it. */
+  byte[] bytes(BodyLimit limit) {
+    try {
+      ServletInputStream body = body(limit);
+      memory().add(body.available());
+      return body.readAllBytes();
+    } catch (IOException e) {
+      throw incomplete(e);
+    }
+  }
+
+  /** Returns the path as it was sent. */
+  String path() {
+    return request.getRequestURI();
+  }
+
+  private ServletInputStream body(BodyLimit limit) throws IOException {
+    ServletInputStream body = request.getInputStream();
+    // The exchange has it in memory as a whole, or up to where it is too long.
+    int length = body.available();
+    if (Math.max(length, request.getContentLengthLong()) > limit.bytes()) {
+      throw limit.tooLarge();
+    }
+    memory().add((long) BYTES_OF_A_BYTE * length);
+    return body;
+  }
+
+  private static KmsException incomplete(IOException cause) {
+    return new KmsException(Kind.BAD_REQUEST, "the body did not arrive in full", cause);
   }
 }

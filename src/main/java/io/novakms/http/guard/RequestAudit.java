@@ -96,6 +96,11 @@ public final class RequestAudit {
     target = what;
   }
 
+  /** Adds a summary of the result to the event of a request that succeeds. */
+  public void detail(String summary) {
+    code = summary;
+  }
+
   /** Writes the event only where the request is refused or fails. */
   public void onlyFailures() {
     written = false;

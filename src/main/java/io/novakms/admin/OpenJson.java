@@ -1,0 +1,67 @@
+package io.novakms.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Locale;
+import java.util.stream.Stream;
+import javax.management.AttributeList;
+import javax.management.MBeanAttributeInfo;
+import javax.management.MBeanInfo;
+import javax.management.openmbean.CompositeData;
+
+/**
+ * Converts JMX's open values to JSON with names in snake case, so that an operation has the same
+ * result over JMX and over HTTP.
+ */
+public final class OpenJson {
+  private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+  private OpenJson() {}
+
+  /** Returns the names of a bean's attributes. */
+  public static String[] attributeNames(MBeanInfo bean) {
+    return Stream.of(bean.getAttributes()).map(MBeanAttributeInfo::getName).toArray(String[]::new);
+  }
+
+  /** Returns an object with one field for each attribute. */
+  public static ObjectNode ofAttributes(AttributeList attributes) {
+    ObjectNode json = JSON.objectNode();
+    attributes.asList().forEach(one -> json.set(snakeCase(one.getName()), of(one.getValue())));
+    return json;
+  }
+
+  /** Returns an operation's result. A result that is not composite is in the field "result". */
+  public static ObjectNode ofResult(Object result) {
+    JsonNode json = of(result);
+    return json instanceof ObjectNode object ? object : JSON.objectNode().set("result", json);
+  }
+
+  private static JsonNode of(Object value) {
+    if (value instanceof CompositeData data) {
+      ObjectNode json = JSON.objectNode();
+      data.getCompositeType().keySet().forEach(key -> json.set(snakeCase(key), of(data.get(key))));
+      return json;
+    }
+    if (value instanceof Object[] elements) {
+      ArrayNode json = JSON.arrayNode();
+      Stream.of(elements).map(OpenJson::of).forEach(json::add);
+      return json;
+    }
+    if (value instanceof Double fraction) {
+      return JSON.numberNode(fraction);
+    }
+    if (value instanceof Number number) {
+      return JSON.numberNode(number.longValue());
+    }
+    if (value instanceof Boolean flag) {
+      return JSON.booleanNode(flag);
+    }
+    return value == null ? JSON.nullNode() : JSON.textNode(value.toString());
+  }
+
+  private static String snakeCase(String name) {
+    return name.replaceAll("(?<=.)(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,260 @@
+package io.novakms.http.guard;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.audit.Actor;
+import io.novakms.audit.AuditLog;
+import io.novakms.auth.Binding;
+import io.novakms.auth.CallerAuthentication;
+import io.novakms.auth.CallerKind;
+import io.novakms.auth.NonceStore;
+import io.novakms.auth.Proof;
+import io.novakms.auth.RateLimits;
+import io.novakms.auth.ResponseSigner;
+import io.novakms.config.KmsConfig;
+import io.novakms.http.message.Errors;
+import io.novakms.metrics.NodeMetrics;
+import io.novakms.metrics.RefusalMeters;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
+import io.novakms.node.Gate;
+import io.novakms.node.GatePermit;
+import io.novakms.registry.AppCaller;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.tee.Envelope;
+import io.novakms.tee.Envelopes;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.Response.ResponseBuilder;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Admits requests that a person signed with a wallet: an app's admin, or an operator.
+ *
+ * <p>A person has no registered envelope key. Two checks tie the envelope to the wallet instead:
+ * the signature covers the path and the body, and the plaintext names the signer. Without the
+ * second, the party that terminates TLS could sign another person's envelope for an app of its own
+ * and read the secret there. The TEE opens nothing before the signer's permission is known.
+ */
+@Dependent
+public class PersonGuard {
+  private static final CallerKind KIND = CallerKind.PERSON;
+
+  private final Gate gate;
+  private final CallerAuthentication authentication;
+  private final RateLimits limits;
+  private final Envelopes envelopes;
+  private final Bindings bindings;
+  private final ResponseSigner signer;
+  private final NonceStore nonces;
+  private final AuditLog log;
+  private final RefusalMeters refusals;
+  private final BodyLimit bodyLimit;
+  private final List<Wallet> operators;
+
+  /**
+   * An operator's request that has passed every check.
+   *
+   * @param body the plaintext
+   * @param audit the request's audit event
+   */
+  public record OperatorRequest(JsonNode body, RequestAudit audit) {
+    @Override
+    public String toString() {
+      return "OperatorRequest[body hidden]";
+    }
+  }
+
+  /** A request whose signer has permission. Its envelope is not yet opened. */
+  private record Permitted(
+      InboundRequest request,
+      RequestAudit audit,
+      Proof proof,
+      JsonNode envelope,
+      Envelope parsed) {}
+
+  /** Creates the guard of this node. */
+  @Inject
+  public PersonGuard(
+      Gate gate,
+      CallerAuthentication authentication,
+      RateLimits limits,
+      Envelopes envelopes,
+      Bindings bindings,
+      ResponseSigner signer,
+      NonceStore nonces,
+      AuditLog log,
+      NodeMetrics metrics,
+      KmsConfig config) {
+    this.gate = gate;
+    this.authentication = authentication;
+    this.limits = limits;
+    this.envelopes = envelopes;
+    this.bindings = bindings;
+    this.signer = signer;
+    this.nonces = nonces;
+    this.log = log;
+    this.refusals = metrics.refusals();
+    this.bodyLimit = BodyLimit.ofApps(config);
+    this.operators = config.auth().operators();
+  }
+
+  /** Answers a wallet in {@code KMS_OPERATORS}, whether the gate is open or closed. */
+  public Response answerOperator(
+      HttpServletRequest received, String action, Function<OperatorRequest, JsonNode> handler) {
+    InboundRequest request = new InboundRequest(received);
+    RequestAudit audit = new RequestAudit(log, Actor.Kind.OPERATOR, request, action);
+    return audit.of(
+        () ->
+            answer(
+                permit(request, audit, Optional.empty(), this::requireOperator),
+                (permitted, body) -> handler.apply(new OperatorRequest(body, audit))));
+  }
+
+  /**
+   * Answers an admin of {@code app} while the gate is open.
+   *
+   * @param requireAdmin throws a {@link KmsException} unless the wallet is known to be an admin
+   * @param handler sees the admin as a caller of the app, and must limit what the admin can reach
+   */
+  public Response answerAppAdmin(
+      HttpServletRequest received,
+      String action,
+      AppId app,
+      BiConsumer<VerifiedSecret, Wallet> requireAdmin,
+      RequestGuard.Handler<AppCaller> handler) {
+    InboundRequest request = new InboundRequest(received);
+    RequestAudit audit = new RequestAudit(log, Actor.Kind.APP_ADMIN, request, action);
+    return audit.of(
+        () -> {
+          try (GatePermit open = enter()) {
+            Consumer<Wallet> permission = wallet -> requireAdmin.accept(open.secret(), wallet);
+            return answer(
+                permit(request, audit, Optional.of(app), permission),
+                (permitted, body) -> handler.answer(asApp(permitted, body, app, open.secret())));
+          }
+        });
+  }
+
+  private GatePermit enter() {
+    try {
+      return gate.enter();
+    } catch (KmsException e) {
+      throw counted(GuardStep.GATE, e);
+    }
+  }
+
+  private void requireOperator(Wallet wallet) {
+    if (!operators.contains(wallet)) {
+      throw new KmsException(
+          Kind.FORBIDDEN,
+          operators.isEmpty()
+              ? "the /admin routes are disabled on this node: set KMS_OPERATORS to enable them"
+              : "the request is signed by " + wallet + ", which is not in KMS_OPERATORS");
+    }
+  }
+
+  private Permitted permit(
+      InboundRequest request,
+      RequestAudit audit,
+      Optional<AppId> app,
+      Consumer<Wallet> permission) {
+    GuardStep step = GuardStep.RATE_LIMIT;
+    try {
+      request.requireJsonType();
+      limits.requests().check(request.client());
+
+      step = GuardStep.BODY;
+      byte[] body = request.bytes(bodyLimit);
+
+      step = GuardStep.PROOF;
+      Proof proof =
+          authentication.authenticatePerson(
+              name -> request.header(name).orElse(null), request.path(), body);
+      audit.proven(proof.wallet());
+
+      step = GuardStep.RATE_LIMIT;
+      limits.checkProven(request.client(), proof.wallet());
+
+      step = GuardStep.REGISTRY;
+      permission.accept(proof.wallet());
+      limits.known().add(proof.wallet());
+      audit.known(app);
+
+      step = GuardStep.BODY;
+      app.ifPresent(request.memory()::ofApp);
+      JsonNode envelope = request.json(body);
+      return new Permitted(request, audit, proof, envelope, Envelope.parse(envelope));
+    } catch (KmsException e) {
+      throw counted(step, e);
+    }
+  }
+
+  /** Opens the envelope and runs the handler. From here on, errors are sealed and signed, too. */
+  private Response answer(Permitted permitted, BiFunction<Permitted, JsonNode, JsonNode> handler) {
+    InboundRequest request = permitted.request();
+    Proof proof = permitted.proof();
+    TeePublicKey key = permitted.parsed().sender();
+    String field = permitted.parsed().field();
+    Binding binding = request.binding(proof);
+    ResponseBuilder response;
+    GuardStep step = GuardStep.RATE_LIMIT;
+    try {
+      limits.checkRegistered(request.client(), proof.wallet());
+
+      step = GuardStep.ENVELOPE;
+      JsonNode body = envelopes.open(key, permitted.envelope()).body();
+      bindings.checkSigned(binding, body, proof.wallet());
+
+      step = GuardStep.HANDLER;
+      JsonNode plain = handler.apply(permitted, body);
+      permitted.audit().handled();
+
+      step = GuardStep.ANSWER;
+      ObjectNode sealed = envelopes.seal(key, bindings.bound(KIND, binding, body, plain), field);
+      response = Response.ok(sealed, MediaType.APPLICATION_JSON_TYPE);
+    } catch (KmsException e) {
+      permitted.audit().refused(counted(step, e));
+      response = bindings.refusal(binding, key, field, Errors.answer(e));
+    } catch (RuntimeException e) {
+      permitted.audit().failed();
+      response = bindings.refusal(binding, key, field, Errors.fault(e));
+    }
+    request.memory().coverAnswer();
+    return response
+        .header(KIND.responseHeader(), signer.begin(proof).get())
+        .header(RequestGuard.NEXT_NONCE, nonces.issueNext(proof))
+        .build();
+  }
+
+  private AuthenticatedRequest<AppCaller> asApp(
+      Permitted permitted, JsonNode body, AppId app, VerifiedSecret secret) {
+    Wallet wallet = permitted.proof().wallet();
+    // A person has no instance, so the instance id is 0.
+    return new AuthenticatedRequest<>(
+        new AppCaller(app, BigInteger.ZERO, permitted.parsed().sender(), wallet),
+        secret,
+        permitted.request(),
+        permitted.envelope(),
+        body,
+        permitted.audit(),
+        cost -> limits.checkCost(permitted.request().client(), wallet, cost));
+  }
+
+  private KmsException counted(GuardStep step, KmsException error) {
+    step.refusal(error).ifPresent(refusal -> refusals.count(KIND, refusal));
+    return error;
+  }
+}

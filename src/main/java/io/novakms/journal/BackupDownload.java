@@ -1,0 +1,75 @@
+package io.novakms.journal;
+
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.store.BatchLimit;
+import io.novakms.store.Change;
+import io.novakms.store.ChangeBatch;
+import io.novakms.store.ChangeFeed;
+import io.novakms.store.DataRecord;
+import io.novakms.store.RecordsUnderSecret;
+import java.io.IOException;
+
+/**
+ * A backup that is produced while it is downloaded.
+ *
+ * <p>The node keeps the position itself. A frame's offset is its AES-GCM nonce, so a client that
+ * could choose the offset could make the node encrypt two records under one nonce.
+ */
+final class BackupDownload {
+  private static final BatchLimit PAGE = new BatchLimit(1_000, 1 << 18, DataRecord::chargedBytes);
+
+  private final FileWindow window;
+  private final BackupFile file;
+  private final ChangeFeed feed;
+  private final RecordsUnderSecret held;
+  private long position = ChangeFeed.START;
+  private long records;
+  private boolean isSealed;
+
+  /** Copies {@code feed} into {@code file}, which writes to {@code window}. */
+  BackupDownload(FileWindow window, BackupFile file, ChangeFeed feed, RecordsUnderSecret held) {
+    this.window = window;
+    this.file = file;
+    this.feed = feed;
+    this.held = held;
+  }
+
+  /** Returns up to {@code maxBytes} from {@code offset} on, and forgets everything before it. */
+  byte[] read(long offset, int maxBytes) throws IOException {
+    if (offset < window.start() || offset > window.size()) {
+      throw new KmsException(
+          Kind.BAD_REQUEST,
+          "'offset' must be from " + window.start() + " to " + window.size() + ", not " + offset);
+    }
+    window.forgetBefore(offset);
+    while (!isSealed && window.size() - offset < maxBytes) {
+      addPage();
+    }
+    return window.first(maxBytes);
+  }
+
+  /** Returns whether the file ends at {@code offset}. */
+  boolean endsAt(long offset) {
+    return isSealed && offset == window.size();
+  }
+
+  /** Returns the number of records so far. */
+  long records() {
+    return records;
+  }
+
+  private void addPage() throws IOException {
+    ChangeBatch batch = feed.after(position, PAGE);
+    held.requireOpen();
+    for (Change change : batch.changes()) {
+      file.add(change);
+    }
+    records += batch.changes().size();
+    position = batch.position();
+    if (!batch.more()) {
+      file.seal();
+      isSealed = true;
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.novakms.registry;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Permits;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Tells who owns an active app. Anyone with a wallet can make a node ask, so answers are cached and
+ * only a few readings run at once. Safe for use by many threads.
+ */
+public final class AppOwners {
+  private static final int MAX_CACHED = 10_000;
+  private static final int MAX_READINGS = 2;
+  private static final Duration MAX_WAIT_FOR_TURN = Duration.ofSeconds(1);
+  private static final Duration REFUSAL_TTL = Duration.ofSeconds(2);
+
+  private final Source source;
+  private final Duration ttl;
+  private final Ticker ticker;
+  private final Permits readings;
+  private final Cache<AppId, Reading> cache;
+
+  /** The boundary to {@code NovaAppRegistry}. */
+  @FunctionalInterface
+  public interface Source {
+    /**
+     * Returns the owner of {@code app}, or nothing if there is no such app or it is not ACTIVE.
+     *
+     * @throws KmsException UNAVAILABLE if the registry does not say
+     */
+    Optional<Wallet> ownerIfActive(AppId app);
+  }
+
+  private record Reading(Optional<Wallet> owner, long validUntil) {}
+
+  /** Asks {@code source}, and uses an owner for {@code ttl} from the start of its reading. */
+  public AppOwners(Source source, Duration ttl, Ticker ticker, Scheduler scheduler) {
+    this.source = source;
+    this.ttl = ttl;
+    this.ticker = ticker;
+    this.readings = new Permits(MAX_READINGS, scheduler);
+    this.cache = Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
+  }
+
+  /**
+   * Returns the owner of {@code app}.
+   *
+   * @throws KmsException FORBIDDEN if the app is not registered and ACTIVE; UNAVAILABLE if that is
+   *     unknown
+   */
+  public Wallet of(AppId app) {
+    Reading reading = cache.getIfPresent(app);
+    if (reading == null || ticker.nanos() - reading.validUntil() >= 0) {
+      reading = read(app);
+      cache.put(app, reading);
+    }
+    return reading
+        .owner()
+        .orElseThrow(
+            () ->
+                new KmsException(
+                    Kind.FORBIDDEN, "the registry has no active app with the id " + app));
+  }
+
+  private Reading read(AppId app) {
+    if (!readings.tryAcquire(MAX_WAIT_FOR_TURN)) {
+      throw new KmsException(Kind.UNAVAILABLE, "too many apps are being looked up. Try again");
+    }
+    try {
+      long start = ticker.nanos();
+      Optional<Wallet> owner = source.ownerIfActive(app);
+      return new Reading(owner, start + (owner.isPresent() ? ttl : REFUSAL_TTL).toNanos());
+    } finally {
+      readings.release();
+    }
+  }
+}
