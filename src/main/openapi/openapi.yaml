@@ -857,9 +857,10 @@ paths:
       description: >-
         In the envelope of the request: `DeltaRequest` or `SnapshotRequest` or `SnapshotPageRequest`
         or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimPageRequest` or
-        `MasterSecretRequest`. In that of the answer: `DeltaResponse` or `SnapshotResponse` or
+        `MembershipRequest` or `MasterSecretRequest`.
+        In that of the answer: `DeltaResponse` or `SnapshotResponse` or
         `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ClaimResponse` or
-        `ClaimPageResponse` or `MasterSecretResponse`.
+        `ClaimPageResponse` or `MembershipResponse` or `MasterSecretResponse`.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
       parameters:
         - name: x-sync-signature
@@ -886,6 +887,7 @@ paths:
                 - {$ref: "#/components/schemas/LookupRequest"}
                 - {$ref: "#/components/schemas/ClaimRequest"}
                 - {$ref: "#/components/schemas/ClaimPageRequest"}
+                - {$ref: "#/components/schemas/MembershipRequest"}
                 - {$ref: "#/components/schemas/MasterSecretRequest"}
         required: true
       responses:
@@ -903,6 +905,7 @@ paths:
                   - {$ref: "#/components/schemas/LookupResponse"}
                   - {$ref: "#/components/schemas/ClaimResponse"}
                   - {$ref: "#/components/schemas/ClaimPageResponse"}
+                  - {$ref: "#/components/schemas/MembershipResponse"}
                   - {$ref: "#/components/schemas/MasterSecretResponse"}
           headers:
             <<: *always
@@ -1428,6 +1431,7 @@ components:
               type: string
               pattern: "^(0|[1-9][0-9]{0,77})$"
             key: {description: "The key, any text", type: string}
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -1447,6 +1451,9 @@ components:
           type: array
           items: {$ref: "#/components/schemas/KeyClaim"}
         more: {description: Whether there are further ones, type: boolean}
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     ClaimRequest:
       description: >-
@@ -1487,6 +1494,7 @@ components:
             When each of the latest writes took effect, and what version it made, by its id
           type: object
           additionalProperties: {type: array, items: {}}
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -1515,6 +1523,9 @@ components:
         accepted:
           $ref: "#/components/schemas/ProposalData"
           description: The latest proposal that it accepted
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     ClaimedKey:
       description: A key under which nothing earlier counts.
@@ -1884,7 +1895,18 @@ components:
         - undecided_claims
         - claimed_keys
         - unprotected_by
+        - majority
+        - unreachable_members
+        - membership
       properties:
+        majority: {$ref: "#/components/schemas/MajorityView"}
+        unreachable_members:
+          description: >-
+            The registered members that do not respond to this node. Start them, or remove their
+            records from the registry
+          type: array
+          items: {$ref: "#/components/schemas/UnreachableMember"}
+        membership: {$ref: "#/components/schemas/MembershipView"}
         awaited:
           description: The first wallets that this node waits for before it has caught up
           type: array
@@ -2288,6 +2310,7 @@ components:
             Whether the answer is to tell the `epoch`: only towards a node that names `delta_epoch`
             under `node.protocol`
           type: boolean
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2337,6 +2360,9 @@ components:
           type: object
           propertyNames: {$ref: "#/components/schemas/WordKey"}
           additionalProperties: {type: integer, format: int64}
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     DeriveRequest:
       description: >-
@@ -2537,6 +2563,7 @@ components:
           minItems: 1
           maxItems: 128
           items: {$ref: "#/components/schemas/LookupKey"}
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2573,6 +2600,9 @@ components:
             The record of each of those keys that has one, under the number of its app in decimal;
             tombstones and expired ones, too
           $ref: "#/components/schemas/RecordsByApp"
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     MasterSecretRequest:
       description: Asks for the master secret. The one request that needs no `x-sync-signature`.
@@ -2614,6 +2644,114 @@ components:
             `public_key` is the `ephemeral_pubkey` of `sealed`
           type: [string, "null"]
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+    MajorityView:
+      description: Whether this node reaches enough members for a write.
+      type: object
+      required: [members, needed, reachable, available]
+      properties:
+        members: {description: "All members, this node included", type: integer, format: int32, minimum: 1}
+        needed: {description: The size of a majority, type: integer, format: int32, minimum: 1}
+        reachable:
+          description: The members that would acknowledge a write, this node included
+          type: integer
+          format: int32
+          minimum: 1
+        available:
+          description: Whether those are a majority of every membership that is in force
+          type: boolean
+    MembersWithoutClaims:
+      description: The members that the sender has seen to lack conditional writes; omitted if none.
+      type: array
+      items: {$ref: "#/components/schemas/WalletKey"}
+    MembershipDigest:
+      description: >-
+        A digest of the sender's `MembershipLog`, between nodes that name `memberships` under
+        `node.protocol`. A response has it if the request had it.
+      type: string
+    MembershipLog:
+      description: >-
+        The memberships that the sender counts its quorums in. A response has it if the digests
+        differ.
+      type: object
+      required: [floor, active]
+      properties:
+        floor:
+          description: Memberships that were last seen before this block are retired
+          type: object
+          required: [block_time, block]
+          properties:
+            block_time: {description: The block's time in Unix seconds, type: integer, format: int64, minimum: 0}
+            block: {description: The block's number, type: integer, format: int64, minimum: 0}
+        active:
+          description: The other memberships, oldest first
+          type: array
+          items: {$ref: "#/components/schemas/MembershipRoster"}
+    MembershipRequest:
+      description: Reports the sender's progress in a membership change, and asks for the receiver's.
+      type: object
+      required: [type, life, lives, vouches, memberships]
+      properties:
+        type: {description: "`membership`", type: string, const: membership}
+        sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
+        life: {description: The incarnation of its process, type: integer, format: int64, minimum: 1}
+        lives:
+          description: The latest incarnation of each member that it knows of
+          $ref: "#/components/schemas/CountersByWallet"
+        vouches: {description: Whether it lacks neither records nor claims, type: boolean}
+        prepared_for:
+          description: The membership for which it holds the state of all former ones
+          $ref: "#/components/schemas/MembershipRoster"
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    MembershipResponse:
+      description: The receiver's progress in a membership change.
+      type: object
+      required: [status, life, lives, vouches, memberships]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        life: {description: The incarnation of its process, type: integer, format: int64, minimum: 1}
+        lives:
+          description: The latest incarnation of each member that it knows of
+          $ref: "#/components/schemas/CountersByWallet"
+        vouches: {description: Whether it lacks neither records nor claims, type: boolean}
+        prepared_for:
+          description: The membership for which it holds the state of all former ones
+          $ref: "#/components/schemas/MembershipRoster"
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+    MembershipRoster:
+      description: A membership, and the latest block at which the registry listed it.
+      type: object
+      required: [members, block_time, block]
+      properties:
+        members:
+          description: All members
+          type: array
+          items: {$ref: "#/components/schemas/WalletKey"}
+        block_time: {description: The block's time in Unix seconds, type: integer, format: int64, minimum: 0}
+        block: {description: The block's number, type: integer, format: int64, minimum: 0}
+    MembershipView:
+      description: The state of membership changes.
+      type: object
+      required: [settled, behind, members, awaited]
+      properties:
+        settled: {description: False while a membership change is pending, type: boolean}
+        behind:
+          description: Whether a peer has read a later membership than this node's provider shows
+          type: boolean
+        members:
+          description: The newest membership that this node knows, itself included
+          type: array
+          items: {$ref: "#/components/schemas/WalletKey"}
+        awaited:
+          description: The members of former memberships that the pending change waits for
+          type: array
+          items: {$ref: "#/components/schemas/WalletKey"}
     NodeEnvelope:
       description: >-
         An encrypted body, as nodes send it: under the name of the ciphertext that the request used.
@@ -2894,6 +3032,7 @@ components:
         - snapshot_too_large
         - warming_up
         - clock_skew
+        - registry_behind
         - lease_expired
         - drained
         - stopping
@@ -2949,6 +3088,7 @@ components:
           description: What the sender says of each of those
           type: array
           items: {$ref: "#/components/schemas/OfferedRecord"}
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3003,6 +3143,9 @@ components:
           type: [integer, "null"]
           format: int64
           minimum: 0
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     SealedErrorBody:
       description: >-
@@ -3248,6 +3391,7 @@ components:
           type: [integer, "null"]
           format: int32
           minimum: 1
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3276,6 +3420,9 @@ components:
         next_cursor:
           description: Where the next page begins; null on the last one
           type: [string, "null"]
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     SnapshotRequest:
       description: Asks for all records at once.
@@ -3287,6 +3434,7 @@ components:
           description: The sender's own wallet
           type: [string, "null"]
           pattern: "^(0[xX])?[0-9a-fA-F]{40}$"
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3299,6 +3447,9 @@ components:
         data:
           description: The records of each app, under its number in decimal
           $ref: "#/components/schemas/RecordsByApp"
+        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     StatusResponse:
       description: >-
@@ -3378,7 +3529,18 @@ components:
         - peers_seen
         - lives
         - attestations
+        - majority
+        - unreachable_members
+        - membership
       properties:
+        majority: {$ref: "#/components/schemas/MajorityView"}
+        unreachable_members:
+          description: >-
+            The registered members that do not respond to this node. Start them, or remove their
+            records from the registry
+          type: array
+          items: {$ref: "#/components/schemas/UnreachableMember"}
+        membership: {$ref: "#/components/schemas/MembershipView"}
         kms_app_id: {description: Its app, type: integer, minimum: 0}
         registry_address: {description: "`KMSRegistry`", type: string, pattern: "^0x[0-9a-f]{40}$"}
         app_registry_address:
@@ -3476,8 +3638,8 @@ components:
         service_available: {description: Whether the gate is open, type: boolean}
         takes_writes:
           description: >-
-            Whether it stores what apps write: not while it is closed, nor while the disk of its
-            journal is full or failed
+            Whether it stores what apps write: not while it is closed, while the disk of its journal
+            is full or failed, or while it reaches too few members for its write concern
           type: boolean
         reason:
           description: Why the gate is closed
@@ -3614,6 +3776,16 @@ components:
           format: int64
           minimum: 0
           default: 0
+    UnreachableMember:
+      description: The record of a member that does not respond.
+      type: object
+      required: [wallet, instance_id, url]
+      properties:
+        wallet: {description: Its wallet, type: string, pattern: "^0x[0-9a-f]{40}$"}
+        instance_id:
+          description: The number of its record in decimal; null if the record can't be read
+          type: [string, "null"]
+        url: {description: Its registered URL, type: [string, "null"]}
     WalletKey:
       description: A node's wallet.
       type: string

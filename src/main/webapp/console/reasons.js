@@ -83,6 +83,10 @@ export const REASONS = {
     means: 'this node\'s clock differs from the chain\'s blocks or from its peers\' clocks by more than MAX_CLOCK_SKEW_MS',
     todo: 'set the clock right (NTP); if the detail blames the chain and the clock is right, the provider at NODE_URL lags',
   },
+  registry_behind: {
+    means: 'another member has read a later membership than this node\'s provider shows, for as long as the lease lasts',
+    todo: 'repair or replace the provider at NODE_URL; the node opens once it has read that membership',
+  },
   lease_expired: {
     means: 'no tick finished for as long as the lease lasts',
     todo: 'the machine or a call hangs: read the log, see last_tick in /status',

@@ -45,6 +45,8 @@ public enum Reason {
   WARMING_UP("warming_up"),
   /** This node's clock differs too much from the chain's or from its peers'. */
   CLOCK_SKEW("clock_skew"),
+  /** Another member has read a later membership than this node's provider shows. */
+  REGISTRY_BEHIND("registry_behind"),
   /** No tick verified everything for as long as the lease lasts. */
   LEASE_EXPIRED("lease_expired"),
   /** An operator closed the gate. */

@@ -64,7 +64,13 @@ public record NodeSnapshot(
 
   /** Whether this node stores what apps write. */
   public boolean takesWrites() {
-    return gate.isOpen() && journal.takesRecords();
+    return gate.isOpen() && journal.takesRecords() && majority().allows(replication.concern());
+  }
+
+  /** Returns whether this node reaches a majority of the members. Takes O(members). */
+  public MajoritySnapshot majority() {
+    return MajoritySnapshot.of(
+        cluster, identity.map(TeeIdentity::wallet), replication.membership().quorum());
   }
 
   /** The latest tick that came to an end. */

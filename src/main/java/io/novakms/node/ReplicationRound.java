@@ -4,6 +4,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.ExpirySweeper;
 import io.novakms.sync.legacy.LegacyMembers;
+import io.novakms.sync.membership.MembershipChange;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.repair.Repair;
 
@@ -17,6 +18,7 @@ public final class ReplicationRound implements NodeTick.Push {
   private final DeltaPush push;
   private final LegacyMembers legacy;
   private final Repair repair;
+  private final MembershipChange membership;
   private final Runnable leave;
 
   /**
@@ -31,12 +33,14 @@ public final class ReplicationRound implements NodeTick.Push {
       DeltaPush push,
       LegacyMembers legacy,
       Repair repair,
+      MembershipChange membership,
       Runnable leave) {
     this.sweeper = sweeper;
     this.stale = stale;
     this.push = push;
     this.legacy = legacy;
     this.repair = repair;
+    this.membership = membership;
     this.leave = leave;
   }
 
@@ -47,6 +51,7 @@ public final class ReplicationRound implements NodeTick.Push {
     String pushed = push.push(secret, members);
     legacy.pull(secret, members);
     repair.run(secret, members);
+    membership.advance(secret, members);
     return pushed;
   }
 

@@ -1,11 +1,13 @@
 package io.novakms.node;
 
 import io.novakms.model.Wallet;
+import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
 import io.novakms.sync.claim.ClaimCounts;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.claim.CreateOnlyKeys;
 import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.membership.MembershipStatus;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.Repair;
@@ -26,6 +28,8 @@ import java.util.TreeSet;
  *     comparing
  * @param claims how conditional writes went
  * @param unprotectedBy the members for whose sake no key is written once, though there are such
+ * @param membership the memberships that quorums are counted in
+ * @param concern the least write concern of this node
  */
 public record ReplicationSnapshot(
     CatchUp.Status catchUp,
@@ -37,7 +41,9 @@ public record ReplicationSnapshot(
     long uncomparedPeers,
     long repairedRecords,
     ClaimCounts claims,
-    Set<Wallet> unprotectedBy) {
+    Set<Wallet> unprotectedBy,
+    MembershipStatus membership,
+    WriteConcern concern) {
   /** Copies, in the order of the wallets. */
   public ReplicationSnapshot {
     unprotectedBy = new TreeSet<>(unprotectedBy);
@@ -51,7 +57,9 @@ public record ReplicationSnapshot(
       Repair repair,
       ReceivedRecords received,
       ConditionalWrites conditional,
-      CreateOnlyKeys once) {
+      CreateOnlyKeys once,
+      MembershipStatus membership,
+      WriteConcern concern) {
     return new ReplicationSnapshot(
         catchUp.status(),
         writes.waiting(),
@@ -62,6 +70,8 @@ public record ReplicationSnapshot(
         repair.failingPeers(),
         received.repaired(),
         conditional.counts(),
-        once.unprotectedBy());
+        once.unprotectedBy(),
+        membership,
+        concern);
   }
 }

@@ -46,6 +46,7 @@ public final class CatchUp {
   private static final int MOST_SECRETS = 64;
 
   private final KnownIncarnations incarnations;
+  private final Memberships memberships = new Memberships();
 
   // All guarded by the lock of this object.
   private final Set<SecretHash> begun = new HashSet<>();
@@ -214,6 +215,11 @@ public final class CatchUp {
     incarnations.learn(view);
   }
 
+  /** Returns the memberships that quorums are counted in. */
+  public Memberships memberships() {
+    return memberships;
+  }
+
   /** The other members; empty before they are known. */
   public synchronized Optional<Members> members() {
     return members;
@@ -252,6 +258,7 @@ public final class CatchUp {
     waiting.removeAll(pulled);
     waiting.removeAll(lost);
     waiting.addAll(recovery.waitingFor(incarnations.own(), known.askable()));
+    waiting.addAll(recovery.waitingInChange(incarnations.own(), memberships));
     return waiting;
   }
 

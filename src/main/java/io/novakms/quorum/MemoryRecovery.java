@@ -59,6 +59,21 @@ public final class MemoryRecovery {
     return waiting;
   }
 
+  /**
+   * Returns the members that this node also waits for while a membership change is pending. It may
+   * have acknowledged something in each membership that it votes in, so it recovers in each.
+   */
+  public Set<Wallet> waitingInChange(IncarnationView self, Memberships memberships) {
+    Set<Wallet> waiting = new HashSet<>();
+    for (Roster roster : memberships.pendingWith(self.member())) {
+      Set<Wallet> others = new HashSet<>(roster.members());
+      others.remove(self.member());
+      waiting.addAll(waitingFor(self, others));
+    }
+    waiting.removeAll(memberships.departed());
+    return waiting;
+  }
+
   private static Set<Wallet> counted(
       IncarnationView self, Map<Wallet, IncarnationView> views, Collection<Wallet> others) {
     List<IncarnationView> all = new ArrayList<>();

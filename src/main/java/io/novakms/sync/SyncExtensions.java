@@ -4,6 +4,7 @@ import io.novakms.handover.Handovers;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
+import io.novakms.message.MembershipJson;
 import io.novakms.message.RepairRequest;
 import io.novakms.peer.PeerClient;
 import java.util.List;
@@ -62,7 +63,8 @@ public final class SyncExtensions {
           REPAIR,
           LOOKUP,
           CLAIMS,
-          ATTESTED_SECRET);
+          ATTESTED_SECRET,
+          MembershipJson.EXTENSION);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -28,6 +28,7 @@ import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Hex;
+import io.novakms.model.NotReady;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.node.ClockSkewMonitor;
@@ -293,7 +294,7 @@ public class NodeGraph implements AutoCloseable {
             config,
             world,
             new ReplicationGraph.Local(
-                tee::wallet, secret, store, values, log, disk.isPresent(), gate),
+                tee::wallet, secret, store, values, log, disk.isPresent(), gate, this::tickSoon),
             new ReplicationGraph.Cluster(peers, transport, health, incarnations, registered),
             new MasterSecretHandler(new SecretSealing(crypto), handovers),
             metrics);
@@ -401,8 +402,9 @@ public class NodeGraph implements AutoCloseable {
         clocks::check,
         (verified, members) -> {
           // Before anything else: what this node forgot keeps the writes of others waiting.
+          Optional<NotReady> behind = replication.membership.read(members);
           replication.keptClaims.tick(verified, members);
-          return conditions.missing(verified, members);
+          return behind.or(() -> conditions.missing(verified, members));
         },
         new ReplicationRound(
             new ExpirySweeper(store, scheduler),
@@ -410,6 +412,7 @@ public class NodeGraph implements AutoCloseable {
             replication.push,
             replication.legacy,
             replication.repair,
+            replication.membership,
             () -> maintenance.removed(FLUSH)),
         config.tick().lease(),
         clock,

@@ -6,12 +6,14 @@ import io.novakms.journal.DurableLog;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.MembershipReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.model.WriteConcern;
 import io.novakms.node.Gate;
 import io.novakms.node.ReplicationSnapshot;
 import io.novakms.peer.PeerCache;
@@ -31,12 +33,17 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncService;
+import io.novakms.sync.claim.ClaimCapableMembers;
 import io.novakms.sync.claim.ClaimedWrites;
 import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.CreateOnlyKeys;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.LookupHandler;
+import io.novakms.sync.membership.Departures;
+import io.novakms.sync.membership.KnownMemberships;
+import io.novakms.sync.membership.MembershipChange;
+import io.novakms.sync.membership.MembershipGossip;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.repair.ReceivedRecords;
@@ -64,7 +71,8 @@ public final class ReplicationGraph {
       StoredValues values,
       DurableLog log,
       boolean hasDisk,
-      Gate gate) {}
+      Gate gate,
+      Runnable tickSoon) {}
 
   /** What this node knows of the cluster, and how it reaches the members. */
   record Cluster(
@@ -84,6 +92,8 @@ public final class ReplicationGraph {
   final ClaimedWrites claims;
   final CreateOnlyKeys createOnly;
   final Repair repair;
+  final MembershipChange membership;
+  private final WriteConcern concern;
 
   // Tests of other rooms run these step by step.
   public final RecordIntake intake;
@@ -115,10 +125,23 @@ public final class ReplicationGraph {
             cluster.apps()::of,
             world.substitutes().durable(local.log()::awaitDurable));
     this.catchUp = new CatchUp(cluster.incarnations());
+    KnownMemberships known =
+        new KnownMemberships(
+            catchUp.memberships(),
+            new KnownMemberships.Node(
+                local.wallet(),
+                cluster.peers()::current,
+                health::of,
+                local.tickSoon(),
+                clock,
+                ticker),
+            config.tick().lease());
+    ClaimCapableMembers capable = new ClaimCapableMembers(health::of);
+    MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capable);
     this.context =
         new SyncContext(
             local.wallet(),
-            cluster.transport(),
+            gossip,
             config.sync(),
             config.peers().requestTimeout(),
             scheduler,
@@ -131,6 +154,7 @@ public final class ReplicationGraph {
     this.repair = new Repair(context, repaired, store.feed(), health::of, local.gate()::openings);
 
     // Writes.
+    this.concern = config.writes().concern();
     this.push = new DeltaPush(context, store.feed(), health, clock, world.random());
     this.writes =
         new ReplicatedWrites(
@@ -141,11 +165,23 @@ public final class ReplicationGraph {
             store,
             intake,
             push,
-            new Claims.Surroundings(cluster.peers()::current, health::of, clock, world.random()),
+            new Claims.Surroundings(
+                cluster.peers()::current, health::of, capable, clock, world.random()),
             config);
     this.claims = new ClaimedWrites(keptClaims, writes, local.hasDisk(), config.writes());
     this.createOnly = new CreateOnlyKeys(config.writes(), claims);
     writes.heed(claims);
+
+    // Membership changes.
+    Departures departures =
+        new Departures(
+            cluster.transport(),
+            catchUp.memberships(),
+            known,
+            ticker,
+            config.peers().requestTimeout(),
+            config.tick().lease().plus(config.chain().maxAge()));
+    this.membership = new MembershipChange(context, known, departures, keptClaims, repair);
 
     // Reads of what is not here.
     this.legacy =
@@ -171,6 +207,8 @@ public final class ReplicationGraph {
     // Requests of peers.
     Map<String, SyncHandler> handlers =
         recordHandlers(config, store, cluster.incarnations(), clock);
+    handlers.put(MembershipReport.TYPE, membership::answer);
+    handlers.replaceAll((type, handler) -> gossip.around(handler));
     handlers.put(MasterSecretRequest.TYPE, secretHandler);
     this.sync = new SyncService(world.substitutes().handlers(handlers));
   }
@@ -197,7 +235,16 @@ public final class ReplicationGraph {
 
   /** The state of replication now. */
   ReplicationSnapshot snapshot() {
-    return ReplicationSnapshot.of(catchUp, writes, absent, repair, repaired, claims, createOnly);
+    return ReplicationSnapshot.of(
+        catchUp,
+        writes,
+        absent,
+        repair,
+        repaired,
+        claims,
+        createOnly,
+        membership.status(),
+        concern);
   }
 
   /** Has {@code metrics} show these parts. */

@@ -51,6 +51,7 @@ class RoomOrderTest {
           "sync.legacy",
           "sync.lookup",
           "sync.claim",
+          "sync.membership",
           "node",
           "metrics",
           "transport",

@@ -162,6 +162,7 @@ final class ScriptedConsole implements AutoCloseable {
   private JsonNode replication() {
     boolean waits = lastNodeIsUnreachable;
     List<String> awaited = waits ? List.of(wallet(nodes - 1)) : List.of();
+    int reachable = Math.max(1, nodes - awaited.size());
     return new Facts()
         .with("awaited", awaited)
         .with("total_awaited", awaited.size())
@@ -176,6 +177,30 @@ final class ScriptedConsole implements AutoCloseable {
         .with("undecided_claims", waits ? 2 : 0)
         .with("claimed_keys", 1)
         .with("unprotected_by", awaited)
+        .with(
+            "majority",
+            new Facts()
+                .with("members", nodes)
+                .with("needed", nodes / 2 + 1)
+                .with("reachable", reachable)
+                .with("available", reachable > nodes / 2))
+        .with(
+            "unreachable_members",
+            awaited.stream()
+                .map(
+                    wallet ->
+                        new Facts()
+                            .with("wallet", wallet)
+                            .with("instance_id", "17")
+                            .with("url", "https://gone.example"))
+                .toList())
+        .with(
+            "membership",
+            new Facts()
+                .with("settled", true)
+                .with("behind", false)
+                .with("members", List.of())
+                .with("awaited", List.of()))
         .json();
   }
 

@@ -178,6 +178,13 @@ final class AppClient {
         tee.wallet().address());
   }
 
+  /** Returns the body of {@code GET /status}. */
+  JsonNode status(Machine node) {
+    byte[] body =
+        send(PeerHttp.Request.get(URI.create(node.url() + "/status"))).orElseThrow().body();
+    return StrictJson.object(new String(body, StandardCharsets.UTF_8));
+  }
+
   private Optional<String> freshNonce(Machine node) {
     return send(PeerHttp.Request.get(URI.create(node.url() + "/nonce")))
         .filter(answer -> answer.status() == PeerHttp.Head.OK)

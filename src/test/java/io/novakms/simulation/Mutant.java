@@ -212,8 +212,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a member that restarted asks nobody before it takes part",
             CLAIM + "ClaimRecovery.java",
-            "isCaughtUp = records.isFirst() || recovery.waitingFor(incarnations.own(), others).isEmpty();",
-            "isCaughtUp = true;"),
+            "records.isFirst()",
+            "others != null"),
         new Mutant(
             "a proposal is accepted whatever was promised",
             CLAIM + "ClaimMemory.java",

@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 final class QuietNodes implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(15);
   private static final double SLOWNESS = 50;
+  private static final int PROVIDERS = 9;
   private static final AppId APP = AppId.of(2);
 
   private final Chance chance;
@@ -50,10 +51,11 @@ final class QuietNodes implements AutoCloseable {
     Faults faults = new Faults(chance.of("faults"));
     this.network = new Network(timeline, world, faults, chance.of("network"), 5);
     this.chain = new SimulatedChain(timeline);
-    this.providers =
-        new SimulatedProvider[] {
-          new SimulatedProvider(chain, timeline, world, faults, chance.of("provider"))
-        };
+    this.providers = new SimulatedProvider[PROVIDERS];
+    for (int i = 0; i < PROVIDERS; i++) {
+      Chance own = chance.of(i == 0 ? "provider" : "provider " + i);
+      providers[i] = new SimulatedProvider(chain, timeline, world, faults, own);
+    }
     for (int i = 1; i <= count; i++) {
       add(TestSettings.with(settings(i, settings)));
     }
@@ -96,6 +98,20 @@ final class QuietNodes implements AutoCloseable {
 
   List<Machine> machines() {
     return machines;
+  }
+
+  /** Returns the provider at {@code http://chain-NUMBER:8545}. */
+  SimulatedProvider provider(int number) {
+    return providers[number - 1];
+  }
+
+  Network network() {
+    return network;
+  }
+
+  /** Returns the time of the simulation, in nanoseconds. */
+  long now() {
+    return timeline.now();
   }
 
   SimulatedChain chain() {
@@ -153,7 +169,11 @@ final class QuietNodes implements AutoCloseable {
   }
 
   private String states() {
-    return machines.stream().map(machine -> machine.node().gate().state().toString()).toList() + "";
+    return machines.stream()
+            .filter(Machine::isRunning)
+            .map(machine -> machine.node().gate().state())
+            .toList()
+        + "";
   }
 
   @Override

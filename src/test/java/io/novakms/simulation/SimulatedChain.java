@@ -58,6 +58,7 @@ final class SimulatedChain {
   private final Map<String, Mined> receipts = new HashMap<>();
   private final Set<Wallet> members = new LinkedHashSet<>();
   private final Map<Wallet, Structs.InstanceFields> instances = new HashMap<>();
+  private BigInteger kmsVersion = BigInteger.ONE;
   private long forkBase;
   private long forkUntil;
 
@@ -92,6 +93,13 @@ final class SimulatedChain {
     register(KMS, wallet, key, url);
     members.add(wallet);
     list();
+  }
+
+  /** Enrolls a further version of the KMS, on which all later instances are registered. */
+  void enrollVersion() {
+    kmsVersion = kmsVersion.add(BigInteger.ONE);
+    String version = Structs.version(kmsVersion.intValue(), VersionStatus.ENROLLED.ordinal());
+    set(next(), apps.getVersion(KMS, kmsVersion), version);
   }
 
   /** Registers another URL for an instance of the KMS. */
@@ -217,6 +225,7 @@ final class SimulatedChain {
   private void register(AppId app, Wallet wallet, TeePublicKey key, String url) {
     Structs.InstanceFields fields = Structs.instance(instances.size() + 11, wallet, key);
     fields.app = app.value();
+    fields.version = app.equals(KMS) ? kmsVersion : BigInteger.ONE;
     fields.url = url.getBytes(StandardCharsets.UTF_8);
     Structs.InstanceFields former = instances.put(wallet, fields);
     fields.id = former == null ? fields.id : former.id;

@@ -35,6 +35,7 @@ final class SimulatedProvider {
   private long silentUntil;
   private long stuckUntil;
   private long stuckAt;
+  private int blocksBehind;
 
   SimulatedProvider(
       SimulatedChain chain, Timeline timeline, Process world, Faults faults, Chance chance) {
@@ -86,6 +87,11 @@ final class SimulatedProvider {
     stuckAt = chain.head();
   }
 
+  /** Stays {@code blocks} behind the chain from now on. */
+  void lag(int blocks) {
+    blocksBehind = blocks;
+  }
+
   private Duration latency() {
     return Duration.ofNanos((long) (chance.spread(2, 40) * 1_000_000));
   }
@@ -109,7 +115,7 @@ final class SimulatedProvider {
               : new IOException("connection reset"));
       return;
     }
-    long head = timeline.now() < stuckUntil ? stuckAt : chain.head();
+    long head = timeline.now() < stuckUntil ? stuckAt : chain.head() - blocksBehind;
     long lag = faults.strikes(Faults.Kind.PROVIDER_LAGS) ? chance.between(1, MOST_BEHIND) : 0;
     SimulatedChain.View view = chain.view(head - lag, faults.strikes(Faults.Kind.PROVIDER_FORKS));
     try {

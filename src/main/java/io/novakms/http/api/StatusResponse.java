@@ -32,7 +32,7 @@ public final class StatusResponse {
   static Facts of(NodeSnapshot now, KmsConfig.Chain chain) {
     return new Facts()
         .with("node", node(now))
-        .with("cluster", cluster(now, chain))
+        .with("cluster", MembershipFacts.addTo(cluster(now, chain), now))
         .with("chain", chain(now))
         .with("last_tick", now.lastTick().map(StatusResponse::tick))
         .with("data_store", store(now.store()));

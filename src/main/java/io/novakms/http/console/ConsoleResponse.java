@@ -3,6 +3,7 @@ package io.novakms.http.console;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.BuildVersion;
 import io.novakms.http.api.Facts;
+import io.novakms.http.api.MembershipFacts;
 import io.novakms.http.api.StatusResponse;
 import io.novakms.http.message.DisplayText;
 import io.novakms.journal.JournalStatus;
@@ -44,7 +45,7 @@ final class ConsoleResponse {
         .with("chain", StatusResponse.chain(now))
         .with("data_store", store(now.store(), config.store().maxAppBytes()))
         .with("journal", journal(now.journal()))
-        .with("replication", replication(now.replication()))
+        .with("replication", MembershipFacts.addTo(replication(now.replication()), now))
         .with("signatures", signatures(metrics.signatures()))
         .with("batches", batches(metrics.batches()))
         .with("cluster", ConsoleCluster.of(now, config));

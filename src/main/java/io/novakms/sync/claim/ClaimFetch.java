@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
@@ -70,6 +71,47 @@ final class ClaimFetch {
           .filter(peer -> asked.add(wallet))
           .ifPresent(peer -> new Transfer(secret, peer).next());
     }
+  }
+
+  /** Merges all claims of {@code peer}, once. The future fails if a request does. */
+  CompletableFuture<Void> copy(VerifiedSecret secret, Peer peer) {
+    return copy(secret, peer, Optional.empty(), 0);
+  }
+
+  private CompletableFuture<Void> copy(
+      VerifiedSecret secret, Peer peer, Optional<RecordKey> after, int taken) {
+    if (taken > 2 * ClaimMemory.MOST_KEYS) {
+      throw new NotAcknowledgedException("it keeps more claims than a member may");
+    }
+    ClaimPageRequest request = new ClaimPageRequest(incarnations.own(), after);
+    return context
+        .tryAsk(peer, request.toJson(), secret, context.requestTime())
+        .thenComposeAsync(
+            json -> {
+              ClaimPageResponse page = ClaimPageResponse.of(json, peer.wallet());
+              incarnations.learn(page.memory().view());
+              Optional<RecordKey> last = merge(secret, peer, page.claims());
+              return page.more() && last.isPresent()
+                  ? copy(secret, peer, last, taken + page.claims().size())
+                  : CompletableFuture.completedFuture(null);
+            },
+            context.scheduler());
+  }
+
+  /** Merges one page, and returns its last key. */
+  private Optional<RecordKey> merge(VerifiedSecret secret, Peer peer, List<KeyClaim> claims) {
+    Optional<RecordKey> last = Optional.empty();
+    // The records first: what was decided is in one of both.
+    member.take(secret, claims, peer.wallet());
+    for (KeyClaim claim : claims) {
+      RecordKey recordKey = claim.recordKey();
+      memory.merge(
+          recordKey,
+          claim.promisedMs(),
+          claim.accepted().map(data -> member.read(secret, recordKey, data)).orElse(Proposal.NONE));
+      last = Optional.of(recordKey);
+    }
+    return last;
   }
 
   /** All that one member keeps, page by page. */
@@ -136,19 +178,7 @@ final class ClaimFetch {
       if (taken > 2 * ClaimMemory.MOST_KEYS) {
         throw new NotAcknowledgedException("it keeps more claims than a member may");
       }
-      // The records first: what was decided is in one of both.
-      member.take(secret, claims, peer.wallet());
-      for (KeyClaim claim : claims) {
-        RecordKey recordKey = claim.recordKey();
-        memory.merge(
-            recordKey,
-            claim.promisedMs(),
-            claim
-                .accepted()
-                .map(data -> member.read(secret, recordKey, data))
-                .orElse(Proposal.NONE));
-        last = Optional.of(recordKey);
-      }
+      last = merge(secret, peer, claims).or(() -> last);
       if (page.more() && !claims.isEmpty()) {
         next();
       } else {

@@ -12,6 +12,7 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.KnownIncarnations;
+import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
@@ -95,6 +96,11 @@ final class ClaimNetwork implements Operation.Network {
     Set<Wallet> all = peers.get().wallets();
     all.add(context.self().get());
     return all;
+  }
+
+  @Override
+  public Quorum quorum() {
+    return context.catchUp().memberships().quorum();
   }
 
   @Override

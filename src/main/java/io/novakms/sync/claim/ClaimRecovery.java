@@ -21,8 +21,9 @@ import java.util.Set;
  * the rules for records ({@link MemoryRecovery}). Its incarnations are those of processes, so that
  * nothing counts that a former process accepted.
  *
- * <p>Where more than one member left within a lease, majorities before and after may share none. It
- * begins anew then, and needs what every other member keeps. Safe for use by many threads.
+ * <p>Beside members of an older release: if more than one member left within a lease, majorities
+ * before and after may share none. It begins anew then, and needs what every other member keeps.
+ * Safe for use by many threads.
  */
 final class ClaimRecovery {
   private final KnownIncarnations incarnations;
@@ -71,6 +72,10 @@ final class ClaimRecovery {
     left.values().removeIf(at -> nanos - at > lease.toNanos());
     Set<Wallet> gone = new HashSet<>(others);
     gone.removeAll(now);
+    if (records.memberships().isCoordinated()) {
+      // The membership change itself keeps the majorities intersecting.
+      gone.clear();
+    }
     gone.forEach(member -> left.put(member, nanos));
     others = Set.copyOf(now);
     isKnown = true;
@@ -140,8 +145,15 @@ final class ClaimRecovery {
           others.stream().allMatch(one -> merged.contains(one) || records.isLost(Set.of(one)));
     } else {
       others.stream().filter(one -> records.isLost(Set.of(one))).forEach(recovery::lost);
-      isCaughtUp = records.isFirst() || recovery.waitingFor(incarnations.own(), others).isEmpty();
+      isCaughtUp =
+          records.isFirst()
+              || recovery.waitingFor(incarnations.own(), others).isEmpty()
+                  && hasRecoveredInChange();
     }
+  }
+
+  private boolean hasRecoveredInChange() {
+    return recovery.waitingInChange(incarnations.own(), records.memberships()).isEmpty();
   }
 
   private void startOver() {

@@ -160,7 +160,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   private void requireAble() {
     Set<Wallet> lacking = unable();
     if (!lacking.isEmpty()) {
-      throw lost("these members don't know conditional writes, or did not say so yet: " + lacking);
+      throw lost("these members run a release without conditional writes: " + lacking);
     }
     claims.know();
     if (claims.recovery.isChanging()) {

@@ -10,9 +10,11 @@ import io.novakms.message.LookupResponse;
 import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
 import io.novakms.quorum.KnownIncarnations;
+import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
@@ -26,6 +28,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -66,12 +69,14 @@ public final class Claims {
    *
    * @param peers the other members
    * @param lastProbe the last status of each
+   * @param capable which of them know claims
    * @param clock wall time
    * @param random makes ballots, and spreads retries
    */
   public record Surroundings(
       Supplier<PeerSet> peers,
       Function<Wallet, Optional<Probe>> lastProbe,
+      ClaimCapableMembers capable,
       Clock clock,
       RandomGenerator random) {}
 
@@ -117,7 +122,7 @@ public final class Claims {
             config.writes().timeout(),
             clock,
             around.random());
-    this.able = new ClaimCapableMembers(around.lastProbe());
+    this.able = around.capable();
     this.fetch =
         new ClaimFetch(context, member, memory, recovery, incarnations, around.lastProbe());
   }
@@ -186,6 +191,17 @@ public final class Claims {
       // The store is still that of a former secret: this tick changes that, and the next goes on.
       LOG.log(Level.DEBUG, "no upkeep of claims at this tick: {0}", e.getMessage());
     }
+  }
+
+  /** Merges the promises and proposals of {@code peer}. The future fails if a request does. */
+  public CompletableFuture<Void> copyFrom(VerifiedSecret secret, Peer peer) {
+    member.current(secret);
+    return fetch.copy(secret, peer);
+  }
+
+  /** Returns the incarnation of this process, and whether it has forgotten no claim. */
+  public MemoryState memoryState() {
+    return recovery.state();
   }
 
   /** Takes over the members, where no tick has told them here yet, but other parts know them. */

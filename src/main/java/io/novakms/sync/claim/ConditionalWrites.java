@@ -46,7 +46,7 @@ public interface ConditionalWrites {
   Optional<DataRecord> read(VerifiedSecret secret, AppId app, String key);
 
   /**
-   * The members that are not known to take part. While there is one, nothing is decided here, and
+   * The members that are known not to take part. While there is one, nothing is decided here, and
    * keys that are written once take plain writes. Costs nothing that a write would notice.
    */
   Set<Wallet> unable();

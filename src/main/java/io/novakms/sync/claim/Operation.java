@@ -7,6 +7,7 @@ import io.novakms.model.Wallet;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Majority;
+import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
@@ -62,6 +63,9 @@ final class Operation {
     /** Every member, this node included. */
     Set<Wallet> members();
 
+    /** Returns the further majorities that a round needs if it begins now. */
+    Quorum quorum();
+
     /**
      * A ballot that is later than {@code latestMs} and all that this node knows of the key, and no
      * later than {@code mostMs} where that can be.
@@ -94,6 +98,7 @@ final class Operation {
   /** One question to all members, and what they said so far. */
   static final class Round {
     private final Set<Wallet> members;
+    private final Quorum quorum;
     private final Optional<Ballot> ballot;
     private final Optional<Proposal> proposal;
     private final Result ifAccepted;
@@ -102,11 +107,9 @@ final class Operation {
     private boolean isOvertaken;
 
     private Round(
-        Set<Wallet> members,
-        Optional<Ballot> ballot,
-        Optional<Proposal> proposal,
-        Result ifAccepted) {
-      this.members = members;
+        Network network, Optional<Ballot> ballot, Optional<Proposal> proposal, Result ifAccepted) {
+      this.members = network.members();
+      this.quorum = network.quorum();
       this.ballot = ballot;
       this.proposal = proposal;
       this.ifAccepted = ifAccepted;
@@ -136,7 +139,7 @@ final class Operation {
     /** Whether the members that did not answer yet can't make a majority any more. */
     private boolean isLost(int counted) {
       int open = members.size() - done.size() - against.size();
-      return counted + open < majority();
+      return open <= 0 || counted + open < majority();
     }
   }
 
@@ -193,7 +196,7 @@ final class Operation {
   }
 
   private void begin(Optional<Ballot> ballot, Optional<Proposal> proposal, Result ifAccepted) {
-    Round next = new Round(network.members(), ballot, proposal, ifAccepted);
+    Round next = new Round(network, ballot, proposal, ifAccepted);
     synchronized (this) {
       round = next;
       if (proposal.isPresent()) {
@@ -268,7 +271,7 @@ final class Operation {
   /** What follows from the answers so far; under the lock. */
   private Runnable next(Round asked) {
     Set<Wallet> counted = asked.counted();
-    if (counted.size() < asked.majority()) {
+    if (counted.size() < asked.majority() || !asked.quorum.isReached(counted)) {
       return asked.isLost(counted.size()) ? again(asked) : () -> {};
     }
     // What is still to come belongs to a round that is over.

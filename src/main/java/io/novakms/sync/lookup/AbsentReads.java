@@ -15,6 +15,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Members;
+import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
@@ -146,9 +147,10 @@ public final class AbsentReads {
     }
     try {
       LegacyHoldings holdings = legacy.holdings(app);
+      Quorum quorum = catchUp.memberships().quorum();
       List<KeyLookup> questions =
           keys.stream()
-              .map(key -> new KeyLookup(secret, new RecordKey(app, key), holdings))
+              .map(key -> new KeyLookup(secret, new RecordKey(app, key), holdings, quorum))
               .toList();
       ask(questions);
       legacy.fetch(secret, holdings, change -> apply(change, questions));

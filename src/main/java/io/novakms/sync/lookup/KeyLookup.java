@@ -6,11 +6,14 @@ import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Majority;
 import io.novakms.quorum.Members;
+import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.legacy.LegacyHoldings;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -26,6 +29,7 @@ final class KeyLookup {
   private final VerifiedSecret secret;
   private final RecordKey recordKey;
   private final LegacyHoldings legacy;
+  private final Quorum quorum;
   private final Map<Wallet, IncarnationView> caughtUp = new HashMap<>();
   private final Set<Wallet> awaited = new HashSet<>();
   private final CompletableFuture<Answer> result = new CompletableFuture<>();
@@ -41,7 +45,8 @@ final class KeyLookup {
     static final Answer UNDECIDED = new Answer(false, Optional.empty());
   }
 
-  KeyLookup(VerifiedSecret secret, RecordKey recordKey, LegacyHoldings legacy) {
+  KeyLookup(VerifiedSecret secret, RecordKey recordKey, LegacyHoldings legacy, Quorum quorum) {
+    this.quorum = quorum;
     this.secret = secret;
     this.recordKey = recordKey;
     this.legacy = legacy;
@@ -110,7 +115,10 @@ final class KeyLookup {
   private boolean isAbsent(
       Optional<IncarnationView> self, Members members, Predicate<Wallet> isLost) {
     OptionalInt confirming = legacy.confirming(members, isLost);
+    List<IncarnationView> views = new ArrayList<>(caughtUp.values());
+    self.ifPresent(views::add);
     return confirming.isPresent()
+        && quorum.isReached(CrashConsistentQuorum.members(views))
         && CrashConsistentQuorum.isAbsent(
             self,
             caughtUp.values(),

@@ -10,6 +10,7 @@ import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
+import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
@@ -186,7 +187,8 @@ public final class DeltaPush {
    * @param heeds whether members that promised something later don't count as holding it
    */
   synchronized PendingWrite expect(AppId app, String key, WriteConcern concern, boolean heeds) {
-    PendingWrite write = new PendingWrite(context.catchUp().own(), concern, heeds);
+    Quorum quorum = context.catchUp().memberships().quorum();
+    PendingWrite write = new PendingWrite(context.catchUp().own(), concern, heeds, quorum);
     writes.add(write, new RecordKey(app, key));
     return write;
   }

@@ -6,10 +6,12 @@ import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
 import io.novakms.quorum.Majority;
+import io.novakms.quorum.Quorum;
 import io.novakms.store.DataRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 
@@ -34,6 +36,7 @@ final class PendingWrite {
   private final long incarnation;
   private final WriteConcern concern;
   private final boolean heeds;
+  private final Quorum quorum;
   private final Map<Wallet, Ack> acks = new HashMap<>();
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
   private boolean isStored;
@@ -52,7 +55,8 @@ final class PendingWrite {
   private record Ack(long counter, int memory, IncarnationView view, long claimedMs) {}
 
   /** A write in the incarnation {@code own}; see {@link DeltaPush#expect} for {@code heeds}. */
-  PendingWrite(IncarnationView own, WriteConcern concern, boolean heeds) {
+  PendingWrite(IncarnationView own, WriteConcern concern, boolean heeds, Quorum quorum) {
+    this.quorum = quorum;
     this.self = own.member();
     this.incarnation = own.incarnation();
     this.concern = concern;
@@ -116,13 +120,19 @@ final class PendingWrite {
             .map(Ack::view)
             .toList();
     needed = members.replicas(concern);
-    holders =
-        CrashConsistentQuorum.holders(new IncarnationView(self, incarnation, known), held).size();
+    Set<Wallet> holding =
+        CrashConsistentQuorum.holders(new IncarnationView(self, incarnation, known), held);
+    holders = holding.size();
     if (holders < needed) {
       return;
     }
     int all = holders;
     if (concern.compareTo(WriteConcern.MAJORITY) >= 0) {
+      if (!quorum.isHeldBy(holding)) {
+        // A membership change is pending, and its other membership needs a further holder.
+        needed = holders + 1;
+        return;
+      }
       needed = askable.recovery();
       holders -= (int) held.stream().filter(view -> view.incarnation() == 0).count();
     }

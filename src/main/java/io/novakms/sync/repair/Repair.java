@@ -1,6 +1,7 @@
 package io.novakms.sync.repair;
 
 import io.novakms.diagnostics.LogContext;
+import io.novakms.message.NotAcknowledgedException;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -125,6 +127,21 @@ public final class Repair {
         .map(peers::get)
         .filter(peer -> peer != null && peer.isInSync(now, interval.multipliedBy(2)))
         .count();
+  }
+
+  /**
+   * Merges every record that {@code peer} holds now. The future fails if a request does, or if a
+   * record could not be taken.
+   */
+  public CompletableFuture<Void> copyFrom(VerifiedSecret secret, Peer peer) {
+    return new RepairSession(context, received, peer, secret)
+        .run()
+        .thenAccept(
+            result -> {
+              if (!result.isComplete()) {
+                throw new NotAcknowledgedException("not all of its records could be taken");
+              }
+            });
   }
 
   /** How many peers held something else than this node at the last comparison. */

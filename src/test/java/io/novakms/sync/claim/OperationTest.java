@@ -9,6 +9,8 @@ import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
+import io.novakms.quorum.Memberships;
+import io.novakms.quorum.Quorum;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
@@ -71,6 +73,11 @@ class OperationTest {
     @Override
     public Set<Wallet> members() {
       return Set.copyOf(members);
+    }
+
+    @Override
+    public Quorum quorum() {
+      return new Memberships().quorum();
     }
 
     @Override

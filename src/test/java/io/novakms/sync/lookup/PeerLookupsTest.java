@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
+import io.novakms.quorum.Memberships;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.legacy.LegacyHoldings;
@@ -83,7 +84,12 @@ class PeerLookupsTest {
   @Test
   void aRequestIsUnderOneSecret() {
     KeyLookup one = added("a");
-    KeyLookup other = new KeyLookup(TestSecrets.verified(2), one.recordKey(), noLegacyMembers());
+    KeyLookup other =
+        new KeyLookup(
+            TestSecrets.verified(2),
+            one.recordKey(),
+            noLegacyMembers(),
+            new Memberships().quorum());
     lookups.add(other);
     KeyLookup like = added("b");
 
@@ -141,7 +147,8 @@ class PeerLookupsTest {
   }
 
   private static KeyLookup question(String key) {
-    return new KeyLookup(SECRET, new RecordKey(AppId.of(7), key), noLegacyMembers());
+    return new KeyLookup(
+        SECRET, new RecordKey(AppId.of(7), key), noLegacyMembers(), new Memberships().quorum());
   }
 
   private static LegacyHoldings noLegacyMembers() {

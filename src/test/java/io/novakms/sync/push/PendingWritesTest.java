@@ -212,7 +212,9 @@ class PendingWritesTest {
   @ParameterizedTest
   @CsvSource({"4, 2", "5, -1", "7, -1"})
   void newerRecordStandsForNoWriteFromBeforeAPromise(long promisedMs, int replicas) {
-    PendingWrite write = new PendingWrite(a.catchUp.own(), WriteConcern.MAJORITY, true);
+    PendingWrite write =
+        new PendingWrite(
+            a.catchUp.own(), WriteConcern.MAJORITY, true, a.catchUp.memberships().quorum());
     VectorClock clock = VectorClock.of(Map.of(a.wallet, 5L));
     write.stored(new DataRecord("k", new byte[] {1}, clock, 5, 0));
     DataRecord newer = new DataRecord("k", new byte[] {2}, clock, 9, 0);

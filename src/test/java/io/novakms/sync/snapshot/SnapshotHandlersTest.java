@@ -233,7 +233,8 @@ class SnapshotHandlersTest {
             "repair",
             "lookup",
             "claims",
-            "attested_secret");
+            "attested_secret",
+            "memberships");
   }
 
   private void assertBadRequest(ObjectNode fields) {

@@ -1,0 +1,25 @@
+package io.novakms.simulation;
+
+import java.util.List;
+
+/** Runs {@link MembershipRun} for {@code -Dsim.seeds} seeds from {@code -Dsim.first} on. */
+public final class MembershipMain {
+  private MembershipMain() {}
+
+  /** Exits with 1 if a seed breaks a promise. */
+  public static void main(String[] arguments) {
+    SimulationMain.quiet();
+    long first = Long.getLong("sim.first", 1);
+    int seeds = Integer.getInteger("sim.seeds", 20);
+    int violating = 0;
+    for (long seed = first; seed < first + seeds; seed++) {
+      List<String> violations = new MembershipRun(seed).run();
+      if (!violations.isEmpty()) {
+        violating++;
+        System.out.println("seed " + seed + ": " + violations);
+      }
+    }
+    System.out.println(seeds + " seeds from " + first + ", violating: " + violating);
+    System.exit(violating == 0 ? 0 : 1);
+  }
+}
