@@ -794,3 +794,38 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="KmsJournalLagging",alertstate="firing",severity="warning",cluster="main",instance="slow"}'
             value: 1
+
+  - name: certificates that expire, and a key store that cannot be loaded
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_tls_certificate_expiry_timestamp_seconds{cluster="main",instance="soon"}'
+        values: '86400x30'
+      - series: 'nova_kms_tls_certificate_expiry_timestamp_seconds{cluster="main",instance="good"}'
+        values: '7776000x30'
+      # Scrapes fail from the expiry on.
+      - series: 'nova_kms_tls_certificate_expiry_timestamp_seconds{cluster="main",instance="expired"}'
+        values: '300x4 stale'
+      - series: 'nova_kms_tls_certificate_expiry_timestamp_seconds{cluster="main",instance="renewed"}'
+        values: '300x8 7776000x22'
+      - series: 'nova_kms_tls_certificate_expiry_timestamp_seconds{cluster="main",instance="plain"}'
+        values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN'
+      - series: 'nova_kms_tls_reload_failed{cluster="main",instance="soon"}'
+        values: '1x30'
+      - series: 'nova_kms_tls_reload_failed{cluster="main",instance="good"}'
+        values: '0x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsCertificateExpiresSoon",alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsCertificateExpiresSoon",alertstate="firing",severity="warning",cluster="main",instance="soon"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsCertificateExpired",alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsCertificateExpired",alertstate="firing",severity="critical",cluster="main",instance="expired"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsCertificateNotLoaded",alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsCertificateNotLoaded",alertstate="firing",severity="warning",cluster="main",instance="soon"}'
+            value: 1

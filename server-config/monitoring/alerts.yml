@@ -619,6 +619,44 @@ groups:
             of KMS_DATA_DIR, and at what else writes to it.
           runbook: docs/operate.md#the-journals-disk
 
+  - name: nova-kms-certificates
+    rules:
+      - alert: KmsCertificateExpiresSoon
+        expr: nova_kms_tls_certificate_expiry_timestamp_seconds - time() < 7 * 86400 > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The TLS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.'
+          description: >-
+            Write a renewed key store over the old one. The node loads it within seconds, without a
+            restart.
+          runbook: docs/certificates.md#renew-a-certificate
+
+      # Prometheus itself rejects an expired certificate, so the rule uses the last value that it read.
+      - alert: KmsCertificateExpired
+        expr: time() - last_over_time(nova_kms_tls_certificate_expiry_timestamp_seconds[1d]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The TLS certificate of {{ $labels.instance }} has expired.'
+          description: >-
+            Apps and peers cannot connect, and the node is not ready. Write a renewed key store over the
+            old one. Do not restart the node: it loads the file within seconds.
+          runbook: docs/certificates.md#renew-a-certificate
+
+      - alert: KmsCertificateNotLoaded
+        expr: nova_kms_tls_reload_failed == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} cannot load its TLS key store.'
+          description: >-
+            The node keeps its current certificate, but would have none after a restart. Its log says
+            what is wrong with the file.
+          runbook: docs/certificates.md#if-the-new-file-is-bad
+
   - name: nova-kms-libraries
     rules:
       - alert: KmsCryptoFallback

@@ -3,8 +3,10 @@ package io.novakms.health;
 import io.novakms.wiring.server.OpenPorts;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.util.Optional;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
+import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
 /** DOWN while the server has no port open for apps and peers, and only probes reach the node. */
@@ -26,6 +28,9 @@ public class PortsCheck implements HealthCheck {
 
   @Override
   public HealthCheckResponse call() {
-    return HealthCheckResponse.named("ports").status(ports.areOpen()).build();
+    Optional<String> problem = ports.problem();
+    HealthCheckResponseBuilder response = HealthCheckResponse.named("ports");
+    problem.ifPresent(reason -> response.withData("reason", reason));
+    return response.status(problem.isEmpty()).build();
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.timer;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.node.Heartbeat;
+import io.novakms.wiring.server.Certificates;
 import io.novakms.wiring.server.OpenPorts;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -38,9 +39,11 @@ public class HeartbeatTimer {
 
   @Inject private Heartbeat heartbeat;
   @Inject private OpenPorts ports;
+  @Inject private Certificates certificates;
   @Resource private ManagedScheduledExecutorService monotonic;
   private ScheduledFuture<?> watchdog;
   private ScheduledFuture<?> keeper;
+  private ScheduledFuture<?> renewal;
 
   /** The first beat, with the start of the application; and the watchdog's. */
   @PostConstruct
@@ -50,10 +53,11 @@ public class HeartbeatTimer {
       watchdog = monotonic.scheduleAtFixedRate(this::watch, 1, 1, TimeUnit.SECONDS);
       // A task of its own: the server may take its time to open a port.
       keeper = monotonic.scheduleWithFixedDelay(ports::keep, 1, 1, TimeUnit.SECONDS);
+      renewal = monotonic.scheduleWithFixedDelay(certificates::check, 1, 1, TimeUnit.SECONDS);
     } catch (RejectedExecutionException e) {
       LOG.log(
           Level.WARNING,
-          "the server has no thread for a watchdog: ticks stop while its clock is stepped back");
+          "the server has no thread for a watchdog: ticks stop while its clock is stepped back, and certificates are not monitored");
     }
   }
 
@@ -89,6 +93,9 @@ public class HeartbeatTimer {
     }
     if (keeper != null) {
       keeper.cancel(false);
+    }
+    if (renewal != null) {
+      renewal.cancel(false);
     }
     heartbeat.stop();
   }

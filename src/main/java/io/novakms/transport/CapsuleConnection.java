@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -54,7 +55,8 @@ final class CapsuleConnection {
    *
    * @param end when that has to be done, by {@link System#nanoTime}
    */
-  static CapsuleConnection open(URI url, long end) throws IOException {
+  static CapsuleConnection open(URI url, Supplier<SSLSocketFactory> tls, long end)
+      throws IOException {
     boolean isSecured = url.getScheme().equalsIgnoreCase("https");
     int port = url.getPort() >= 0 ? url.getPort() : isSecured ? HTTPS_PORT : HTTP_PORT;
     Socket socket = new Socket(Proxy.NO_PROXY);
@@ -62,15 +64,16 @@ final class CapsuleConnection {
       // Else the end of a long request waits until its beginning is acknowledged.
       socket.setTcpNoDelay(true);
       socket.connect(new InetSocketAddress(url.getHost(), port), millisUntil(end));
-      return new CapsuleConnection(isSecured ? secured(socket, url.getHost(), port, end) : socket);
+      return new CapsuleConnection(
+          isSecured ? secured(tls.get(), socket, url.getHost(), port, end) : socket);
     } catch (IOException e) {
       socket.close();
       throw e;
     }
   }
 
-  private static Socket secured(Socket socket, String host, int port, long end) throws IOException {
-    SSLSocketFactory sockets = (SSLSocketFactory) SSLSocketFactory.getDefault();
+  private static Socket secured(
+      SSLSocketFactory sockets, Socket socket, String host, int port, long end) throws IOException {
     SSLSocket secured = (SSLSocket) sockets.createSocket(socket, host, port, true);
     SSLParameters checked = secured.getSSLParameters();
     checked.setEndpointIdentificationAlgorithm("HTTPS");

@@ -11,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingDeque;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * HTTP to the Capsule API: no proxy is used, since the API is on this machine, and no request is
@@ -27,6 +29,7 @@ public final class CapsuleHttp implements CapsuleTransport {
 
   private final URI base;
   private final Duration timeout;
+  private final Supplier<SSLSocketFactory> tls;
   private final BlockingDeque<CapsuleConnection> idle = new LinkedBlockingDeque<>(IDLE_CONNECTIONS);
 
   // The API has few paths: the head of each is written once.
@@ -34,6 +37,16 @@ public final class CapsuleHttp implements CapsuleTransport {
 
   /** A transport; see {@link CapsuleTransport.Factory#open}. */
   public CapsuleHttp(String base, Duration timeout) {
+    this(base, timeout, () -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+  }
+
+  /** A transport that trusts the same authorities as the other connections of {@code outbound}. */
+  public CapsuleHttp(String base, Duration timeout, Outbound outbound) {
+    this(base, timeout, outbound.tls()::sockets);
+  }
+
+  private CapsuleHttp(String base, Duration timeout, Supplier<SSLSocketFactory> tls) {
+    this.tls = tls;
     this.base = URI.create(base);
     this.timeout = timeout;
   }
@@ -77,7 +90,7 @@ public final class CapsuleHttp implements CapsuleTransport {
       }
       last.close();
     }
-    return CapsuleConnection.open(base, end);
+    return CapsuleConnection.open(base, tls, end);
   }
 
   /** What each request to a path begins with. */

@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -26,8 +27,9 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * TLS towards peers and providers of the chain. Trusted are the authorities of Java itself,
- * whatever list of its own the server has; those that {@code javax.net.ssl.trustStore} names; and
- * those of one file besides. Host names are verified by the HTTP client.
+ * whatever list of its own the server has; those that the operator named by {@code
+ * javax.net.ssl.trustStore}; and those of one file besides. Host names are verified by the HTTP
+ * client.
  *
  * @param sockets makes connections
  * @param trust decides on a server's certificate
@@ -45,14 +47,16 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
    * TLS for clients.
    *
    * @param caCertificates {@code KMS_CA_FILE}: certificates in PEM
+   * @param isBundled recognizes entries of {@code javax.net.ssl.trustStore} that came with the
+   *     server, which are not trusted
    * @throws IllegalArgumentException where the file can't be read, or holds no certificate
    */
-  static ClientTls open(Optional<Path> caCertificates) {
+  static ClientTls open(Optional<Path> caCertificates, Predicate<X509Certificate> isBundled) {
     Collection<X509Certificate> own = caCertificates.map(CertificateFile::read).orElse(List.of());
     try {
       Set<X509Certificate> all = new LinkedHashSet<>(ofJava());
       for (X509TrustManager usual : trusting(null)) {
-        all.addAll(List.of(usual.getAcceptedIssuers()));
+        Stream.of(usual.getAcceptedIssuers()).filter(isBundled.negate()).forEach(all::add);
       }
       all.addAll(own);
       KeyStore authorities = KeyStores.empty();

@@ -2,7 +2,9 @@ package io.novakms.transport;
 
 import io.novakms.config.Egress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What connections to peers and to providers of the chain have in common.
@@ -18,6 +20,17 @@ public record Outbound(Egress egress, ClientTls tls) {
    * @throws IllegalArgumentException where that file is of no use
    */
   public static Outbound open(Egress egress, Optional<Path> caCertificates) {
-    return new Outbound(egress, ClientTls.open(caCertificates));
+    return open(egress, caCertificates, authority -> false);
+  }
+
+  /**
+   * As above, on a server that brings a trust store of its own.
+   *
+   * @param isBundled recognizes entries of {@code javax.net.ssl.trustStore} that came with the
+   *     server, which are not trusted
+   */
+  public static Outbound open(
+      Egress egress, Optional<Path> caCertificates, Predicate<X509Certificate> isBundled) {
+    return new Outbound(egress, ClientTls.open(caCertificates, isBundled));
   }
 }

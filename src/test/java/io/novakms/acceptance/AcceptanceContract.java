@@ -11,7 +11,11 @@ import java.util.function.Function;
 
 /** All that is to hold on every server and every JDK. */
 abstract class AcceptanceContract extends ServerContract
-    implements OddKeysContract, CapsuleClientContract, HostileClientContract, OperationContract {
+    implements OddKeysContract,
+        CapsuleClientContract,
+        HostileClientContract,
+        OperationContract,
+        CertificateContract {
   AcceptanceContract(Optional<Path> javaHome, Function<ServerPlan, ServerUnderTest> driver) {
     super(javaHome, driver);
   }

@@ -53,7 +53,11 @@ import javax.net.ssl.SSLContext;
 public final class SingleNode implements AutoCloseable {
   /** Complaints in a node's log that are right where it is the only one. */
   private static final List<String> EXPECTED =
-      List.of("this node made the master secret and is the only one that has it");
+      List.of(
+          "this node made the master secret and is the only one that has it",
+          // What CertificateContract provokes.
+          "keeps its current TLS certificate",
+          "; write a valid key store to ");
 
   /** A complaint in a node's log that says that something is wrong. */
   public static final Predicate<String> UNEXPECTED =
@@ -231,6 +235,11 @@ public final class SingleNode implements AutoCloseable {
   /** Where its files are, and those of tests of it. */
   public Path directory() {
     return plan.directory().getParent();
+  }
+
+  /** The key store from which the server takes its certificate. */
+  Path keyStore() {
+    return plan.tls().keyStore();
   }
 
   /** The server. */

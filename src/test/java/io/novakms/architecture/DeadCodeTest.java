@@ -25,6 +25,8 @@ class DeadCodeTest {
           // The parts of a node, and a world, outside of a container.
           "store.DataStore.<init>(Wallet, StoreLimits, Clock, RandomGenerator)",
           "quorum.KnownIncarnations.<init>(Supplier, Supplier, Predicate, Clock)",
+          "transport.CapsuleHttp.<init>(String, Duration)",
+          "transport.Outbound.open(Egress, Optional)",
           "transport.PeerHttpClient.open(Peers, UrlPolicy, Scheduler)",
           "transport.RpcHttp.<init>(URI, Duration, long)",
           "sync.SyncRequest.<init>(VerifiedSecret, Wallet, JsonNode, JsonNode, Optional, LongConsumer)",

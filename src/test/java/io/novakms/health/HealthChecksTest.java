@@ -12,9 +12,11 @@ import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
 import io.novakms.wiring.server.OpenPorts;
+import io.novakms.wiring.server.ServerSupport;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import org.eclipse.microprofile.health.HealthCheckResponse.Status;
 import org.junit.jupiter.api.Test;
@@ -92,8 +94,8 @@ class HealthChecksTest {
     OpenPorts closed =
         new OpenPorts() {
           @Override
-          public boolean areOpen() {
-            return false;
+          public Optional<String> problem() {
+            return Optional.of("no_open_port");
           }
         };
 
@@ -101,10 +103,22 @@ class HealthChecksTest {
     assertThat(new PortsCheck(closed).call().getStatus()).isEqualTo(Status.DOWN);
   }
 
+  @Test
+  void serverThatLacksAnInternalMethodIsNotReady() {
+    ServerSupport support = new ServerSupport();
+    assertThat(new ServerSupportCheck(support).call().getStatus()).isEqualTo(Status.UP);
+
+    support.reportMissing("Request.getConnection");
+
+    assertThat(new ServerSupportCheck(support).call().getStatus()).isEqualTo(Status.DOWN);
+  }
+
   /** Else the application is not deployed: a proxy is a subclass, made without what is injected. */
   @ParameterizedTest
   @ValueSource(
       classes = {
+        CertificateCheck.class,
+        ServerSupportCheck.class,
         FirstTickCheck.class,
         GateCheck.class,
         HeartbeatCheck.class,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.devnet.CertificateAuthority;
@@ -88,21 +89,19 @@ class ClientTlsTest {
 
   @Test
   void capsuleApiBehindTlsIsAskedOnlyUnderItsOwnName() throws Exception {
-    SSLContext usual = SSLContext.getDefault();
-    SSLContext.setDefault(authority.trustingContext());
-    try {
-      assertThat(askAsCapsule("127.0.0.1")).isEqualTo(200);
-      assertThatThrownBy(() -> askAsCapsule("other.example")).isInstanceOf(SSLException.class);
-    } finally {
-      SSLContext.setDefault(usual);
-    }
+    assertThat(askAsCapsule("127.0.0.1")).isEqualTo(200);
+    assertThatThrownBy(() -> askAsCapsule("other.example")).isInstanceOf(SSLException.class);
   }
 
   private static int askAsCapsule(String certified) throws IOException {
     MasterSecret secret = TestSecrets.verified(1).secret();
     try (PeerServer server =
         PeerServer.honest(secret, authority.servingContext(certified, TOMORROW))) {
-      CapsuleHttp capsule = new CapsuleHttp(server.url().toString(), PLENTY);
+      CapsuleHttp capsule =
+          new CapsuleHttp(
+              server.url().toString(),
+              PLENTY,
+              Outbound.open(Egress.DIRECT, Optional.of(authority.file())));
       return capsule.send("/status", Optional.empty(), 100_000).get().status();
     }
   }
@@ -133,6 +132,13 @@ class ClientTlsTest {
     System.setProperty("javax.net.ssl.trustStorePassword", "changeit");
     try {
       assertThat(trusted(Optional.empty())).containsAll(javas).contains(authority.certificate());
+      assertThat(ClientTls.open(Optional.empty(), bundled -> true).trust().getAcceptedIssuers())
+          .containsExactlyInAnyOrderElementsOf(javas);
+      assertThat(
+              ClientTls.open(Optional.of(authority.file()), bundled -> true)
+                  .trust()
+                  .getAcceptedIssuers())
+          .contains(authority.certificate());
     } finally {
       System.clearProperty("javax.net.ssl.trustStore");
       System.clearProperty("javax.net.ssl.trustStorePassword");
@@ -171,7 +177,7 @@ class ClientTlsTest {
     Path file = directory.resolve("cut.pem");
     Files.writeString(file, one + one.substring(0, one.length() / 2));
 
-    assertThatThrownBy(() -> ClientTls.open(Optional.of(file)))
+    assertThatThrownBy(() -> Outbound.open(Egress.DIRECT, Optional.of(file)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("KMS_CA_FILE");
   }
@@ -186,7 +192,7 @@ class ClientTlsTest {
             "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
 
     for (Path file : List.of(missing, empty, broken, directory)) {
-      assertThatThrownBy(() -> ClientTls.open(Optional.of(file)))
+      assertThatThrownBy(() -> Outbound.open(Egress.DIRECT, Optional.of(file)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("KMS_CA_FILE")
           .hasMessageContaining(file.toString());
@@ -215,7 +221,7 @@ class ClientTlsTest {
   }
 
   private static Set<X509Certificate> trusted(Optional<Path> file) {
-    return Set.of(ClientTls.open(file).trust().getAcceptedIssuers());
+    return Set.of(Outbound.open(Egress.DIRECT, file).tls().trust().getAcceptedIssuers());
   }
 
   private static void assertUntrusted(CompletableFuture<?> answer) {

@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * What the servlet API can't do with a request's connection. What is called here is the servers'
- * own, found by its name; on a server that is not known nothing happens.
+ * own, found by its name; {@link ConnectionMethods} reports a server that lacks it.
  */
 final class Connections {
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
@@ -103,6 +103,23 @@ final class Connections {
       }
     }
     return request.getInputStream();
+  }
+
+  /** Verifies that Payara's class of requests leads to every method that is called on Payara. */
+  static void requireMethodsOfPayara(Class<?> request) throws NoSuchMethodException {
+    Class<?> connection = ConnectionMethods.follow(request, PAYARA);
+    TERMINATE.returnTypeIn(connection);
+    MOST_QUEUED.returnTypeIn(connection);
+    PayaraDispatch.requireMethods(request);
+    PayaraBody.requireMethods(request);
+  }
+
+  /** Verifies that Undertow's class of requests leads to a connection that can be closed. */
+  static void requireMethodsOfWildFly(Class<?> request) throws NoSuchMethodException {
+    Class<?> connection = ConnectionMethods.follow(request, WILDFLY);
+    if (!Closeable.class.isAssignableFrom(connection)) {
+      throw new NoSuchMethodException(connection.getName() + ".close");
+    }
   }
 
   /** Whether the server is Payara. */

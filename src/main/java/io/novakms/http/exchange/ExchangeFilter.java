@@ -14,6 +14,7 @@ import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.wiring.server.LockWatchdog;
+import io.novakms.wiring.server.ServerSupport;
 import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import jakarta.servlet.AsyncContext;
@@ -64,6 +65,7 @@ public class ExchangeFilter extends HttpFilter {
   @Inject private transient Provider<RateLimits> limited;
   @Inject private transient Provider<NodeMetrics> metrics;
   @Inject private transient Provider<LockWatchdog> locks;
+  private transient Optional<ConnectionMethods> methods = Optional.empty();
 
   /** For the container, which injects. */
   public ExchangeFilter() {}
@@ -88,7 +90,8 @@ public class ExchangeFilter extends HttpFilter {
 
   /** Runs in a container, after all that is injected. */
   @Inject
-  void keepBeans() {
+  void keepBeans(ServerSupport support) {
+    methods = Optional.of(new ConnectionMethods(support));
     config = new Lazy<>(config);
     budget = new Lazy<>(budget);
     clients = new Lazy<>(clients);
@@ -104,6 +107,7 @@ public class ExchangeFilter extends HttpFilter {
       handle(known.get(), request, response, rest);
       return;
     }
+    methods.ifPresent(ofServer -> ofServer.checkOnce(request));
     ClientAddress client = RequestClient.resolve(request, clients.get());
     Exchange exchange = begin(request);
     InputStream body =

@@ -31,6 +31,18 @@ final class NamedMethod {
   }
 
   /**
+   * Returns its declared return type in {@code type}.
+   *
+   * @throws NoSuchMethodException if {@code type} does not have it
+   */
+  Class<?> returnTypeIn(Class<?> type) throws NoSuchMethodException {
+    return found
+        .get(type)
+        .orElseThrow(() -> new NoSuchMethodException(type.getName() + "." + name))
+        .getReturnType();
+  }
+
+  /**
    * Calls it.
    *
    * @throws ReflectiveOperationException where {@code object} has no such method, or it failed

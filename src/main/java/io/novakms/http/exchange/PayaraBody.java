@@ -41,6 +41,15 @@ final class PayaraBody extends InputStream {
     return new PayaraBody(Connections.follow(Connections.unwrapped(request), ARRIVED));
   }
 
+  /** Verifies that Payara's class of requests leads to every method that this class calls. */
+  static void requireMethods(Class<?> request) throws NoSuchMethodException {
+    Class<?> input = ConnectionMethods.follow(request, ARRIVED);
+    WAIT_FOR_BYTE.returnTypeIn(input);
+    Class<?> buffer = TAKE.returnTypeIn(input);
+    REMAINING.returnTypeIn(buffer);
+    GET.returnTypeIn(buffer);
+  }
+
   @Override
   public int available() throws IOException {
     return (int) call(REMAINING, taken);

@@ -60,6 +60,12 @@ final class PayaraDispatch {
         });
   }
 
+  /** Verifies that Payara's class of requests leads to every method that this class calls. */
+  static void requireMethods(Class<?> request) throws NoSuchMethodException {
+    ConnectionMethods.follow(request, THREADS);
+    TIMEOUT.returnTypeIn(ConnectionMethods.follow(request, ASYNC));
+  }
+
   private static boolean hasReturned(Object async) {
     try {
       return (Long) TIMEOUT.call(async, TimeUnit.MILLISECONDS) > 0;

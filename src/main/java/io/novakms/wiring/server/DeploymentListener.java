@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 public class DeploymentListener implements ServletContextListener {
   @Inject private BeanManager beans;
   @Inject private OpenPorts ports;
+  @Inject private Certificates certificates;
 
   private final LogAtStop log = new LogAtStop();
   private Optional<WildFlyCheck> check = Optional.empty();
@@ -32,8 +33,12 @@ public class DeploymentListener implements ServletContextListener {
 
   @Override
   public void contextInitialized(ServletContextEvent event) {
-    ports.open(event.getServletContext().getClassLoader(), this::stopNode);
-    check = WildFlyCheck.onceStarted();
+    ClassLoader application = event.getServletContext().getClassLoader();
+    if (PayaraProperties.isPayara()) {
+      certificates.monitor(new PayaraTlsListeners(application));
+    }
+    ports.open(application, certificates::check, this::stopNode);
+    check = WildFlyCheck.onceStarted(certificates::monitor);
     usualFormatters =
         Stream.of(LogManager.getLogManager().getLogger("").getHandlers())
             .map(QuickFormatter::install)
@@ -57,6 +62,7 @@ public class DeploymentListener implements ServletContextListener {
   /** Stops the node where there is one that runs; does not build one. */
   private void stopNode() {
     log.putBack();
+    certificates.monitor(List::of);
     Bean<?> bean = beans.resolve(beans.getBeans(NodeGraph.class));
     Context built = beans.getContext(Singleton.class);
     if (built.get(bean) instanceof NodeGraph node) {

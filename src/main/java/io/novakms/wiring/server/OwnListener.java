@@ -15,13 +15,14 @@ public final class OwnListener {
 
   /** Whether the server is known to be still on its way to the application's first request. */
   public static boolean isStarting() {
-    boolean isPayara = System.getProperty("com.sun.aas.instanceRoot") != null;
-    return isPayara ? !Boolean.getBoolean(PayaraListening.DEPLOYED) : WildFlyCheck.isBooting();
+    return PayaraProperties.isPayara()
+        ? !Boolean.getBoolean(PayaraListening.DEPLOYED)
+        : WildFlyCheck.isBooting();
   }
 
   /** Empty where it takes none, or does not tell. */
   public static Optional<URI> url() {
-    return ofPayara().or(OwnListener::ofWildFly);
+    return PayaraProperties.isPayara() ? ofPayara() : ofWildFly();
   }
 
   private static Optional<URI> ofPayara() {
@@ -29,7 +30,7 @@ public final class OwnListener {
       ClassLoader application = OwnListener.class.getClassLoader();
       return PayaraListener.plainUrl(new PayaraServices(application));
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server is not Payara, or another one", e);
+      LOG.log(Level.WARNING, "the node cannot find this Payara's listeners to warm itself up", e);
       return Optional.empty();
     }
   }

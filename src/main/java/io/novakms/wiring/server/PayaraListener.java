@@ -52,6 +52,15 @@ record PayaraListener(String name, boolean http2, boolean bodyOfDelete, String p
     return (List<?>) get(payara.type(DOM + "NetworkListeners"), "getNetworkListener", listeners);
   }
 
+  /** Returns Payara's configuration of the listener with this name. */
+  static Object named(PayaraServices payara, String name) throws ReflectiveOperationException {
+    Object network = get(payara.type(CONFIG), "getNetworkConfig", payara.get(CONFIG, THIS_SERVER));
+    return PayaraServices.call(
+        payara.type(DOM + "NetworkConfig").getMethod("getNetworkListener", String.class),
+        network,
+        name);
+  }
+
   /**
    * The URL of a listener on this machine that speaks plain HTTP, by its address: that of a front
    * before that of the probes. Empty where there is none.

@@ -36,8 +36,21 @@ final class PayaraListening {
   private static final String WEB = "com.sun.enterprise.web.WebContainer";
   private static final long SECONDS = 30;
 
+  /** The readiness reason if Payara's internals are not as this class expects. */
+  static final String UNSUPPORTED = "unsupported_server";
+
+  static final String CANNOT_CONTROL =
+      "the node cannot control the listeners of this Payara, so clients may not reach it and it is"
+          + " not ready; use a server version that docs/deploy.md lists";
+
+  private static final String NO_PORT = "no_open_port";
+
+  /** Payara normally announces the application's start within seconds of its deployment. */
+  private static final int MAX_CHECKS_BEFORE_START = 120;
+
   private final PayaraServices payara;
   private final ClassLoader application;
+  private final Runnable atOpen;
   private final Runnable atStop;
   private final List<PayaraListener> alwaysOn;
   private final PayaraEnabled enabled;
@@ -47,14 +60,27 @@ final class PayaraListening {
   private final Set<String> own;
 
   private boolean isDeployed;
+  private boolean hasFailedToOpen;
+  private int checksBeforeStart;
+  private volatile Optional<String> problem = Optional.of(NO_PORT);
 
   /** Payara's name of the application; empty until it has started. */
   private volatile String name = "";
 
-  private PayaraListening(PayaraServices payara, ClassLoader application, Runnable atStop)
+  /**
+   * Opens the listeners as soon as the application can be asked; called while it is deployed.
+   *
+   * @param application what loads its classes
+   * @param atOpen is run when the listeners have opened, before {@link #problem} says so
+   * @param atStop is run when Payara begins to stop, before the listeners close: all of the
+   *     application still answers then
+   * @throws ReflectiveOperationException if Payara's internals are not as expected
+   */
+  PayaraListening(ClassLoader application, Runnable atOpen, Runnable atStop)
       throws ReflectiveOperationException {
-    this.payara = payara;
+    this.payara = new PayaraServices(application);
     this.application = application;
+    this.atOpen = atOpen;
     this.atStop = atStop;
     this.alwaysOn = PayaraListener.all(payara);
     this.enabled = new PayaraEnabled(payara);
@@ -68,21 +94,9 @@ final class PayaraListening {
     PayaraReadiness.leaveToNode(payara);
   }
 
-  /**
-   * Opens the listeners as soon as the application can be asked; called while it is deployed.
-   *
-   * @param application what loads its classes
-   * @param atStop is run when Payara begins to stop, before the listeners close: all of the
-   *     application still answers then
-   * @return empty where the server is not Payara
-   */
-  static Optional<PayaraListening> onceDeployed(ClassLoader application, Runnable atStop) {
-    try {
-      return Optional.of(new PayaraListening(new PayaraServices(application), application, atStop));
-    } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server is not Payara, or another one", e);
-      return Optional.empty();
-    }
+  /** Returns why apps and peers cannot reach the node; empty if a port is open for them. */
+  Optional<String> problem() {
+    return problem;
   }
 
   /**
@@ -90,24 +104,37 @@ final class PayaraListening {
    * user changed there, has written {@code false}, or {@code true}, in the place of the variable.
    * With the first, no client reaches the node; with the second, Payara answers when the node is
    * not there.
-   *
-   * @return whether a port is open for apps and peers
    */
-  synchronized boolean keep() {
-    try {
-      if (!isDeployed) {
-        return true;
+  synchronized void keep() {
+    if (hasFailedToOpen) {
+      return;
+    }
+    if (!isDeployed) {
+      if (++checksBeforeStart == MAX_CHECKS_BEFORE_START) {
+        LOG.log(Level.ERROR, "Payara has not announced the node's start: " + CANNOT_CONTROL);
       }
+      return;
+    }
+    try {
       for (Map.Entry<String, String> one : enabled.all().entrySet()) {
         if (own.contains(one.getKey()) && !one.getValue().equals(OWN)) {
           putBack(one.getKey(), one.getValue());
         }
       }
-      return !PayaraListener.all(payara).stream().allMatch(PayaraListener::isForProbes);
+      boolean onlyProbes =
+          PayaraListener.all(payara).stream().allMatch(PayaraListener::isForProbes);
+      problem = onlyProbes ? Optional.of(NO_PORT) : Optional.empty();
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server does not tell how it listens", e);
-      return true;
+      fail(e);
     }
+  }
+
+  /** Logs the first of a series of failures, and keeps the node from being ready. */
+  private void fail(Exception cause) {
+    if (!problem.equals(Optional.of(UNSUPPORTED))) {
+      LOG.log(Level.ERROR, CANNOT_CONTROL, cause);
+    }
+    problem = Optional.of(UNSUPPORTED);
   }
 
   private void putBack(String name, String found) throws ReflectiveOperationException {
@@ -171,8 +198,7 @@ final class PayaraListening {
         stop();
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(
-          Level.ERROR, "the server's listeners can't be opened: no client reaches this node", e);
+      fail(e);
     }
   }
 
@@ -195,13 +221,17 @@ final class PayaraListening {
   }
 
   private synchronized void openAll() throws ReflectiveOperationException {
+    // Stays set if opening throws: the configuration would then claim a listener that is not open.
+    hasFailedToOpen = true;
     try {
       setDeployed(true);
       isDeployed = true;
+      hasFailedToOpen = false;
     } finally {
       check();
-      checkTls();
+      atOpen.run();
     }
+    keep();
   }
 
   private void check() {
@@ -209,19 +239,7 @@ final class PayaraListening {
       ServerCheck.ofPayara(alwaysOn, PayaraListener.all(payara))
           .ifPresent(warning -> LOG.log(Level.WARNING, warning));
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server does not tell how it is set up", e);
-    }
-  }
-
-  private void checkTls() {
-    try {
-      for (String name : open()) {
-        PayaraTls.of(payara, name)
-            .flatMap(tls -> tls.opened(System::getProperty))
-            .ifPresent(store -> store.logFault(name));
-      }
-    } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server does not tell which key store it has", e);
+      LOG.log(Level.WARNING, "the node cannot check how this Payara is configured", e);
     }
   }
 
@@ -295,14 +313,7 @@ final class PayaraListening {
     Object config = payara.get(PayaraListener.CONFIG, PayaraListener.THIS_SERVER);
     Class<?> configType = payara.type(PayaraListener.CONFIG);
     Method http = configType.getMethod("getHttpService");
-    Object network = PayaraServices.call(configType.getMethod("getNetworkConfig"), config);
-    Object listener =
-        PayaraServices.call(
-            payara
-                .type(PayaraListener.DOM + "NetworkConfig")
-                .getMethod("getNetworkListener", String.class),
-            network,
-            name);
+    Object listener = PayaraListener.named(payara, name);
 
     Class<?> proxyType = grizzly.getClass().getClassLoader().loadClass(PROXY);
     Object proxy =

@@ -29,7 +29,8 @@ final class PayaraReadiness {
       PayaraServices.call(
           service.getMethod("unregisterHealthCheck", String.class), payara.get(SERVICE), NAME);
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server keeps no checks", e);
+      LOG.log(
+          Level.WARNING, "this Payara may stay not ready after a redeployment; restart it then", e);
     }
   }
 
@@ -44,7 +45,8 @@ final class PayaraReadiness {
       Object readiness = type.getField("READINESS").get(null);
       PayaraServices.call(register, payara.get(SERVICE), NAME, down(), readiness);
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server takes no check", e);
+      LOG.log(
+          Level.WARNING, "this Payara may report that it is ready although the node is gone", e);
     }
   }
 

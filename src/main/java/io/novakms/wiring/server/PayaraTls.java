@@ -32,13 +32,7 @@ record PayaraTls(
    */
   static Optional<PayaraTls> of(PayaraServices payara, String listener)
       throws ReflectiveOperationException {
-    Object own = payara.get(PayaraListener.CONFIG, PayaraListener.THIS_SERVER);
-    Class<?> networkType = payara.type(PayaraListener.DOM + "NetworkConfig");
-    Object network =
-        PayaraListener.get(payara.type(PayaraListener.CONFIG), "getNetworkConfig", own);
-    Object found =
-        PayaraServices.call(
-            networkType.getMethod("getNetworkListener", String.class), network, listener);
+    Object found = PayaraListener.named(payara, listener);
     Object protocol =
         PayaraListener.get(
             payara.type(PayaraListener.DOM + "NetworkListener"), "findHttpProtocol", found);

@@ -42,7 +42,7 @@ public class ServerWorld implements World {
    */
   public ServerWorld(
       Egress egress, Optional<Path> caCertificates, Executor workers, Executor threads) {
-    this.outbound = Outbound.open(egress, caCertificates);
+    this.outbound = Outbound.open(egress, caCertificates, BundledAuthorities.ofThisServer());
     this.scheduler = new ExecutorScheduler(workers, threads);
   }
 
@@ -88,7 +88,8 @@ public class ServerWorld implements World {
 
   @Override
   public Tee tee(KmsConfig config, CryptoProviders crypto) {
-    return TeeFactory.create(config, crypto, CapsuleHttp::new);
+    return TeeFactory.create(
+        config, crypto, (base, timeout) -> new CapsuleHttp(base, timeout, outbound));
   }
 
   @Override

@@ -1,24 +1,34 @@
 package io.novakms.wiring.server;
 
 import io.novakms.crypto.KeyStores;
-import io.novakms.diagnostics.LogContext;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.SignatureException;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.KeyManagerFactory;
 
 /** The key store with which the server answers TLS, a PKCS#12 or JKS file. */
 final class TlsKeyStore {
-  private static final System.Logger LOG = LogContext.logger("io.novakms.config");
+  private static final int MAX_BYTES = 8 << 20;
+
+  /** A signature algorithm for each type of key. */
+  private static final Map<String, String> SIGNATURES =
+      Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
 
   private final Path path;
   private final char[] password;
@@ -28,7 +38,7 @@ final class TlsKeyStore {
    * The key store as the server is configured to open it.
    *
    * @param password of the file and of the keys in it
-   * @param alias of the key; any will do where it is empty
+   * @param alias of the key; if it is empty, the server may use every key
    */
   TlsKeyStore(Path path, String password, Optional<String> alias) {
     this.path = path;
@@ -36,57 +46,104 @@ final class TlsKeyStore {
     this.alias = alias;
   }
 
-  /** Logs, where it is so, that no client can connect to the listener of this name, and why. */
-  void logFault(String listener) {
-    fault()
-        .ifPresent(
-            fault ->
-                LOG.log(Level.ERROR, "no TLS handshake can work at " + listener + ": " + fault));
+  /** Returns the location of the file. */
+  Path path() {
+    return path;
+  }
+
+  /** Returns the current content of the file. */
+  byte[] read() throws TlsException {
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] content = in.readNBytes(MAX_BYTES + 1);
+      if (content.length > MAX_BYTES) {
+        throw new TlsException(path + " is larger than 8 MiB; name a PKCS#12 key store");
+      }
+      return content;
+    } catch (NoSuchFileException e) {
+      throw new TlsException("there is no key store " + path + "; put it there, or name another");
+    } catch (AccessDeniedException e) {
+      throw new TlsException("the server's user may not read the key store " + path + "; let it");
+    } catch (IOException e) {
+      throw new TlsException(path + " cannot be read; check that it is a file on a working disk");
+    }
   }
 
   /**
-   * Why no handshake can work, and what to do, without the password; empty where nothing is known
-   * to be wrong.
+   * Opens one version of the file. If it has several keys that the server may use, the identity's
+   * certificate is the one that expires first.
+   *
+   * @throws TlsException if no handshake can work with {@code content}
    */
-  Optional<String> fault() {
-    List<String> keys;
+  TlsIdentity open(byte[] content) throws TlsException {
     try {
-      keys = privateKeys(KeyStores.read(Files.readAllBytes(path), password));
-    } catch (NoSuchFileException e) {
-      return Optional.of("there is no key store " + path + "; put it there, or name another");
-    } catch (AccessDeniedException e) {
-      return Optional.of("the server's user may not read the key store " + path + "; let it");
-    } catch (IOException | GeneralSecurityException e) {
-      if (KeyStores.isOfPassword(e)) {
-        return Optional.of(wrongPassword());
+      KeyStore store = KeyStores.read(content, password);
+      KeyStore chosen = KeyStores.empty();
+      List<X509Certificate> certificates = new ArrayList<>();
+      for (String name : servedAliases(store)) {
+        PrivateKey key = (PrivateKey) store.getKey(name, password);
+        if (!(store.getCertificate(name) instanceof X509Certificate certificate)
+            || !belongTogether(key, certificate)) {
+          throw new TlsException(
+              path + " has no certificate that matches the private key " + name + "; export both");
+        }
+        chosen.setKeyEntry(name, key, password, store.getCertificateChain(name));
+        certificates.add(certificate);
       }
-      return Optional.of(
-              path + " is not a PKCS#12 file, or damaged; make it anew from key and chain")
-          .filter(fault -> e instanceof IOException);
+      KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+      keys.init(chosen, password);
+      return new TlsIdentity(
+          Collections.min(certificates, Comparator.comparing(X509Certificate::getNotAfter)),
+          keys.getKeyManagers());
+    } catch (IOException | GeneralSecurityException | RuntimeException e) {
+      // The JDK's parser also reports a damaged file with unchecked exceptions.
+      throw new TlsException(
+          KeyStores.isOfPassword(e)
+              ? wrongPassword()
+              : path + " is not a PKCS#12 file, or damaged; make it anew from key and chain");
     }
-    if (keys.isEmpty()) {
-      return Optional.of(path + " holds no private key; make it anew from key and chain");
-    }
-    // Servers tell upper case from lower case.
-    return alias
-        .filter(name -> keys.stream().noneMatch(name::equals))
-        .map(
-            name ->
-                path
-                    + " holds no private key with the alias "
-                    + name
-                    + "; set TLS_ALIAS, or --sslcert of Payara Micro, to the one that it has: "
-                    + String.join(", ", keys));
   }
 
-  private List<String> privateKeys(KeyStore store) throws GeneralSecurityException {
+  private List<String> servedAliases(KeyStore store) throws GeneralSecurityException, TlsException {
     List<String> keys = new ArrayList<>();
     for (String name : Collections.list(store.aliases())) {
       if (store.isKeyEntry(name) && store.getKey(name, password) instanceof PrivateKey) {
         keys.add(name);
       }
     }
-    return keys;
+    if (keys.isEmpty()) {
+      throw new TlsException(path + " holds no private key; make it anew from key and chain");
+    }
+    // Servers tell upper case from lower case.
+    if (alias.isPresent() && !keys.contains(alias.get())) {
+      throw new TlsException(
+          path
+              + " holds no private key with the alias "
+              + alias.get()
+              + "; set TLS_ALIAS, or --sslcert of Payara Micro, to the one that it has: "
+              + String.join(", ", keys));
+    }
+    return alias.map(List::of).orElse(keys);
+  }
+
+  /** Returns false if the certificate's public key rejects a signature of {@code key}. */
+  private static boolean belongTogether(PrivateKey key, X509Certificate certificate)
+      throws GeneralSecurityException {
+    String algorithm = SIGNATURES.get(key.getAlgorithm());
+    if (algorithm == null) {
+      return true;
+    }
+    Signature signer = Signature.getInstance(algorithm);
+    signer.initSign(key);
+    signer.update(certificate.getEncoded());
+    byte[] signature = signer.sign();
+    try {
+      Signature verifier = Signature.getInstance(algorithm);
+      verifier.initVerify(certificate.getPublicKey());
+      verifier.update(certificate.getEncoded());
+      return verifier.verify(signature);
+    } catch (InvalidKeyException | SignatureException e) {
+      return false;
+    }
   }
 
   private String wrongPassword() {

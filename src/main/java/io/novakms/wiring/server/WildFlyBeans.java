@@ -2,10 +2,10 @@ package io.novakms.wiring.server;
 
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.management.JMException;
@@ -55,23 +55,20 @@ record WildFlyBeans(MBeanServer server) {
     return Optional.empty();
   }
 
-  /**
-   * The key store of each HTTPS listener, by the listener's name, as far as it is known how WildFly
-   * opens it.
-   */
-  Map<String, TlsKeyStore> keyStores() throws JMException {
-    Map<String, TlsKeyStore> stores = new TreeMap<>();
+  /** The HTTPS listeners, as far as it is known how WildFly opens their key stores. */
+  List<TlsListener> tlsListeners() throws JMException {
+    List<TlsListener> listeners = new ArrayList<>();
     for (ObjectName listener : server.queryNames(new ObjectName(LISTENERS), null)) {
       Optional<String> context = text(listener, "sslContext");
       if (context.isPresent()) {
-        keyStore(context.get())
-            .ifPresent(store -> stores.put(listener.getKeyProperty("https-listener"), store));
+        tlsListener(listener.getKeyProperty("https-listener"), context.get())
+            .ifPresent(listeners::add);
       }
     }
-    return stores;
+    return listeners;
   }
 
-  private Optional<TlsKeyStore> keyStore(String context) throws JMException {
+  private Optional<TlsListener> tlsListener(String listener, String context) throws JMException {
     Optional<String> manager = text(elytron("server-ssl-context", context), "keyManager");
     if (manager.isEmpty()) {
       return Optional.empty();
@@ -92,7 +89,18 @@ record WildFlyBeans(MBeanServer server) {
     Optional<String> alias =
         text(store, "aliasFilter").filter(filter -> ONE_ALIAS.matcher(filter).matches());
     return path.filter(file -> isKnown)
-        .map(file -> new TlsKeyStore(file, password.orElseThrow(), alias));
+        .map(file -> new TlsKeyStore(file, password.orElseThrow(), alias))
+        .map(file -> new TlsListener(listener, file, keys, identity -> reload(store, keys)));
+  }
+
+  /** Runs the operations that WildFly documents for a renewed key store. */
+  private void reload(ObjectName store, ObjectName keys) throws TlsException {
+    try {
+      server.invoke(store, "load", new Object[0], new String[0]);
+      server.invoke(keys, "init", new Object[0], new String[0]);
+    } catch (JMException | RuntimeException e) {
+      throw TlsException.ofServer(e);
+    }
   }
 
   /** Empty where it lies below a directory whose place is not known. */

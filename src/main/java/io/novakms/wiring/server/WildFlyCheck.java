@@ -3,8 +3,10 @@ package io.novakms.wiring.server;
 import io.novakms.diagnostics.LogContext;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.Notification;
@@ -19,30 +21,39 @@ final class WildFlyCheck implements NotificationListener {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
   private static final String STATE = "jboss.root:type=state";
   private static final String BOOTING = "starting";
+  private static final String CANNOT_CHECK =
+      "the node cannot read the configuration of this WildFly, so it neither monitors nor reloads its TLS certificate";
 
   private final MBeanServer beans;
   private final ObjectName state;
+  private final Consumer<Certificates.Listeners> found;
   private final AtomicBoolean done = new AtomicBoolean();
 
-  private WildFlyCheck(MBeanServer beans, ObjectName state) throws JMException {
+  private WildFlyCheck(MBeanServer beans, ObjectName state, Consumer<Certificates.Listeners> found)
+      throws JMException {
+    this.found = found;
     this.beans = beans;
     this.state = state;
     beans.addNotificationListener(state, this, null, null);
   }
 
-  /** Looks as soon as WildFly has started; empty where the server is another. */
-  static Optional<WildFlyCheck> onceStarted() {
+  /**
+   * Looks as soon as WildFly has started; empty where the server is another.
+   *
+   * @param found receives the HTTPS listeners then
+   */
+  static Optional<WildFlyCheck> onceStarted(Consumer<Certificates.Listeners> found) {
     try {
       MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
       ObjectName state = new ObjectName(STATE);
       if (!beans.isRegistered(state)) {
         return Optional.empty();
       }
-      WildFlyCheck check = new WildFlyCheck(beans, state);
+      WildFlyCheck check = new WildFlyCheck(beans, state, found);
       check.lookIfStarted();
       return Optional.of(check);
     } catch (JMException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server does not tell whether it has started", e);
+      LOG.log(Level.WARNING, CANNOT_CHECK, e);
       return Optional.empty();
     }
   }
@@ -78,7 +89,7 @@ final class WildFlyCheck implements NotificationListener {
         look();
       }
     } catch (JMException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server does not tell how it is set up", e);
+      LOG.log(Level.WARNING, CANNOT_CHECK, e);
     }
   }
 
@@ -86,6 +97,7 @@ final class WildFlyCheck implements NotificationListener {
     WildFlyBeans server = new WildFlyBeans(beans);
     ServerCheck.ofWildFly(server.speaksHttp2())
         .ifPresent(warning -> LOG.log(Level.WARNING, warning));
-    server.keyStores().forEach((listener, store) -> store.logFault(listener));
+    List<TlsListener> listeners = server.tlsListeners();
+    found.accept(() -> listeners);
   }
 }

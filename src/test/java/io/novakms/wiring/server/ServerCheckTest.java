@@ -80,6 +80,6 @@ class ServerCheckTest {
 
   @Test
   void ofAnUnknownServerNothingIsReported() {
-    assertThat(WildFlyCheck.onceStarted()).isEmpty();
+    assertThat(WildFlyCheck.onceStarted(listeners -> {})).isEmpty();
   }
 }

@@ -64,6 +64,22 @@ class TlsKeyStoreTest {
   }
 
   @Test
+  void certificateOfAnotherKeyIsReported() throws Exception {
+    char[] password = PASSWORD.toCharArray();
+    KeyStore mixed = KeyStore.getInstance(file.toFile(), password);
+    CertificateAuthority.create(directory.resolve("ca.pem")).issue(file);
+    KeyStore other = KeyStore.getInstance(file.toFile(), password);
+    mixed.setKeyEntry(
+        ALIAS, mixed.getKey(ALIAS, password), password, other.getCertificateChain(ALIAS));
+    try (OutputStream out = Files.newOutputStream(file)) {
+      mixed.store(out, password);
+    }
+
+    assertThat(fault(file, PASSWORD, ALIAS))
+        .hasValueSatisfying(fault -> assertThat(fault).contains("no certificate that matches"));
+  }
+
+  @Test
   void otherFileOrNoneIsReported() throws IOException {
     assertThat(fault(directory.resolve("ca.pem"), PASSWORD, ALIAS))
         .hasValueSatisfying(fault -> assertThat(fault).contains("ca.pem is not a PKCS#12 file"));
@@ -76,12 +92,12 @@ class TlsKeyStoreTest {
     Map<String, String> server =
         Map.of(
             "javax.net.ssl.keyStore", file.toString(), "javax.net.ssl.keyStorePassword", PASSWORD);
-    assertThat(tls(null, null, "plain").opened(server::get).flatMap(TlsKeyStore::fault))
+    assertThat(tls(null, null, "plain").opened(server::get).flatMap(TlsKeyStoreTest::fault))
         .hasValueSatisfying(fault -> assertThat(fault).contains("alias s1as;"));
     assertThat(
             tls(file, "${ENV=TLS_KEYSTORE_PASSWORD}", "plain")
                 .opened(none -> null)
-                .flatMap(TlsKeyStore::fault))
+                .flatMap(TlsKeyStoreTest::fault))
         .hasValueSatisfying(fault -> assertThat(fault).contains("does not open"));
   }
 
@@ -113,6 +129,15 @@ class TlsKeyStoreTest {
   }
 
   private static Optional<String> fault(Path path, String password, String alias) {
-    return new TlsKeyStore(path, password, Optional.ofNullable(alias)).fault();
+    return fault(new TlsKeyStore(path, password, Optional.ofNullable(alias)));
+  }
+
+  private static Optional<String> fault(TlsKeyStore store) {
+    try {
+      store.open(store.read());
+      return Optional.empty();
+    } catch (TlsException e) {
+      return Optional.of(e.getMessage());
+    }
   }
 }

@@ -7,6 +7,7 @@ import io.novakms.testing.LogLines;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +78,7 @@ class WildFlyCheckTest {
   void whatIsWrongIsLoggedOnceWhenTheServerHasStarted() {
     state.with("ProcessState", "starting");
     https.with("enableHttp2", true);
-    WildFlyCheck.onceStarted();
+    WildFlyCheck.onceStarted(WildFlyCheckTest::checkOnce);
     assertThat(OwnListener.isStarting()).isTrue();
     assertThat(log.lines()).isEmpty();
 
@@ -94,7 +95,7 @@ class WildFlyCheckTest {
   @Test
   void applicationThatIsGoneLogsNothing() {
     state.with("ProcessState", "starting");
-    WildFlyCheck.onceStarted().orElseThrow().close();
+    WildFlyCheck.onceStarted(WildFlyCheckTest::checkOnce).orElseThrow().close();
 
     state.with("ProcessState", "ok").announce();
 
@@ -112,19 +113,19 @@ class WildFlyCheckTest {
   void keyStoreThatMayWorkIsNotBlamed(String attribute, String value) {
     store.with(attribute, value);
 
-    WildFlyCheck.onceStarted();
+    WildFlyCheck.onceStarted(WildFlyCheckTest::checkOnce);
 
-    assertThat(log.lines()).isEmpty();
+    assertThat(log.lines()).allMatch(line -> line.contains("presents the TLS certificate"));
   }
 
   @Test
   void keyThatWildFlyMakesItselfOrOpensWithAnotherPasswordIsNotBlamed() throws JMException {
     manager.with("generateSelfSignedCertificateHost", "localhost");
-    WildFlyCheck.onceStarted();
+    WildFlyCheck.onceStarted(WildFlyCheckTest::checkOnce);
     manager
         .with("generateSelfSignedCertificateHost", "")
         .with("credentialReference", password("x"));
-    WildFlyCheck.onceStarted();
+    WildFlyCheck.onceStarted(WildFlyCheckTest::checkOnce);
 
     assertThat(log.lines()).isEmpty();
   }
@@ -138,6 +139,14 @@ class WildFlyCheckTest {
     socket.with("boundAddress", "127.0.0.1").with("boundPort", 8000);
 
     assertThat(OwnListener.url()).contains(URI.create("http://127.0.0.1:8000"));
+  }
+
+  private static void checkOnce(Certificates.Listeners listeners) {
+    try {
+      listeners.find().forEach(one -> new ListenerCertificate().check(one, Instant.now()));
+    } catch (ReflectiveOperationException | JMException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private Bean bean(String name) throws JMException {
@@ -197,7 +206,7 @@ class WildFlyCheckTest {
 
     @Override
     public Object invoke(String operation, Object[] arguments, String[] signature) {
-      throw new UnsupportedOperationException();
+      return null;
     }
   }
 }

@@ -1,0 +1,70 @@
+package io.novakms.wiring.server;
+
+import io.novakms.diagnostics.LogContext;
+import io.novakms.node.CertificateStatus;
+import io.novakms.node.NodeObserver;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.inject.Provider;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import javax.management.JMException;
+
+/**
+ * Monitors the certificates of the server's HTTPS listeners, and loads renewed key stores. Safe for
+ * use by many threads.
+ */
+@ApplicationScoped
+public class Certificates {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.config");
+
+  @Inject private Provider<NodeObserver> node;
+
+  private final Map<String, ListenerCertificate> byListener = new HashMap<>();
+  private volatile Listeners listeners = List::of;
+  private boolean isFailing;
+
+  /** Finds the server's HTTPS listeners. */
+  @FunctionalInterface
+  interface Listeners {
+    /** Returns the listeners that are open now. */
+    List<TlsListener> find() throws ReflectiveOperationException, JMException;
+  }
+
+  /** Monitors {@code source} from the next check on. */
+  void monitor(Listeners source) {
+    listeners = source;
+  }
+
+  /** Checks every listener once, and publishes the result to the node. Throws nothing. */
+  public synchronized void check() {
+    try {
+      CertificateStatus status = CertificateStatus.NONE;
+      for (TlsListener listener : listeners.find()) {
+        ListenerCertificate certificate =
+            byListener.computeIfAbsent(listener.name(), name -> new ListenerCertificate());
+        status = status.and(certificate.check(listener, Instant.now()));
+      }
+      node.get().setCertificates(status);
+      isFailing = false;
+    } catch (ReflectiveOperationException | JMException | RuntimeException e) {
+      reportFailure(e);
+    }
+  }
+
+  private void reportFailure(Exception cause) {
+    if (!isFailing) {
+      LOG.log(
+          Level.ERROR,
+          "the node cannot find this server's TLS listeners, so it neither monitors nor reloads"
+              + " their certificates; use a server version that docs/deploy.md lists",
+          cause);
+    }
+    isFailing = true;
+    CertificateStatus last = node.get().certificates();
+    node.get().setCertificates(new CertificateStatus(last.expiry(), last.problem(), true));
+  }
+}

@@ -1,0 +1,163 @@
+package io.novakms.wiring.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.devnet.CertificateAuthority;
+import io.novakms.node.CertificateStatus;
+import io.novakms.testing.LogLines;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ListenerCertificateTest {
+  private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+  private final Instant first = now.plus(Duration.ofDays(10));
+  private final Instant second = now.plus(Duration.ofDays(20));
+  private final ListenerCertificate certificate = new ListenerCertificate();
+  private final List<Instant> installed = new ArrayList<>();
+  @AutoClose private final LogLines log = new LogLines("io.novakms.config");
+
+  private CertificateAuthority authority;
+  private Path file;
+  private Object instance = new Object();
+  private boolean serverRefuses;
+
+  @BeforeEach
+  void issueFirstCertificate(@TempDir Path directory) {
+    authority = CertificateAuthority.create(directory.resolve("ca.pem"));
+    file = directory.resolve("tls.p12");
+    authority.issue(file, first);
+  }
+
+  @Test
+  void installsEachVersionOfTheFileOnce() {
+    assertThat(checkAt(now)).isEqualTo(healthy(first));
+    checkAt(now);
+    authority.issue(file, second);
+
+    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    checkAt(now);
+    assertThat(installed).containsExactly(first, second);
+  }
+
+  @Test
+  void warnsOnceBeforeTheExpiryAndReportsItOnce() {
+    checkAt(now);
+    assertThat(checkAt(first.minusSeconds(1)).problem()).isEmpty();
+    assertThat(checkAt(first).problem()).isEmpty();
+    assertThat(checkAt(first.plusSeconds(1)).problem()).contains("certificate_expired");
+    checkAt(first.plusSeconds(2));
+
+    assertThat(log.lines())
+        .satisfiesExactly(
+            line -> assertThat(line).contains("presents the TLS certificate"),
+            line -> assertThat(line).contains("expires within seven days", file.toString()),
+            line -> assertThat(line).contains("has expired", first.toString()));
+  }
+
+  @Test
+  void reportsACertificateThatIsExpiredAtTheStart() {
+    assertThat(checkAt(second).problem()).contains("certificate_expired");
+    assertThat(log.lines()).anyMatch(line -> line.contains("has expired"));
+  }
+
+  @Test
+  void reportsACertificateThatIsNotValidYet() {
+    assertThat(checkAt(now.minus(Duration.ofDays(2))).problem())
+        .contains("certificate_not_yet_valid");
+  }
+
+  @Test
+  void keepsTheCertificateWhileTheFileIsTruncatedEmptyOrMissing() throws IOException {
+    checkAt(now);
+    authority.issue(file, second);
+    byte[] renewed = Files.readAllBytes(file);
+
+    for (int length : List.of(0, 1, renewed.length / 2, renewed.length - 1)) {
+      Files.write(file, Arrays.copyOf(renewed, length));
+      assertThat(checkAt(now)).isEqualTo(failed(first));
+    }
+    Files.delete(file);
+    assertThat(checkAt(now)).isEqualTo(failed(first));
+    assertThat(log.lines()).filteredOn(line -> line.contains("keeps its current")).hasSize(2);
+
+    Files.write(file, renewed);
+    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    assertThat(installed).containsExactly(first, second);
+  }
+
+  @Test
+  void neverReplacesACertificateWithAnExpiredOne() {
+    checkAt(now);
+    authority.issue(file, now.minusSeconds(60));
+
+    assertThat(checkAt(now)).isEqualTo(failed(first));
+    assertThat(installed).containsExactly(first);
+  }
+
+  @Test
+  void retriesARenewalThatTheServerRefused() {
+    checkAt(now);
+    authority.issue(file, second);
+    serverRefuses = true;
+    assertThat(checkAt(now)).isEqualTo(failed(first));
+
+    serverRefuses = false;
+    assertThat(checkAt(now)).isEqualTo(healthy(second));
+  }
+
+  @Test
+  void installsTheCertificateAgainWhenTheServerRestartsTheListener() throws IOException {
+    checkAt(now);
+    Files.delete(file);
+    instance = new Object();
+
+    checkAt(now);
+
+    assertThat(installed).containsExactly(first, first);
+  }
+
+  @Test
+  void installsAKeyStoreThatWasRepairedAfterTheStart() throws IOException {
+    Files.delete(file);
+    assertThat(checkAt(now).reloadFailed()).isTrue();
+    assertThat(log.lines()).singleElement().asString().contains("no TLS handshake can work");
+
+    authority.issue(file, second);
+    assertThat(checkAt(now)).isEqualTo(healthy(second));
+    assertThat(installed).containsExactly(second);
+  }
+
+  private CertificateStatus checkAt(Instant time) {
+    TlsKeyStore store =
+        new TlsKeyStore(
+            file, CertificateAuthority.PASSWORD, Optional.of(CertificateAuthority.ALIAS));
+    return certificate.check(new TlsListener("https", store, instance, this::install), time);
+  }
+
+  private void install(TlsIdentity identity) throws TlsException {
+    if (serverRefuses) {
+      throw new TlsException("refused");
+    }
+    installed.add(identity.expiry());
+  }
+
+  private static CertificateStatus healthy(Instant expiry) {
+    return new CertificateStatus(Optional.of(expiry), Optional.empty(), false);
+  }
+
+  private static CertificateStatus failed(Instant expiry) {
+    return new CertificateStatus(Optional.of(expiry), Optional.empty(), true);
+  }
+}
