@@ -27,6 +27,7 @@
     <snakeyaml.version>2.5</snakeyaml.version>
     <microprofile.health.version>4.0.1</microprofile.health.version>
     <payara.version>6.2025.10</payara.version>
+    <payara7.version>7.2026.11</payara7.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
 
     <web3j.version>4.13.0</web3j.version>
@@ -78,6 +79,8 @@
     <payara.server.home>${project.build.directory}/server/payara6</payara.server.home>
     <!-- The JDK of the tests on the newest Java: the newest under /usr/lib/jvm where none is named. -->
     <kms.jdk.newest />
+    <!-- The JDK 17 on which Payara 6 and WildFly are tested: by default one under /usr/lib/jvm, else the build's. -->
+    <kms.jdk.oldest />
     <argLine />
     <kms.vectors />
     <!-- "required" lets the build fail, instead of skipping tests, where there is no Chromium. -->
@@ -458,11 +461,11 @@
         <configuration>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
+          <failOnWarning>${kms.werror}</failOnWarning>
           <compilerArgs>
             <!-- processing: the annotation processors on the path claim nothing of ours;
                  classfile: annotations of optional libraries that are not on the path. -->
             <arg>-Xlint:all,-processing,-classfile</arg>
-            <arg>-Werror</arg>
           </compilerArgs>
           <proc>none</proc>
         </configuration>
@@ -483,12 +486,13 @@
                 <artifactItem>
                   <groupId>fish.payara.extras</groupId>
                   <artifactId>payara-micro</artifactId>
-                  <version>${payara.version}</version>
+                  <version>${payara.micro.version}</version>
+                  <!-- The last build may have run on another JDK, and fetched the other version. -->
+                  <overWrite>true</overWrite>
                   <outputDirectory>${project.build.directory}/server</outputDirectory>
                   <destFileName>payara-micro.jar</destFileName>
                 </artifactItem>
               </artifactItems>
-              <overWriteIfNewer>true</overWriteIfNewer>
             </configuration>
           </execution>
         </executions>
@@ -720,7 +724,7 @@
               <redirectTestOutputToFile>true</redirectTestOutputToFile>
               <!-- Classes that take long are then not the last. -->
               <runOrder>reversealphabetical</runOrder>
-              <argLine>${kms.unit.jvm} ${argLine}</argLine>
+              <argLine>${kms.unit.jvm} --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
               <excludedGroups>${kms.excluded}</excludedGroups>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>io.reactivex.rxjava2:rxjava</classpathDependencyExclude>
@@ -833,6 +837,25 @@
                   <outputDirectory>${project.build.directory}/fray/agent</outputDirectory>
                 </configuration>
               </execution>
+              <execution>
+                <id>payara-6-under-test</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>integration-test</phase>
+                <configuration>
+                  <skip>${skipTests}</skip>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>fish.payara.extras</groupId>
+                      <artifactId>payara-micro</artifactId>
+                      <version>${payara.version}</version>
+                      <destFileName>payara-micro-6.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/server</outputDirectory>
+                </configuration>
+              </execution>
               <!-- Late, since no more than the tests on servers needs them; once after each clean. -->
               <execution>
                 <id>full-servers-under-test</id>
@@ -898,7 +921,7 @@
                 <configuration>
                   <forkCount>${kms.server.forks}</forkCount>
                   <runOrder>${kms.server.order}</runOrder>
-                  <argLine>${kms.test.jvm} ${argLine}</argLine>
+                  <argLine>${kms.test.jvm} --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
                   <excludedGroups>${kms.excluded}</excludedGroups>
                   <systemPropertyVariables>
                     <kms.vectors>${kms.vectors}</kms.vectors>
@@ -906,6 +929,7 @@
                     <kms.solidity>${solidity.directory}</kms.solidity>
                     <kms.war>${project.build.directory}/${project.build.finalName}.war</kms.war>
                     <kms.jdk.newest>${kms.jdk.newest}</kms.jdk.newest>
+                    <kms.jdk.oldest>${kms.jdk.oldest}</kms.jdk.oldest>
                     <payara.micro.jar>${payara.micro.jar}</payara.micro.jar>
                     <payara.server.home>${payara.server.home}</payara.server.home>
                     <wildfly.home>${wildfly.home}</wildfly.home>

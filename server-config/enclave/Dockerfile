@@ -6,25 +6,25 @@
 #
 # The settings are in the image, so they are measured with it, and everybody can read them: no secret may be
 # among them, and none is needed. docs/deploy-enclave.md says what comes after.
-ARG BASE_IMAGE=debian:bookworm-slim
+ARG BASE_IMAGE=debian:trixie-slim
 
 FROM ${BASE_IMAGE} AS build
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends maven openjdk-17-jdk-headless
+  && apt-get install -y --no-install-recommends maven openjdk-25-jdk-headless
 WORKDIR /build
 COPY pom.xml ./
 COPY .mvn .mvn
 COPY src src
 # Maven leaves out what seems to be of 1970, as all files are where they get the time 0.
 RUN find . -exec touch {} + \
-  && mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
+  && JAVA_HOME="$(echo /usr/lib/jvm/java-25-openjdk-*)" mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
 
 # All that this image adds to its base, made so that others can make the same: docs/deploy-enclave.md.
 COPY server-config/enclave server-config/enclave
 COPY server-config/payara server-config/payara
-ARG PAYARA_MICRO_SHA256=654da793ab791e75eb0853c5dc3608afaf7424bdd6c89a25619115a760490168
+ARG PAYARA_MICRO_SHA256=3ad4bf8e17f9e1871aecefd6e84b104f5a08b3242020af995077910f4f914481
 RUN echo "${PAYARA_MICRO_SHA256}  target/server/payara-micro.jar" | sha256sum -c - \
-  && sh server-config/enclave/assemble.sh /opt target/server/payara-micro.jar target/nova-kms.war
+  && JAVA_HOME="$(echo /usr/lib/jvm/java-25-openjdk-*)" sh server-config/enclave/assemble.sh /opt target/server/payara-micro.jar target/nova-kms.war
 
 FROM ${BASE_IMAGE}
 COPY --from=build /opt/java /opt/java

@@ -22,9 +22,9 @@ java=$1/java
 node=$1/nova-kms
 mkdir -p "$node/server-config"
 
-jlink --output "$java" --strip-java-debug-attributes --no-header-files --no-man-pages \
+"${JAVA_HOME:+$JAVA_HOME/bin/}jlink" --output "$java" --strip-java-debug-attributes --no-header-files --no-man-pages \
   --add-modules java.se,jdk.charsets,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.xml.dom,jdk.zipfs
-java "$config/enclave/AuthorityList.java" /etc/ssl/certs/java/cacerts "$java/lib/security/cacerts"
+"${JAVA_HOME:+$JAVA_HOME/bin/}java" "$config/enclave/AuthorityList.java" /etc/ssl/certs/java/cacerts "$java/lib/security/cacerts"
 
 cp -R "$config/enclave" "$config/payara" "$node/server-config"
 cp "$2" "$node/payara-micro.jar"

@@ -33,8 +33,8 @@ helios_rpc:                       # a light client, so that no provider can lie 
       local_rpc_port: 18545       # NODE_URL
 clock_sync:
   interval_secs: 60               # a node closes when its clock is 30 seconds off; the default is 300
-# The journal, for capsule-cli run --mount journal=DIRECTORY, with KMS_DATA_DIR=/mnt/journal in the image. Where
-# the platform runs the node, nothing can be mounted: leave it out there, since an enclave that lacks a required
+# The journal, for capsule-cli run --mount journal=DIRECTORY, with KMS_DATA_DIR=/mnt/journal in the image. On the
+# Nova platform, the portal reads the mount from the repository's manifest. An enclave that lacks a required
 # mount does not start. Never set required to false: without the mount, the journal would be in memory.
 #storage:
 #  mounts:

@@ -61,6 +61,12 @@ elif [ -n "$had_front" ]; then
   printf '%s\n' "delete-network-listener front-listener" "delete-protocol front-listener" >> "$work/commands"
 fi
 
+# Payara 7 sends no X-Powered-By header, and refuses the setting.
+if ! grep -qs '^major_version=[1-6][[:space:]]*$' "$payara/glassfish/config/branding/glassfish-version.properties"; then
+  grep -v '\.xpowered-by=' "$work/commands" > "$work/supported"
+  mv "$work/supported" "$work/commands"
+fi
+
 # Payara reports to its makers as soon as it boots, and takes no command against that before.
 if ! grep -q '<phone-home-runtime-configuration ' "$config/domain.xml"; then
   sed 's|<config name="server-config">|&<phone-home-runtime-configuration enabled="false"/>|' \
@@ -73,7 +79,11 @@ fi
 JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Dorg.glassfish.startupThreadPolicy=USE_NO_THREADS" \
   "$payara/bin/asadmin" start-domain --prebootcommandfile "$here/server-preboot.asadmin" "$domain"
 status=0
-asadmin --port "$(admin_port)" multimode --file "$work/commands" || status=$?
+JAVA_TOOL_OPTIONS="${JAVA_TOOL_OPTIONS:-} -Duser.language=en" \
+  "$payara/bin/asadmin" --port "$(admin_port)" multimode --file "$work/commands" > "$work/output" 2>&1 || status=$?
+cat "$work/output"
+# multimode continues after a refused command, and exits with the status of the last one.
+! grep -q '^Command .* failed\.' "$work/output" || status=1
 asadmin stop-domain "$domain"
 [ "$status" = 0 ] || fail "the server refused a command, see above; restore.sh takes back the others"
 echo "configured: $domain of $payara"

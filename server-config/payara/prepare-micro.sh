@@ -23,6 +23,17 @@ absolute() {
   printf '%s/%s' "$(cd "$(dirname "$1")" && pwd)" "$(basename "$1")"
 }
 
+# Prints $1 as one argument of a Java argument file.
+quoted() {
+  printf '"%s"\n' "$(printf %s "$1" | sed 's/[\\"]/\\&/g')"
+}
+
+# Prints the absolute path $1 as a URI, with every byte but the slashes percent-encoded.
+file_uri() {
+  printf file:
+  printf %s "$1" | od -An -v -tx1 | tr -d '\n' | sed 's/  */%/g; s/%$//; s|%2f|/|g'
+}
+
 [ $# = 2 ] || fail "usage: prepare-micro.sh JAR WAR"
 [ -r "$1" ] || fail "there is no $1"
 [ -r "$2" ] || fail "there is no $2"
@@ -32,6 +43,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 home=${jar%.jar}
 [ "$home" != "$jar" ] || fail "$jar has to end in .jar"
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+# In the C locale, Java cannot open a file whose name is not ASCII.
+case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
 
 # It begins with java.options, and is complete when classes.jsa is there: what an interrupted
 # preparation left is made anew.
@@ -40,17 +53,28 @@ rm -rf "$home"
 mkdir "$home"
 {
   cat "$here/micro-java.options"
-  printf '"-Dfish.payara.micro.BootJar=file:%s"\n' "$home/launch-micro.jar"
-  printf '"-Dfish.payara.micro.UnpackDir=%s"\n' "$home"
-  printf -- '-cp "%s"\n' "$home/launch-micro.jar"
+  echo --enable-native-access=ALL-UNNAMED
+  quoted "-Dfish.payara.micro.BootJar=$(file_uri "$home/launch-micro.jar")"
+  quoted "-Dfish.payara.micro.UnpackDir=$home"
+  echo -cp
+  quoted "$home/launch-micro.jar"
   echo fish.payara.micro.impl.PayaraMicroImpl
 } > "$home/java.options"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 "$java" -jar "$jar" --rootdir "$home" --outputlauncher > "$work/log" 2>&1 || {
   cat "$work/log" >&2
+  ! grep -q UnsupportedClassVersionError "$work/log" ||
+    fail "$java is too old for this server: Payara 7 needs Java 21 or newer; set JAVA_HOME"
   fail "the server could not be unpacked"
 }
+
+# Payara 7 warns at each start without these, which its own launcher would set.
+if [ -f "$home/config/payara-boot.properties" ]; then
+  sed -n 's/^jakarta\.security\.jacc\./-D&/p' "$home/config/payara-boot.properties" |
+    cat - "$home/java.options" > "$work/java.options"
+  cat "$work/java.options" > "$home/java.options"
+fi
 
 # What each start would read in vain: a thousand types of files, of which the application has these,
 # and certificates of public authorities, encrypted with a password that everybody knows.
@@ -83,6 +107,7 @@ END
 (
   cd "$work"
   env -i "PATH=$PATH" "HOME=${HOME:-/}" "TMPDIR=${TMPDIR:-/tmp}" \
+    "LC_ALL=${LC_ALL:-${LC_CTYPE:-$LANG}}" \
     NOVA_APP_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000001 \
     KMS_REGISTRY_ADDRESS=0x0000000000000000000000000000000000000002 \
     KMS_APP_ID=1 NODE_URL=http://127.0.0.1:9 CAPSULE_API_URL=http://127.0.0.1:9 \

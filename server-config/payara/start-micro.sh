@@ -11,6 +11,32 @@ set -eu
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 quiet="-Xlog:cds=off -Xlog:cds+dynamic=off"
 
+# Succeeds if a node runs in the working directory. Otherwise it locks the directory, and Java inherits the lock.
+# A node of release 1.0.0 holds no lock, so processes are also recognized by their arguments.
+directory_is_in_use() {
+  if [ -r . ] && command -v flock > /dev/null; then
+    exec 9< .
+    # Any other status than 1 means that the file system has no locks.
+    flock -n 9 2> /dev/null || [ $? != 1 ] || return 0
+  fi
+  for process in /proc/[0-9]*; do
+    # shellcheck disable=SC3013 # Every shell on Linux has -ef.
+    if [ "$process/cwd" -ef . ] && tr '\0' '\n' 2> /dev/null < "$process/cmdline" | grep -qxF \
+      -e "$PWD/payara-micro.root" -e -Dcom.sun.management.config.file=payara-micro.operator/jmx.properties; then
+      return 0
+    fi
+  done
+  return 1
+}
+
+if directory_is_in_use; then
+  echo "start-micro.sh: a node is already running in $PWD; stop it, or start this node in another directory" >&2
+  exit 1
+fi
+
+# In the C locale, Java cannot open a file whose name is not ASCII.
+case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
+
 # Whether Java starts with these options.
 runs_with() {
   "$java" -XX:ErrorFile=/dev/null "$@" -version > /dev/null 2>&1
@@ -92,6 +118,8 @@ esac
 # loader. What it allocates until then hardly differs from start to start: a young generation of this size
 # is half full by then.
 set -- -Xms109m -XX:NewSize=45m "$@"
+# The cryptographic libraries are native. Java 24 and newer warn about them unless they are allowed.
+set -- --enable-native-access=ALL-UNNAMED "$@"
 # Without a port the server can't start; at 0 the node does not listen.
 set -- "-Dkms.https.port=${HTTPS_PORT:-0}" "$@"
 # The server's services start one after the other: side by side they may trip over each other, and end it.

@@ -1,5 +1,5 @@
-# What configure.sh reads and checks before it changes anything; it is read, not run. The directory of each
-# server has the same file, so that either can be copied alone.
+# What configure.sh reads and checks before it changes anything; it is read, not run. wildfly/values.sh is a
+# symbolic link to this file, and a copy of it in the release archive.
 
 # Refuses an env file with line ends of Windows: a shell that loads it for the server would take them for a
 # part of each value.

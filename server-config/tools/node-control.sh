@@ -58,7 +58,7 @@ if [ -n "${SERVER_HOME:-}" ]; then
   steer "$SERVER_HOME" "$@"
 else
   for place in /var/lib/nova-kms /var/lib/nova-kms/domains/domain1 \
-    /opt/payara6/glassfish/domains/domain1 /opt/wildfly; do
+    /opt/payara7/glassfish/domains/domain1 /opt/payara6/glassfish/domains/domain1 /opt/wildfly; do
     steer "$place" "$@"
   done
 fi

@@ -14,6 +14,7 @@ set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/server.sh"
+[ -r "$here/values.sh" ] || fail "values.sh links to ../payara/values.sh; copy this directory with cp -RL"
 . "$here/values.sh"
 open_server "${1:-}" "${3:-}"
 env_file=${2:?"usage: configure.sh WILDFLY ENV_FILE [CONFIG]"}

@@ -16,6 +16,11 @@
     <pitest.version>1.30.2</pitest.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
 
+    <!-- Payara 7 needs Java 21; the profile payara-7 chooses it if the JDK allows. -->
+    <payara.micro.version>${payara.version}</payara.micro.version>
+    <!-- Only CI fails on a compiler warning: a new JDK's lint must not stop a user's build. -->
+    <kms.werror>false</kms.werror>
+
     <!-- Tags of tests: -Pci runs "ci" too, in the place of "subset"; -Plong also "long"; -Psoak also "soak". -->
     <kms.excluded>ci | long | soak</kms.excluded>
     <!-- How often a property is tried that says no number of its own. -->
@@ -70,10 +75,31 @@
 
   <profiles>
     <profile>
+      <!-- In the parent, because an activated profile would switch off the default profile of its own pom. -->
+      <id>payara-7</id>
+      <activation>
+        <jdk>[21,)</jdk>
+      </activation>
+      <properties>
+        <payara.micro.version>${payara7.version}</payara.micro.version>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The formatter uses internals of javac, and may not run on a JDK that is newer than CI's. -->
+      <id>untested-jdk</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- What CI runs for each change, with every server in full: mvn -Pci verify. -->
       <id>ci</id>
       <properties>
         <kms.excluded>subset | long | soak</kms.excluded>
+        <kms.werror>true</kms.werror>
       </properties>
     </profile>
     <profile>
@@ -81,6 +107,7 @@
       <id>long</id>
       <properties>
         <kms.excluded>subset | soak</kms.excluded>
+        <kms.werror>true</kms.werror>
         <!-- Its clusters are larger; and in this order, servers with a wrong clock, which mostly wait, do so one at a time. -->
         <kms.server.forks>3</kms.server.forks>
         <kms.server.order>reversealphabetical</kms.server.order>
@@ -353,6 +380,24 @@
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
+                <id>measured-payara-6</id>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <phase>package</phase>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>fish.payara.extras</groupId>
+                      <artifactId>payara-micro</artifactId>
+                      <version>${payara.version}</version>
+                      <destFileName>payara-micro-6.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.build.directory}/server</outputDirectory>
+                </configuration>
+              </execution>
+              <execution>
                 <id>measured-server</id>
                 <goals>
                   <goal>unpack</goal>
@@ -397,7 +442,7 @@
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
-                  <!-- JMH writes classes of its own, which -Werror would not pass. -->
+                  <!-- JMH writes classes of its own, which have lint warnings. -->
                   <proc>full</proc>
                   <compilerArgs combine.self="override">
                     <arg>-Xlint:-options</arg>

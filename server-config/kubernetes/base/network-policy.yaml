@@ -22,6 +22,16 @@ spec:
           protocol: UDP
         - port: 53
           protocol: TCP
+    # A policy applies to the port of the pod behind a Service, and OpenShift's DNS pods listen on 5353.
+    - to:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: openshift-dns
+      ports:
+        - port: 5353
+          protocol: UDP
+        - port: 5353
+          protocol: TCP
     - ports:
         - port: 443
           protocol: TCP

@@ -1,3 +1,4 @@
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import java.util.TreeMap;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -66,6 +69,11 @@ final class ReleaseFiles {
     ReleaseFiles release = new ReleaseFiles(args);
     release.archive();
     release.runnable();
+    if (Runtime.version().feature() < 21) {
+      System.err.println(
+          "WARNING: on this JDK the runnable jar contains Payara 6, which is past its end of life;"
+              + " build releases with JDK 25");
+    }
   }
 
   private void archive() throws IOException, GeneralSecurityException {
@@ -188,6 +196,11 @@ final class ReleaseFiles {
         for (String option : options.lines().filter(o -> !o.startsWith("#")).sorted().toList()) {
           out.write((option + "\n").getBytes());
         }
+      } else if (entry.getName().equals(JarFile.MANIFEST_NAME)) {
+        // The cryptographic libraries are native. Java 24 and newer warn about them without this.
+        Manifest manifest = new Manifest(new ByteArrayInputStream(in.readAllBytes()));
+        manifest.getMainAttributes().putValue("Enable-Native-Access", "ALL-UNNAMED");
+        manifest.write(out);
       } else {
         in.transferTo(out);
       }

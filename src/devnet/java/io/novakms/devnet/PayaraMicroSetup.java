@@ -25,9 +25,9 @@ public final class PayaraMicroSetup {
 
   private PayaraMicroSetup(Path jar) {
     this.jar = jar;
-    // An archive of classes is for one build of Java only.
+    // An archive of classes is for one build of Java only, and for one server.
     String java = Runtime.version().toString().replaceAll("[^0-9.]", "-");
-    this.directory = jar.resolveSibling("java-" + java);
+    this.directory = jar.resolveSibling("java-" + java + "-" + jar.toFile().length());
   }
 
   /** The jar beside which {@code prepare-micro.sh} has prepared the server for this JVM's Java. */

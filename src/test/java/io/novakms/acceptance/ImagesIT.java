@@ -31,7 +31,7 @@ class ImagesIT {
       List.of("podman", "buildah", "runc", "debootstrap", "nsenter");
 
   /** Has Java for the build, and for the server: both are one here. */
-  private static final String BASE = "localhost/nova-kms-java:17";
+  private static final String BASE = "localhost/nova-kms-java:25";
 
   private static final String BUILT = "localhost/nova-kms-test";
 
@@ -51,8 +51,8 @@ class ImagesIT {
       run(
           "debootstrap",
           "--variant=minbase",
-          "--include=openjdk-17-jdk-headless,ca-certificates",
-          "bookworm",
+          "--include=openjdk-25-jdk-headless,ca-certificates",
+          "trixie",
           system);
       run("sh", "-c", "tar -C '" + system + "' -c . | podman import - " + BASE + "-jdk");
       run("podman", "tag", BASE + "-jdk", BASE + "-jre");
@@ -75,6 +75,9 @@ class ImagesIT {
   })
   void imageIsBuiltAndBringsUpANodeThatEndsInGoodOrder(
       String server, int healthPort, String distribution) throws Exception {
+    assumeTrue(
+        distribution != null || Runtime.version().feature() >= 21,
+        "the image has Payara Micro 7, which a build on this JDK does not fetch");
     String image = BUILT + ":" + server;
     if (distribution != null) {
       fetch(distribution.formatted(version(server)));

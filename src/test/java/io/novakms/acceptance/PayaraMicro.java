@@ -2,6 +2,7 @@ package io.novakms.acceptance;
 
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.PayaraMicroSetup;
 import java.io.IOException;
@@ -68,20 +69,29 @@ final class PayaraMicro implements ServerUnderTest {
     if (plan.javaHome().equals(Jdks.ofThisTest())) {
       return new PayaraMicro(plan, PayaraMicroSetup.preparedJar(plan.war()));
     }
-    PayaraMicro server = new PayaraMicro(plan);
-    Command.of(
-            plan,
-            FILES.resolve("prepare-micro.sh").toString(),
-            server.jar.toString(),
-            plan.war().toString())
-        .run(READY);
-    return server;
+    return preparedAnew(plan, link(plan));
+  }
+
+  /** Payara Micro 6, prepared in a directory whose name a URI or a shell would need to escape. */
+  static PayaraMicro version6(ServerPlan plan) {
+    boolean hasAccents = "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
+    Path directory = Directories.make(plan.file(hasAccents ? "josé's files" : "jose's files"));
+    return preparedAnew(plan, link(directory, MicroJars.version6()));
+  }
+
+  private static PayaraMicro preparedAnew(ServerPlan plan, Path jar) {
+    String script = FILES.resolve("prepare-micro.sh").toString();
+    Command.of(plan, script, jar.toString(), plan.war().toString()).run(READY);
+    return new PayaraMicro(plan, jar);
   }
 
   private static Path link(ServerPlan plan) {
-    Path jar = Path.of(System.getProperty("payara.micro.jar", "target/server/payara-micro.jar"));
+    return link(plan.directory(), MicroJars.ofThisBuild());
+  }
+
+  private static Path link(Path directory, Path jar) {
     try {
-      return Files.createSymbolicLink(plan.file("payara-micro.jar"), jar.toAbsolutePath());
+      return Files.createSymbolicLink(directory.resolve("payara-micro.jar"), jar);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -7,6 +7,6 @@ import org.junit.jupiter.api.Tag;
 @Tag("subset")
 class PayaraServerIT extends ServerContract {
   PayaraServerIT() {
-    super(Optional.of(Jdks.ofThisTest()), PayaraServer::new);
+    super(Optional.of(Jdks.oldest()), PayaraServer::new);
   }
 }

@@ -25,7 +25,7 @@ class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract 
   private final TestCustodians custodians = new TestCustodians();
 
   WildFlyAcceptanceIT() {
-    super(Optional.of(Jdks.ofThisTest()), WildFly::prepared);
+    super(Optional.of(Jdks.oldest()), WildFly::prepared);
   }
 
   @Override

@@ -7,6 +7,6 @@ import org.junit.jupiter.api.Tag;
 @Tag("subset")
 class WildFlyIT extends ServerContract implements WildFlyContract {
   WildFlyIT() {
-    super(Optional.of(Jdks.ofThisTest()), WildFly::new);
+    super(Optional.of(Jdks.oldest()), WildFly::new);
   }
 }

@@ -11,11 +11,9 @@ import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.NodeContact;
 import io.novakms.devnet.NodeProbe;
 import io.novakms.devnet.OrphanGuard;
-import io.novakms.devnet.PayaraMicroSetup;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.InstanceStatus;
-import io.novakms.testing.BuiltWar;
 import io.novakms.testing.ControlTool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -52,7 +50,6 @@ final class OperatedNode implements AutoCloseable {
   private final int port = FreePorts.next();
   private final int healthPort = FreePorts.next();
   private final int jmxPort = FreePorts.next();
-  private final Path server = PayaraMicroSetup.preparedJar(BuiltWar.path());
   private Release release;
   private Process process;
   private BigInteger instance;
@@ -134,14 +131,14 @@ final class OperatedNode implements AutoCloseable {
             .replace("/etc/nova-kms", directory.toString())
             .replace("--sslcert nova-kms", "--sslcert " + CertificateAuthority.ALIAS)
             .replace("443", Integer.toString(port))
-            .replace("-jar payara-micro.jar", "-jar " + server)
+            .replace("-jar payara-micro.jar", "-jar " + release.server())
             .replace("-Xmx1g", "-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
     ProcessBuilder builder =
         new ProcessBuilder("sh", "-ec", commands)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(file("node.log").toFile()));
-    String java = System.getProperty("java.home");
+    String java = release.javaHome().toString();
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(Arrays.asList("PATH", "HOME", "LANG", "LC_ALL", "TMPDIR"));
     environment.merge("PATH", "", (path, none) -> Path.of(java, "bin") + ":" + path);

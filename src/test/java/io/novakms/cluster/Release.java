@@ -2,7 +2,10 @@ package io.novakms.cluster;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.novakms.acceptance.Jdks;
+import io.novakms.acceptance.MicroJars;
 import io.novakms.devnet.Directories;
+import io.novakms.devnet.PayaraMicroSetup;
 import io.novakms.testing.BuiltWar;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,6 +63,16 @@ record Release(String name, Path war, Path files) {
     return new Release(commit, directory.resolve("nova-kms.war"), directory);
   }
 
+  /** Returns the JDK that it runs on: former releases shipped with Java 17. */
+  Path javaHome() {
+    return equals(present()) ? Jdks.ofThisTest() : Jdks.oldest();
+  }
+
+  /** Returns the Payara Micro that it runs on: former releases shipped with version 6. */
+  Path server() {
+    return equals(present()) ? PayaraMicroSetup.preparedJar(war) : MicroJars.version6();
+  }
+
   private static Path cache() {
     String caches = System.getenv("XDG_CACHE_HOME");
     return (caches == null || caches.isEmpty()
@@ -107,6 +120,7 @@ record Release(String name, Path war, Path files) {
             .directory(directory.toAbsolutePath().toFile())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    builder.environment().put("JAVA_HOME", Jdks.oldest().toString());
     try {
       Process process = builder.start();
       if (!process.waitFor(BUILD.toSeconds(), TimeUnit.SECONDS)) {

@@ -1,7 +1,9 @@
 package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.novakms.acceptance.MicroJars;
 import io.novakms.crypto.Sha256;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -148,7 +150,8 @@ class DockerfilesTest {
 
   @Test
   void checksumOfPayaraMicroIsThatOfTheBuild() throws Exception {
-    byte[] jar = Files.readAllBytes(Path.of("target", "server", "payara-micro.jar"));
+    byte[] jar = Files.readAllBytes(MicroJars.ofThisBuild());
+    assumeTrue(Runtime.version().feature() >= 21, "a build on this JDK fetches Payara Micro 6");
 
     assertThat(ServerConfig.read("docker/Dockerfile.payara-micro").lines())
         .contains("ARG PAYARA_MICRO_SHA256=" + Sha256.hexOf(jar));

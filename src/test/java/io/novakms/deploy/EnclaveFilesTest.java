@@ -129,17 +129,19 @@ class EnclaveFilesTest {
     List<String> lines = ServerConfig.read("payara/micro-preboot.asadmin").lines().toList();
     String protocol = "protocols.protocol.https-listener.";
 
+    assertThat(lines)
+        .anyMatch(line -> line.matches(".* --protocol=http-listener .* front-listener"));
     assertThat(lines.stream().filter(line -> line.contains(protocol)))
         .isNotEmpty()
         .allSatisfy(
-            line -> assertThat(lines).contains(line.replace("https-listener", "front-listener")));
+            line -> assertThat(lines).contains(line.replace("https-listener", "http-listener")));
   }
 
   /** Caddy reuses a connection that was idle for up to two minutes. */
   @Test
   void connectionsOfAFrontAreKeptLongerThanTheFrontKeepsThem() {
     Matcher seconds =
-        Pattern.compile("front-listener\\.http\\.timeout-seconds=([0-9]+)")
+        Pattern.compile("http-listener\\.http\\.timeout-seconds=([0-9]+)")
             .matcher(ServerConfig.read("payara/micro-preboot.asadmin"));
 
     assertThat(seconds.find()).isTrue();

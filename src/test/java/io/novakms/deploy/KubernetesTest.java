@@ -153,6 +153,21 @@ class KubernetesTest {
   }
 
   @Test
+  void networkPolicyAllowsTheDnsPodsOfOpenShift() {
+    JsonNode rules = Overlay.objects(BASE + "network-policy.yaml").get(0).at("/spec/egress");
+
+    assertThat(rules)
+        .filteredOn(rule -> rule.findValuesAsText("port").contains("5353"))
+        .singleElement()
+        .satisfies(
+            rule -> {
+              assertThat(rule.findValuesAsText("protocol")).containsExactly("UDP", "TCP");
+              assertThat(rule.findValuesAsText("kubernetes.io/metadata.name"))
+                  .containsExactly("openshift-dns");
+            });
+  }
+
+  @Test
   void containerMayDoNoMoreThanItNeeds() {
     ObjectNode set = Overlay.statefulSet();
     JsonNode pod = set.at("/spec/template/spec");

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -69,6 +70,42 @@ class MicroStartTest {
             "a b.war");
     assertThat(old).doesNotExist();
     assertThat(directory.resolve("payara-micro.root/config/domain.xml")).exists();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @EnabledOnOs(OS.LINUX)
+  void refusesTheDirectoryOfARunningNodeAndChangesNothing(boolean isOfThisRelease)
+      throws Exception {
+    prepare();
+    environment.put("JMX_PORT", Integer.toString(freePort()));
+    List<String> arguments = started("-jar", "micro.jar");
+    Path java = directory.resolve("jdk/bin/java");
+    Files.writeString(java, "read -r line\n", StandardOpenOption.APPEND);
+    // Release 1.0.0 started Java with the same arguments, but without a lock.
+    Process node =
+        isOfThisRelease
+            ? run(SCRIPT, "-jar", "micro.jar")
+            : run(java.toString(), arguments.toArray(String[]::new));
+    try {
+      assertThat(node.inputReader().lines().anyMatch("--rootdir"::equals)).isTrue();
+      Path deployed = Files.createFile(directory.resolve("payara-micro.root/deployed"));
+      String password = Files.readString(directory.resolve("payara-micro.operator/password"));
+
+      Process second = run(SCRIPT, "-jar", "micro.jar");
+      second.getOutputStream().close();
+
+      assertThat(second.inputReader().lines())
+          .singleElement()
+          .asString()
+          .contains("already running");
+      assertThat(second.waitFor()).isEqualTo(1);
+      assertThat(deployed).exists();
+      assertThat(directory.resolve("payara-micro.operator/password")).hasContent(password);
+    } finally {
+      node.getOutputStream().close();
+      node.waitFor();
+    }
   }
 
   @Test

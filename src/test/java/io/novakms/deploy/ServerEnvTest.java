@@ -70,9 +70,38 @@ class ServerEnvTest {
   }
 
   @Test
-  void bothServersCheckAlike() {
-    assertThat(ServerConfig.read("payara/values.sh"))
-        .isEqualTo(ServerConfig.read("wildfly/values.sh"));
+  void payaraIsNotReportedAsConfiguredIfAnEarlierCommandWasRefused() throws Exception {
+    server = "payara";
+    hideKeytool();
+    // What multimode of Payara Server 6.2025.10 prints; it exits with the last command's status.
+    Tool.install(
+        directory.resolve("payara/bin/asadmin"),
+        """
+        case "$*" in
+          list-domains) echo 'domain1 not running' ;;
+          *multimode*) printf 'Command set failed.\\nCommand set executed successfully.\\n' ;;
+        esac
+        """);
+
+    Tool.Outcome outcome = configure(environment());
+
+    assertThat(outcome.status()).isEqualTo(1);
+    assertThat(outcome.printed()).contains("refused a command").doesNotContain("configured:");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 7})
+  void onlyPayara6IsToldNotToSendXPoweredBy(int version) throws Exception {
+    server = "payara";
+    hideKeytool();
+    Path branding = Files.createDirectories(directory.resolve("payara/glassfish/config/branding"));
+    Files.writeString(
+        branding.resolve("glassfish-version.properties"), "major_version=" + version + "\n");
+
+    String commands = configure(environment()).printed();
+
+    assertThat(commands).contains("server-header=false");
+    assertThat(commands.contains("xpowered-by")).isEqualTo(version == 6);
   }
 
   @ParameterizedTest

@@ -33,7 +33,7 @@ class EnclaveImageIT {
   private static final List<String> TOOLS =
       List.of("podman", "buildah", "runc", "debootstrap", "nsenter");
 
-  private static final String BASE = "localhost/nova-kms-base";
+  private static final String BASE = "localhost/nova-kms-base-trixie";
   private static final String IMAGE = "localhost/nova-kms-enclave";
 
   private static boolean isBaseOurs;
@@ -54,7 +54,7 @@ class EnclaveImageIT {
     if (run("podman", "images", "--quiet", BASE).isEmpty()) {
       isBaseOurs = true;
       String system = DIRECTORY.resolve("system").toString();
-      run("debootstrap", "--variant=minbase", "--include=ca-certificates", "bookworm", system);
+      run("debootstrap", "--variant=minbase", "--include=ca-certificates", "trixie", system);
       run("sh", "-c", "tar -C '" + system + "' -c . | podman import - " + BASE);
       Directories.delete(Path.of(system));
     }
