@@ -1,5 +1,7 @@
 package io.novakms.registry.rpc;
 
+import java.io.InterruptedIOException;
+import io.novakms.model.DoublingDelay;
 import io.novakms.registry.rpc.JsonRpc.Batch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +23,7 @@ public final class BatchRetry {
   private static final int MOST = 64;
 
   private static final int PART = 4;
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+  private static final DoublingDelay PAUSE = new DoublingDelay(Duration.ofMillis(50), Duration.ofMinutes(1));
 
   private final JsonRpc rpc;
   private final List<RetryableCall> questions;
@@ -29,11 +31,12 @@ public final class BatchRetry {
   private final List<RpcResponse> answers = new ArrayList<>();
   private final List<Integer> open = new ArrayList<>();
   private int requests;
+  private boolean hasTimedOut;
 
   /** A smaller number of calls than this goes into a request: so many were refused. */
   private int tooMany = Integer.MAX_VALUE;
 
-  private BatchRetry(JsonRpc rpc, List<RetryableCall> questions, RetryDeadline patience) {
+  BatchRetry(JsonRpc rpc, List<RetryableCall> questions, RetryDeadline patience) {
     this.rpc = rpc;
     this.questions = questions;
     this.patience = patience;
@@ -49,7 +52,13 @@ public final class BatchRetry {
     return new BatchRetry(rpc, questions, patience).ask();
   }
 
-  private Batch ask() {
+  /** Returns whether the provider accepted a request and did not answer it in time. */
+  boolean hasTimedOut() {
+    return hasTimedOut;
+  }
+
+  /** Asks the questions of this object; see {@link #ask(JsonRpc, List, RetryDeadline)}. */
+  Batch ask() {
     for (int i = 0; i < questions.size(); i++) {
       answers.add(RpcResponse.Failure.MISSING);
       open.add(i);
@@ -58,7 +67,7 @@ public final class BatchRetry {
     ChainException failure = null;
     int size = questions.size();
     int inVain = 0;
-    Duration pause = FIRST_PAUSE;
+    int pauses = 0;
     while (!open.isEmpty() && requests < MOST) {
       int most = Math.min(Math.min(size, rpc.atOnce()), open.size());
       List<Integer> some = List.copyOf(open.subList(0, most));
@@ -70,6 +79,7 @@ public final class BatchRetry {
       } catch (ChainException e) {
         requests++;
         failure = e;
+        hasTimedOut |= e.getCause() instanceof InterruptedIOException;
         wanted = JsonRpc.retryAfter(e);
         if (!mayHelp(e, some.size())) {
           break;
@@ -88,12 +98,12 @@ public final class BatchRetry {
         break;
       }
       if (answered == 0) {
+        Duration pause = PAUSE.after(pauses++);
         Duration next = wanted.compareTo(pause) > 0 ? wanted : pause;
         if (!patience.allows(next)) {
           break;
         }
         rpc.pause(next);
-        pause = pause.multipliedBy(2);
       }
     }
     if (!reached && failure != null) {

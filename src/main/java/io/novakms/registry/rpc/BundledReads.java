@@ -21,11 +21,10 @@ final class BundledReads {
    */
   static final int MOST = 24;
 
-  private static final int PART = 4;
   private static final int MOST_ALONE = 1_000;
 
   private final JsonRpc rpc;
-  private final ProviderBatchLimit limit;
+  private final BundleSize sizes;
 
   /** Reads that fail without a word in a bundle, and so are asked by themselves. */
   private final Set<ContractRead> alone = ConcurrentHashMap.newKeySet();
@@ -35,7 +34,7 @@ final class BundledReads {
 
   BundledReads(JsonRpc rpc) {
     this.rpc = rpc;
-    this.limit = new ProviderBatchLimit(MOST, rpc.ticker());
+    this.sizes = new BundleSize(MOST, rpc.ticker());
   }
 
   /**
@@ -59,11 +58,7 @@ final class BundledReads {
   Answered askOnce(
       List<RetryableCall> beside, Set<ContractRead> reads, Object block, RetryDeadline patience) {
     Asked asked = new Asked(reads);
-    int size = limit.calls();
-    Batch batch = ask(beside, bundles(asked.open, size), asked, block, patience);
-    if (asked.refused) {
-      limit.took(smaller(size, asked));
-    }
+    Batch batch = ask(beside, sizes.next(), asked, block, patience);
     return answered(beside, batch, asked);
   }
 
@@ -77,23 +72,15 @@ final class BundledReads {
   Answered ask(
       List<RetryableCall> beside, Set<ContractRead> reads, Object block, RetryDeadline patience) {
     Asked asked = new Asked(reads);
-    int size = limit.calls();
+    int size = sizes.next();
     while (true) {
-      boolean refusedBefore = asked.refused;
-      Batch batch = ask(beside, bundles(asked.open, size), asked, block, patience);
-      if (refusedBefore && !asked.refused) {
-        limit.took(size);
-      }
+      Batch batch = ask(beside, size, asked, block, patience);
       boolean last = asked.open.isEmpty() || size == 1 || patience.isOver();
       if (last || !areAnswered(beside, batch)) {
         return answered(beside, batch, asked);
       }
-      size = asked.refused ? smaller(size, asked) : 1;
+      size = asked.refused ? BundleSize.below(Math.min(size, asked.open.size())) : 1;
     }
-  }
-
-  private static int smaller(int size, Asked asked) {
-    return Math.max(1, Math.min(size, asked.open.size()) / PART);
   }
 
   private static Answered answered(List<RetryableCall> beside, Batch batch, Asked asked) {
@@ -117,6 +104,10 @@ final class BundledReads {
     Asked(Set<ContractRead> reads) {
       reads.forEach(read -> answers.put(read, RpcResponse.Failure.MISSING));
       this.open = new LinkedHashSet<>(reads);
+    }
+
+    boolean isAnswered(ContractRead read) {
+      return ContractResponse.counts(answers.get(read));
     }
 
     void put(ContractRead read, RpcResponse answer, boolean closed) {
@@ -143,24 +134,61 @@ final class BundledReads {
 
   private Batch ask(
       List<RetryableCall> beside,
-      List<List<ContractRead>> bundles,
+      int size,
       Asked asked,
       Object block,
       RetryDeadline patience) {
+    List<List<ContractRead>> bundles = bundles(asked.open, size);
     List<RetryableCall> questions = new ArrayList<>(beside);
     for (List<ContractRead> bundle : bundles) {
       questions.add(
           bundle.size() == 1
               ? RetryableCall.of(bundle.get(0), block)
-              : RetryableCall.ofNode(ReadBundle.at(block, bundle)));
+              : new RetryableCall(ReadBundle.at(block, bundle), BundledReads::isFinal));
     }
-    Batch batch = BatchRetry.ask(rpc, questions, patience);
+    int largest = bundles.stream().mapToInt(List::size).max().orElse(0);
+    BatchRetry retry = new BatchRetry(rpc, questions, patience);
+    Batch batch;
+    try {
+      batch = retry.ask();
+    } catch (ChainException e) {
+      learnFromFailure(largest, retry.hasTimedOut(), false);
+      throw e;
+    }
     asked.requests += batch.requests();
     asked.refused = false;
+    List<RpcResponse> answers = batch.answers().subList(beside.size(), questions.size());
     for (int i = 0; i < bundles.size(); i++) {
-      take(bundles.get(i), batch.answers().get(beside.size() + i), asked);
+      take(bundles.get(i), answers.get(i), asked);
+    }
+    if (asked.refused || retry.hasTimedOut() && answers.contains(RpcResponse.Failure.MISSING)) {
+      learnFromFailure(largest, true, answers.stream().anyMatch(this::rejectsBundles));
+    } else if (bundles.stream().flatMap(List::stream).noneMatch(asked::isAnswered)) {
+      learnFromFailure(largest, false, false);
+    } else if (largest > 1 || size == 1) {
+      sizes.answered(size);
     }
     return batch;
+  }
+
+  private void learnFromFailure(int largest, boolean mayBeTheSize, boolean isCertain) {
+    if (largest == 1) {
+      sizes.singleCallsFailed();
+    } else if (largest > 1 && mayBeTheSize) {
+      sizes.failed(largest, isCertain);
+    }
+  }
+
+  /**
+   * Whether the same bundle should not be sent again. A smaller one is the better retry after a
+   * time-out, and after any error that is not known to be unrelated to the size.
+   */
+  private static boolean isFinal(RpcResponse answer) {
+    return !(answer instanceof RpcResponse.Failure failure && failure.isUnrelatedToSize());
+  }
+
+  private boolean rejectsBundles(RpcResponse answer) {
+    return !known && answer instanceof RpcResponse.Failure failure && failure.isOfForm();
   }
 
   /** Notes what {@code answer} says of {@code bundle}; what is to be asked again stays open. */
@@ -190,7 +218,7 @@ final class BundledReads {
   /** Whether the provider would fail each read by itself in the same way. */
   private boolean failsLikeEach(RpcResponse answer) {
     return answer instanceof RpcResponse.Failure failure
-        && (failure.mayPass() || known && failure.isOfForm());
+        && (failure.isUnrelatedToSize() || known && failure.isOfForm());
   }
 
   private static boolean areAnswered(List<RetryableCall> calls, Batch batch) {

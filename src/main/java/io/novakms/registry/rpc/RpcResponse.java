@@ -55,8 +55,17 @@ public sealed interface RpcResponse {
       return code == 0
           || isLimit()
           || code == INTERNAL && !isRevert()
-          || mentions(
-              "header not found", "block not found", "unknown block", "timeout", "timed out");
+          || isLagging()
+          || mentions("timeout", "timed out");
+    }
+
+    /** Whether the node was busy or lags behind, so that a smaller call would fail as well. */
+    boolean isUnrelatedToSize() {
+      return code == 0 || isLimit() || isLagging();
+    }
+
+    private boolean isLagging() {
+      return mentions("header not found", "block not found", "unknown block");
     }
 
     /** Whether the provider took fewer calls than it was given: of a batch, or of a second. */

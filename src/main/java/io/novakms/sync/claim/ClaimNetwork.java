@@ -1,5 +1,6 @@
 package io.novakms.sync.claim;
 
+import io.novakms.model.DoublingDelay;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.Ballot;
@@ -41,9 +42,8 @@ final class ClaimNetwork implements Operation.Network {
   private static final int ROUNDS = 4;
 
   /** The first wait before a node that was overtaken tries again, at most; it doubles. */
-  private static final int FIRST_WAIT_MICROS = 20_000;
-
-  private static final int MOST_DOUBLINGS = 4;
+  private static final DoublingDelay WAIT =
+      new DoublingDelay(Duration.ofMillis(20), Duration.ofMillis(320));
 
   private final SyncContext context;
   private final ClaimMember member;
@@ -127,7 +127,7 @@ final class ClaimNetwork implements Operation.Network {
 
   @Override
   public void later(int attempts, Runnable next) {
-    int most = FIRST_WAIT_MICROS << Math.min(attempts, MOST_DOUBLINGS);
+    int most = (int) (WAIT.after(attempts).toNanos() / 1000);
     context.scheduler().after(Duration.ofNanos(1000L * random.nextInt(most)), next);
   }
 

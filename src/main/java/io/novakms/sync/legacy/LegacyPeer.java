@@ -1,5 +1,6 @@
 package io.novakms.sync.legacy;
 
+import io.novakms.model.DoublingDelay;
 import io.novakms.model.AppId;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
@@ -16,7 +17,6 @@ import java.util.Set;
  */
 final class LegacyPeer {
   private static final Duration FIRST_WAIT = Duration.ofSeconds(30);
-  private static final int MOST_DOUBLINGS = 7;
   private static final Duration SILENCE = Duration.ofSeconds(4);
 
   /** How many times as long as a pull took there is none, unless somebody waits for one. */
@@ -246,8 +246,8 @@ final class LegacyPeer {
   /** Waits twice as long as last time, an hour at most; whether that is the first failure. */
   boolean failed(long now) {
     demanded = true;
-    long wait = FIRST_WAIT.toNanos() << Math.min(failures, givesPages() ? 1 : MOST_DOUBLINGS);
-    restsUntil = now + Math.min(wait, LegacyPull.PERIOD.toNanos());
+    Duration longest = givesPages() ? FIRST_WAIT.multipliedBy(2) : LegacyPull.PERIOD;
+    restsUntil = now + new DoublingDelay(FIRST_WAIT, longest).after(failures).toNanos();
     return failures++ == 0;
   }
 

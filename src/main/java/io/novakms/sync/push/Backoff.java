@@ -1,5 +1,6 @@
 package io.novakms.sync.push;
 
+import io.novakms.model.DoublingDelay;
 import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
@@ -11,13 +12,12 @@ import java.util.function.DoubleSupplier;
  */
 final class Backoff {
   static final Duration LONGEST = Duration.ofMinutes(5);
-  private static final Duration FIRST = Duration.ofSeconds(1);
+  private static final DoublingDelay DELAY = new DoublingDelay(Duration.ofSeconds(1), LONGEST);
 
   /** The longest wait where a write waits for the peer. */
   static final Duration HURRIED = Duration.ofSeconds(1);
 
   private static final Duration CLOSED = Duration.ofSeconds(5);
-  private static final int MOST_DOUBLINGS = 16;
 
   private final DoubleSupplier random;
   private int failures;
@@ -32,9 +32,7 @@ final class Backoff {
 
   /** After a failure. */
   void failed(long now) {
-    long doubled = FIRST.toNanos() << Math.min(failures, MOST_DOUBLINGS);
-    failures++;
-    await(now, Math.min(doubled, LONGEST.toNanos()));
+    await(now, DELAY.after(failures++).toNanos());
   }
 
   /** After the peer reported that it is not ready: nothing is wrong, and the wait does not grow. */

@@ -1,5 +1,6 @@
 package io.novakms.sync.push;
 
+import io.novakms.model.DoublingDelay;
 import java.time.Duration;
 
 /**
@@ -14,7 +15,7 @@ final class RejectedRetry {
   static final Duration LONGEST = Duration.ofHours(1);
 
   private static final long NOTHING = -1;
-  private static final int MOST_DOUBLINGS = 16;
+  private static final DoublingDelay DELAY = new DoublingDelay(FIRST, LONGEST);
 
   private long from = NOTHING;
   private long due;
@@ -24,8 +25,7 @@ final class RejectedRetry {
   /** Something after {@code position} was not taken. */
   void note(long position, long now) {
     if (from == NOTHING) {
-      long doubled = FIRST.toNanos() << Math.min(times, MOST_DOUBLINGS);
-      due = now + Math.min(doubled, LONGEST.toNanos());
+      due = now + DELAY.after(times).toNanos();
       from = position;
     }
     from = Math.min(from, position);

@@ -1,12 +1,12 @@
 package io.novakms.sync.repair;
 
+import io.novakms.model.DoublingDelay;
 import io.novakms.store.ChangeFeed;
 import java.time.Duration;
 
 /** When to compare with one peer, and how it went. Not thread-safe. */
 final class PeerRepair {
   private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
-  private static final int MOST_DOUBLINGS = 10;
 
   private long due;
   private int failures;
@@ -62,8 +62,7 @@ final class PeerRepair {
 
   /** A session failed; returns whether that is the first failure in a row. */
   boolean failed(long now, Duration interval) {
-    long wait = FIRST_WAIT.toNanos() << Math.min(failures, MOST_DOUBLINGS);
-    due = now + Math.min(wait, interval.toNanos());
+    due = now + new DoublingDelay(FIRST_WAIT, interval).after(failures).toNanos();
     return failures++ == 0;
   }
 

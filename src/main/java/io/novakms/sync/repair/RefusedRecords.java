@@ -1,5 +1,6 @@
 package io.novakms.sync.repair;
 
+import io.novakms.model.DoublingDelay;
 import io.novakms.message.OfferedRecord;
 import io.novakms.model.Ticker;
 import java.time.Clock;
@@ -27,7 +28,7 @@ public final class RefusedRecords {
   /** How many are remembered. */
   static final int MOST = 4096;
 
-  private static final int MOST_DOUBLINGS = 16;
+  private static final DoublingDelay DELAY = new DoublingDelay(FIRST, LONGEST);
 
   private final long maxSkewMs;
   private final Clock clock;
@@ -70,7 +71,7 @@ public final class RefusedRecords {
     Refused before = remove(record.hash());
     int times = before == null ? 0 : before.times() + 1;
     boolean early = lacking && record.updatedAtMs() > clock.millis() + maxSkewMs;
-    long wait = Math.min(FIRST.toNanos() << Math.min(times, MOST_DOUBLINGS), LONGEST.toNanos());
+    long wait = DELAY.after(times).toNanos();
     long soonestMs = early ? record.updatedAtMs() - maxSkewMs : 0;
     byHash.put(
         record.hash(),
