@@ -1,5 +1,6 @@
 package io.novakms.config;
 
+import java.math.BigDecimal;
 import static io.novakms.config.InvalidValueException.require;
 
 import java.util.Locale;
@@ -10,6 +11,11 @@ import java.util.regex.Pattern;
 /** Numbers of bytes and spans of time, with or without a unit. */
 final class NumberWithUnit {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,18}) ?([A-Za-z]*)");
+
+  /** Helm renders every number of a million or more like this: {@code 2.097152e+07}. */
+  private static final Pattern SCIENTIFIC =
+      Pattern.compile("[0-9](?:\\.[0-9]{1,18})?[eE]\\+?[0-9]{1,2}");
+
   private static final int KIB = 10;
   private static final long SECOND = 1_000;
   private static final long MINUTE = 60 * SECOND;
@@ -67,8 +73,22 @@ final class NumberWithUnit {
     return span / unit;
   }
 
+  /**
+   * Writes out a number in scientific notation, and returns any other text as it is.
+   *
+   * @throws IllegalArgumentException if the number is not whole
+   */
+  static String withoutExponent(String text) {
+    if (!SCIENTIFIC.matcher(text).matches()) {
+      return text;
+    }
+    BigDecimal number = new BigDecimal(text).stripTrailingZeros();
+    require(number.scale() <= 0, "it is not a whole number");
+    return number.toPlainString();
+  }
+
   private static Matcher parts(String text) {
-    Matcher parts = FORM.matcher(text);
+    Matcher parts = FORM.matcher(withoutExponent(text));
     Checks.that(parts.matches(), "not a number with a unit");
     return parts;
   }

@@ -209,8 +209,9 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   }
 
   private static long digits(String text) {
-    requireAllowed(DIGITS.matcher(text).matches());
-    return Long.parseLong(text);
+    String digits = NumberWithUnit.withoutExponent(text);
+    requireAllowed(DIGITS.matcher(digits).matches());
+    return Long.parseLong(digits);
   }
 
   private static WriteConcern writeConcern(String text) {

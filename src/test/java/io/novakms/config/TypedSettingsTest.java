@@ -93,6 +93,16 @@ class TypedSettingsTest {
   }
 
   @Test
+  void numberMayBeInScientificNotationAsHelmRendersIt() {
+    assertThat(load("TOMBSTONE_RETENTION_MS", "8.64e+07").store().tombstoneRetention())
+        .isEqualTo(Duration.ofDays(1));
+    assertThat(load("RATE_LIMIT_PER_MINUTE", "1e+06").auth().rateLimitPerMinute())
+        .isEqualTo(1_000_000);
+    assertFault("MAX_APP_STORAGE_BYTES", "2.09715205e+07", "it is not a whole number");
+    assertFault("MAX_APP_STORAGE_BYTES", "9e+99", "a number of bytes");
+  }
+
+  @Test
   void spanInMillisecondsMayBeSaidInSeconds() {
     assertThat(load("KMS_WRITE_TIMEOUT_MS", "3s").writes().timeout())
         .isEqualTo(Duration.ofSeconds(3));
@@ -103,6 +113,8 @@ class TypedSettingsTest {
   @ParameterizedTest
   @CsvSource({
     "10MB, 10485760",
+    "2.097152e+07, 20971520",
+    "1E7, 10000000",
     "10M, 10485760",
     "10 MiB, 10485760",
     "64k, 65536",
