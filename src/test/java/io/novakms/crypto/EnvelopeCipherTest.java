@@ -1,5 +1,13 @@
 package io.novakms.crypto;
 
+import org.bouncycastle.util.Strings;
+import org.bouncycastle.crypto.params.HKDFParameters;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import javax.crypto.spec.SecretKeySpec;
+import javax.crypto.SecretKey;
+import java.util.stream.Stream;
+import java.io.ByteArrayOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -53,15 +61,30 @@ class EnvelopeCipherTest {
         .isInstanceOf(DecryptionException.class);
   }
 
+  /** The expected key comes from Bouncy Castle's HKDF, with the nonce at the end of the salt. */
   @Test
   void eachNonceHasItsOwnKey() {
-    Set<String> ciphertexts = new HashSet<>();
+    byte[] agreed = new P384(providers).agree(sender, receiver.publicKey());
+    ByteArrayOutputStream points = new ByteArrayOutputStream();
+    Stream.of(sender.publicKey().sec1(), receiver.publicKey().sec1())
+        .sorted(Arrays::compareUnsigned)
+        .forEach(points::writeBytes);
+    Set<SecretKey> keys = new HashSet<>();
     for (int i = 0; i < 50; i++) {
       byte[] nonce = Arrays.copyOf(new byte[] {(byte) i}, NONCE.length);
-      ciphertexts.add(Arrays.toString(sending.encrypt(receiver.publicKey(), nonce, PLAINTEXT)));
+      byte[] salt = org.bouncycastle.util.Arrays.concatenate(points.toByteArray(), nonce);
+      HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
+      hkdf.init(new HKDFParameters(agreed, salt, Strings.toByteArray("capsule-ecdh-aes256gcm-v1")));
+      byte[] bytes = new byte[32];
+      hkdf.generateBytes(bytes, 0, bytes.length);
+      SecretKey key = new SecretKeySpec(bytes, "AES");
+      keys.add(key);
+
+      assertThat(sending.encrypt(receiver.publicKey(), nonce, PLAINTEXT))
+          .isEqualTo(new Aes256Gcm(providers).seal(key, nonce, PLAINTEXT));
     }
 
-    assertThat(ciphertexts).hasSize(50);
+    assertThat(keys).hasSize(50);
   }
 
   @Test
