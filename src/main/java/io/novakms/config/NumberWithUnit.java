@@ -1,8 +1,8 @@
 package io.novakms.config;
 
-import java.math.BigDecimal;
 import static io.novakms.config.InvalidValueException.require;
 
+import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -8,6 +8,7 @@ import io.novakms.model.Wallet;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -227,6 +228,6 @@ final class SegmentFiles {
   }
 
   String name(long number) {
-    return identity.filePrefix() + String.format("%0" + DIGITS + "d", number) + SUFFIX;
+    return identity.filePrefix() + String.format(Locale.ROOT, "%0" + DIGITS + "d", number) + SUFFIX;
   }
 }

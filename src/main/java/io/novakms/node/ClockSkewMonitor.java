@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -145,7 +146,11 @@ public final class ClockSkewMonitor {
 
   private String describe(long ms, String against) {
     return String.format(
+        Locale.ROOT,
         "this node's clock is %d s %s %s; at most %d s are allowed: set it right (NTP)",
-        Math.abs(ms) / 1000, ms > 0 ? "ahead of" : "behind", against, maxMs / 1000);
+        Math.abs(ms) / 1000,
+        ms > 0 ? "ahead of" : "behind",
+        against,
+        maxMs / 1000);
   }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -78,9 +79,15 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
       }
       try {
         String line =
-            "%d %s %d %b %d %s\n"
-                .formatted(
-                    now.lastMs(), now.phase(), now.usedMs(), now.isEmptied(), FORMAT, self.get());
+            String.format(
+                Locale.ROOT,
+                "%d %s %d %b %d %s\n",
+                now.lastMs(),
+                now.phase(),
+                now.usedMs(),
+                now.isEmptied(),
+                FORMAT,
+                self.get());
         file.write(line.getBytes(StandardCharsets.US_ASCII));
         written = now;
         isOfOther = false;

@@ -10,10 +10,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The master secrets of a node outside an enclave, in a {@linkplain Pkcs12 file} beside the one
@@ -34,6 +37,7 @@ public final class SealedSecretFile implements SealedSecrets {
   private static final String FORMAT_NAME = "!format-";
 
   private static final int FORMAT = 1;
+  private static final Pattern NUMBERED = Pattern.compile("\\p{Nd}{9}(-.*)");
 
   private final Pkcs12 file;
 
@@ -95,8 +99,7 @@ public final class SealedSecretFile implements SealedSecrets {
       List<String> former =
           keys.keySet().stream().filter(key -> key.endsWith(name(secret.hash()))).toList();
       former.forEach(key -> Arrays.fill(keys.remove(key), (byte) 0));
-      keys.put(
-          String.format("%09d", number) + name(secret.hash()), InsecureSecretAccess.bytes(secret));
+      keys.put(digits(number) + name(secret.hash()), InsecureSecretAccess.bytes(secret));
       while (keys.size() > MOST) {
         Arrays.fill(keys.pollFirstEntry().getValue(), (byte) 0);
       }
@@ -128,6 +131,13 @@ public final class SealedSecretFile implements SealedSecrets {
               null);
         }
       }
+      // Release 1.0.0 wrote the numbers with the digits of the default locale, which sort last.
+      for (String name : List.copyOf(keys.keySet())) {
+        Matcher numbered = NUMBERED.matcher(name);
+        if (numbered.matches()) {
+          keys.put(digits(number(name)) + numbered.group(1), keys.remove(name));
+        }
+      }
       return keys;
     } catch (IOException e) {
       throw file.unreachable(e);
@@ -137,6 +147,10 @@ public final class SealedSecretFile implements SealedSecrets {
   /** Names begin with a number, which tells the order; PKCS#12 has them in lower case. */
   private static String name(SecretHash hash) {
     return "-" + Hex.encode(hash.bytes());
+  }
+
+  private static String digits(int number) {
+    return String.format(Locale.ROOT, "%09d", number);
   }
 
   private static int number(String name) {

@@ -1,20 +1,20 @@
 package io.novakms.crypto;
 
-import org.bouncycastle.util.Strings;
-import org.bouncycastle.crypto.params.HKDFParameters;
-import org.bouncycastle.crypto.digests.SHA256Digest;
-import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
-import javax.crypto.spec.SecretKeySpec;
-import javax.crypto.SecretKey;
-import java.util.stream.Stream;
-import java.io.ByteArrayOutputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.TeePublicKey;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Stream;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.params.HKDFParameters;
+import org.bouncycastle.util.Strings;
 import org.junit.jupiter.api.Test;
 
 @WithBothProviders

@@ -13,6 +13,7 @@ import io.novakms.store.DataRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -27,6 +28,41 @@ class JournalTest {
   private final QueuedExecutor executor = new QueuedExecutor(new Random(1));
   private final List<DataRecord> loaded = new ArrayList<>();
   private long counter;
+
+  @Test
+  void journalThatIsWrittenInALocaleWithOtherDigitsOpensAgain() {
+    Locale usual = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("fa-IR"));
+    try {
+      Journal journal = open();
+      DataRecord record = next("key");
+      journal.append(Fixtures.APP, record);
+      close(journal);
+      open();
+      assertThat(loaded).containsExactly(record);
+    } finally {
+      Locale.setDefault(Locale.Category.FORMAT, usual);
+    }
+  }
+
+  @Test
+  void gatheredRecordsShareOneSyncEvenIfTheDiskIsIdle() {
+    Journal journal = open();
+    executor.runAll();
+    long before = journal.status().syncs();
+
+    journal.gather(
+        () -> {
+          for (int i = 0; i < 3; i++) {
+            journal.append(Fixtures.APP, next("key"));
+            executor.runAll();
+          }
+        });
+    executor.runAll();
+
+    assertThat(journal.durable()).isCompleted();
+    assertThat(journal.status().syncs()).isEqualTo(before + 1);
+  }
 
   @Test
   void recordsComeBackInTheOrderInWhichTheyWereAppended() {

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.AppId;
+import io.novakms.model.Hex;
 import io.novakms.secret.TestSecrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +66,17 @@ class SealedSecretFileTest {
 
     assertThat(file(PASSWORD).latest()).contains(ONE);
     assertThat(file(PASSWORD).find(TestSecrets.secret(2).hash())).isPresent();
+  }
+
+  @Test
+  void secretThatWasNumberedWithPersianDigitsIsOlderThanTheNextOne() throws IOException {
+    String name = "۰".repeat(9) + "-" + Hex.encode(ONE.hash().bytes());
+    new Pkcs12(path(), PASSWORD, "").write(Map.of(name, InsecureSecretAccess.bytes(ONE)));
+
+    file(PASSWORD).keep(TestSecrets.secret(2));
+
+    assertThat(file(PASSWORD).latest()).contains(TestSecrets.secret(2));
+    assertThat(file(PASSWORD).find(ONE.hash())).contains(ONE);
   }
 
   @Test

@@ -1,8 +1,8 @@
 package io.novakms.registry.rpc;
 
-import java.io.InterruptedIOException;
 import io.novakms.model.DoublingDelay;
 import io.novakms.registry.rpc.JsonRpc.Batch;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,8 @@ public final class BatchRetry {
   private static final int MOST = 64;
 
   private static final int PART = 4;
-  private static final DoublingDelay PAUSE = new DoublingDelay(Duration.ofMillis(50), Duration.ofMinutes(1));
+  private static final DoublingDelay PAUSE =
+      new DoublingDelay(Duration.ofMillis(50), Duration.ofMinutes(1));
 
   private final JsonRpc rpc;
   private final List<RetryableCall> questions;

@@ -133,11 +133,7 @@ final class BundledReads {
   }
 
   private Batch ask(
-      List<RetryableCall> beside,
-      int size,
-      Asked asked,
-      Object block,
-      RetryDeadline patience) {
+      List<RetryableCall> beside, int size, Asked asked, Object block, RetryDeadline patience) {
     List<List<ContractRead>> bundles = bundles(asked.open, size);
     List<RetryableCall> questions = new ArrayList<>(beside);
     for (List<ContractRead> bundle : bundles) {

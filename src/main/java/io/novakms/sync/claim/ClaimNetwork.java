@@ -1,6 +1,5 @@
 package io.novakms.sync.claim;
 
-import io.novakms.model.DoublingDelay;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.Ballot;
@@ -8,6 +7,7 @@ import io.novakms.message.ClaimRequest;
 import io.novakms.message.ClaimResponse;
 import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.RecordKey;
+import io.novakms.model.DoublingDelay;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;

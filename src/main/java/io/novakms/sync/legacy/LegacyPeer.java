@@ -1,7 +1,7 @@
 package io.novakms.sync.legacy;
 
-import io.novakms.model.DoublingDelay;
 import io.novakms.model.AppId;
+import io.novakms.model.DoublingDelay;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
 import io.novakms.sync.SyncExtensions;

@@ -1,7 +1,7 @@
 package io.novakms.sync.repair;
 
-import io.novakms.model.DoublingDelay;
 import io.novakms.message.OfferedRecord;
+import io.novakms.model.DoublingDelay;
 import io.novakms.model.Ticker;
 import java.time.Clock;
 import java.time.Duration;

@@ -79,7 +79,8 @@ class BundledReadsTest {
   @Test
   void providerThatStopsAcceptingBundlesIsAskedInSingleCalls() {
     assertThat(read()).isTrue();
-    error = size -> Optional.of(RpcDouble.error(-32603, "Internal error", "")).filter(any -> size > 1);
+    error =
+        size -> Optional.of(RpcDouble.error(-32603, "Internal error", "")).filter(any -> size > 1);
 
     assertThat(read()).isTrue();
   }
