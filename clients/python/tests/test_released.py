@@ -1,0 +1,39 @@
+"""Code that was written against a release keeps working."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+from surface import surface
+
+RELEASED = [
+    pytest.param(name, description, id=f"{file.stem}-{name}")
+    for file in sorted((Path(__file__).parent / "released").glob("*.json"))
+    for name, description in json.loads(file.read_text()).items()
+]
+
+
+def assert_accepts_released_calls(released: Any, current: Any) -> None:
+    """A signature may gain optional parameters and accept more types, and nothing else."""
+    assert (current["is_async"], current["returns"]) == (released["is_async"], released["returns"])
+    parameters = {p["name"]: p for p in current["parameters"]}
+    for position, old in enumerate(released["parameters"]):
+        new = parameters.pop(old["name"])
+        assert (new["kind"], new["default"]) == (old["kind"], old["default"])
+        assert set(old["type"].split(" | ")) <= set(new["type"].split(" | "))
+        if old["kind"] != "KEYWORD_ONLY":
+            assert current["parameters"][position] is new
+    assert [name for name, added in parameters.items() if added["default"] is None] == []
+
+
+@pytest.mark.parametrize(("name", "released"), RELEASED)
+def test_released_class_is_still_compatible(name: str, released: Any) -> None:
+    current = surface()[name]
+
+    assert set(released["bases"]) <= set(current["bases"])
+    assert set(released["attributes"]) <= set(current["attributes"])
+    for method, signature in released["methods"].items():
+        assert_accepts_released_calls(signature, current["methods"][method])
