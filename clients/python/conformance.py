@@ -13,13 +13,15 @@ import sys
 from typing import Any
 
 import nova_kms
-from nova_kms import AppKeys, Node, NovaKms, NovaKmsError, Registry
+from nova_kms import AppKeys, Node, NovaKms, NovaKmsError, Policy, Registry
 
 ERRORS = {
     nova_kms.Undecided: "undecided",
     nova_kms.NotReplicated: "not_replicated",
     nova_kms.Conflict: "conflict",
     nova_kms.StorageFull: "storage_full",
+    nova_kms.SecretNotSet: "not_found",
+    nova_kms.PolicyDenied: "policy_denied",
     nova_kms.Refused: "refused",
     nova_kms.Unavailable: "unavailable",
 }
@@ -29,6 +31,8 @@ NOT_FOUND = {"error": "not_found", "message": "there is no value"}
 
 def connect(ask: dict[str, Any]) -> NovaKms:
     """Makes the client of a scene."""
+    if ask.get("mode") == "capsule":
+        return NovaKms.capsule(ask["capsuleUrl"], trusts_absence=ask["trustsAbsence"])
     app = ask["app"]
     keys = AppKeys(app["walletPrivateKey"], app["teePrivateKeyPkcs8"])
     if "--registry" in sys.argv:
@@ -42,6 +46,8 @@ def carry_out(kms: NovaKms, ask: dict[str, Any]) -> dict[str, Any]:
     """Does what the kit asks for, and tells what came of it."""
     # What is left of the time is for the way back.
     timeout = 0.8 * ask["deadline_ms"] / 1000
+    policy = Policy(ask["policy"]) if "policy" in ask else None
+    echo = {} if policy is None else {"policy_hash": policy.hash}
     match ask["do"]:
         case "derive":
             key = kms.derive(ask["path"], ask["context"], ask["length"], timeout=timeout)
@@ -66,13 +72,35 @@ def carry_out(kms: NovaKms, ask: dict[str, Any]) -> dict[str, Any]:
         case "keys":
             return {"keys": kms.keys(timeout=timeout)}
         case "public_key":
-            found = kms.public_key(ask["key"], ask["algorithm"], timeout=timeout)
-            return {"public_key": found.public_key}
+            found = kms.public_key(ask["key"], ask["algorithm"], policy=policy, timeout=timeout)
+            return {"public_key": found.public_key, **echo}
         case "sign":
             signed = kms.sign(
-                ask["key"], ask["message"], algorithm=ask["algorithm"], timeout=timeout
+                ask["key"],
+                ask["message"],
+                algorithm=ask["algorithm"],
+                policy=policy,
+                timeout=timeout,
             )
-            return {"signature": signed.signature}
+            return {"signature": signed.signature, **echo}
+        case _:
+            return carry_out_extension(kms, ask, timeout)
+
+
+def carry_out_extension(kms: NovaKms, ask: dict[str, Any], timeout: float) -> dict[str, Any]:
+    """Performs the calls for secrets, paged lists and batches."""
+    match ask["do"]:
+        case "secret":
+            return {"value": base64.b64encode(kms.secret(ask["name"], timeout=timeout)).decode()}
+        case "list":
+            return {"keys": list(kms.iter_keys(ask["prefix"], timeout=timeout))}
+        case "get_many":
+            found = kms.get_many(ask["keys"], timeout=timeout).items()
+            return {"values": {k: base64.b64encode(v).decode() for k, v in found if v is not None}}
+        case "put_many":
+            values = {key: base64.b64decode(value) for key, value in ask["values"].items()}
+            kms.put_many(values, timeout=timeout)
+            return {}
         case _:
             return {"error": "unsupported", "message": "this client has no such call"}
 
@@ -86,13 +114,14 @@ def main() -> None:
             if ask["do"] == "connect":
                 if kms is not None:
                     kms.close()
-                kms, answer = connect(ask), {}
+                kms, answer = connect(ask), {"mode": ask["mode"]} if "mode" in ask else {}
             elif kms is None:
                 raise ValueError("a scene begins with 'connect'")
             else:
                 answer = carry_out(kms, ask)
         except NovaKmsError as e:
-            answer = {"error": ERRORS[type(e)], "message": str(e)}
+            name = next(name for kind, name in ERRORS.items() if isinstance(e, kind))
+            answer = {"error": name, "message": str(e)}
         print(json.dumps(answer), flush=True)
 
 

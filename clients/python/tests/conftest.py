@@ -1,16 +1,16 @@
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 from mock_node import MockNode, app_keys
+from programs import REPOSITORY, SEED, anvil_url, dev_cluster
 
 from nova_kms import AppKeys, NovaKms, capsule, cluster, registry
-
-REPOSITORY = Path(__file__).parents[3]
+from nova_kms.testing import FakeKms
 
 
 @pytest.fixture(scope="session")
@@ -45,3 +45,39 @@ def one_round(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(cluster, "_FIRST_PAUSE", 1e6)
     monkeypatch.setattr(capsule, "_PAUSE", 1e6)
     monkeypatch.setattr(registry, "_PAUSE", 1e6)
+
+
+@pytest.fixture(scope="session")
+def dev() -> Iterator[Any]:
+    """A real node, as `nova-kms dev --json` describes it."""
+    with dev_cluster() as description:
+        yield description
+
+
+@pytest.fixture(scope="session")
+def anvil() -> Iterator[str]:
+    with anvil_url() as url:
+        yield url
+
+
+@pytest.fixture(scope="session")
+def real(dev: Any) -> Iterator[NovaKms]:
+    app = dev["apps"][0]
+    files = {
+        "NOVA_KMS_CLIENT_WALLET_KEY_FILE": app["wallet_key_file"],
+        "NOVA_KMS_CLIENT_TEE_KEY_FILE": app["tee_key_file"],
+    }
+    with NovaKms.configured({**dev["env"], **files, "NOVA_KMS_CLIENT_DEADLINE": "PT2M"}) as kms:
+        yield kms
+
+
+@pytest.fixture(params=["fake", "real"])
+def either(request: pytest.FixtureRequest) -> NovaKms:
+    """The fake, and then a real node: a test with this fixture is a contract for both."""
+    return FakeKms(SEED) if request.param == "fake" else request.getfixturevalue("real")
+
+
+@pytest.fixture
+def name() -> str:
+    """A key that no other test uses."""
+    return "test/" + os.urandom(8).hex()

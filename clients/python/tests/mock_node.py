@@ -110,7 +110,7 @@ class MockNode:
             assert (bound["method"], bound["route"]) == (method, route)
             assert abs(bound["at_ms"] / 1000 - time.time()) < 60
         else:
-            asked.fields = dict(parse_qsl(urlsplit(route).query, strict_parsing=bool("?" in route)))
+            asked.fields = dict(parse_qsl(urlsplit(route).query, keep_blank_values=True))
         self.asked.append(asked)
         return self.lie(asked, self.signed(asked, self.reply(asked)))
 
@@ -155,6 +155,8 @@ class MockNode:
     def act(self, method: str, path: str, fields: dict[str, Any]) -> dict[str, Any]:
         key = fields.get("key")
         here = self.store.get(key) if key else None
+        if path == "/kms/batch":
+            raise Refusal(404, "not_found")
         if path == "/kms/derive":
             name = f"{fields['path']}:{fields['context']}".encode()
             key_bytes = hashlib.sha512(name).digest()[: fields["length"]]
@@ -192,6 +194,7 @@ class MockNode:
     def _handler(mock: MockNode) -> type[BaseHTTPRequestHandler]:  # noqa: N805
         class Handler(BaseHTTPRequestHandler):
             protocol_version = "HTTP/1.1"
+            disable_nagle_algorithm = True
 
             def _answer(self) -> None:
                 body = self.rfile.read(int(self.headers.get("content-length", 0)))

@@ -37,9 +37,10 @@ def _class(kind: type) -> dict[str, Any]:
             continue
         if isinstance(member, property):
             attributes.add(name)
-        elif inspect.isfunction(member) or inspect.ismethod(member):
-            if dataclasses.is_dataclass(kind) or member.__module__.startswith("nova_kms"):
-                methods[name] = _function(member)
+        elif (inspect.isfunction(member) or inspect.ismethod(member)) and (
+            dataclasses.is_dataclass(kind) or member.__module__.startswith("nova_kms")
+        ):
+            methods[name] = _function(member)
     return {
         "bases": [base.__name__ for base in kind.__mro__[1:]],
         "attributes": sorted(name for name in attributes if not name.startswith("_")),

@@ -20,6 +20,10 @@ from nova_kms import (
     Undecided,
 )
 
+# From nova-enclave-capsule 1.8.1, the handlers of /v1/kms/kv/*.
+NO_VALUE = (404, '{"found": false, "value": null}')
+NODE_SAID_404 = (400, 'KMS HTTP 404: {"code": "not_found", "message": ""}')
+
 
 class Runtime:
     """Answers each call with a status and a text."""
@@ -77,7 +81,7 @@ def test_runtime_derives_writes_reads_and_deletes(kms: NovaKms, runtime: Runtime
 
 
 def test_runtimes_word_that_there_is_no_value_is_a_guess(kms: NovaKms, runtime: Runtime) -> None:
-    runtime.answer = lambda: (200, '{"found": false, "value": null}')
+    runtime.answer = lambda: (404, '{"found": false, "value": null}')
     with pytest.raises(Undecided, match="trusts_absence"):
         kms.get("k")
     runtime.answer = lambda: (400, 'KMS HTTP 404: {"code": "not_found", "message": ""}')
@@ -90,10 +94,58 @@ def test_runtimes_word_that_there_is_no_value_is_a_guess(kms: NovaKms, runtime: 
 def test_runtimes_word_is_taken_where_the_app_says_so(runtime: Runtime) -> None:
     url = f"http://127.0.0.1:{runtime.server.server_port}"
     with NovaKms.capsule(url, trusts_absence=True) as kms:
-        runtime.answer = lambda: (200, '{"found": false, "value": null}')
+        runtime.answer = lambda: (404, '{"found": false, "value": null}')
         assert kms.get("k") is None
-        runtime.answer = lambda: (400, 'KMS HTTP 404: {"code": "not_found", "message": ""}')
+        runtime.answer = [NO_VALUE, NODE_SAID_404].pop
         assert kms.delete("k") is False
+
+
+def test_write_that_met_a_404_is_never_a_success(runtime: Runtime) -> None:
+    url = f"http://127.0.0.1:{runtime.server.server_port}"
+    with NovaKms.capsule(url, trusts_absence=True) as kms:
+        runtime.answer = lambda: NODE_SAID_404
+        with pytest.raises(Unavailable, match="no node confirmed"):
+            kms.put("k", b"v")
+        runtime.answer = [(200, '{"found": true, "value": "dg=="}'), NODE_SAID_404].pop
+        with pytest.raises(Undecided, match="no node confirmed"):
+            kms.delete("k")
+
+
+def test_write_with_an_unknown_outcome_is_not_repeated(kms: NovaKms, runtime: Runtime) -> None:
+    runtime.answer = lambda: (400, "KMS HTTP 504: gateway time-out")
+
+    with pytest.raises(Unavailable, match="may still take effect"):
+        kms.put("k", b"v")
+    assert len(runtime.asked) == 1
+
+
+@pytest.mark.parametrize("key", ["a b", "..", "a/../b"])
+def test_key_that_the_runtime_cannot_read_is_refused(
+    kms: NovaKms, runtime: Runtime, key: str
+) -> None:
+    with pytest.raises(Refused, match="space"):
+        kms.put(key, b"v")
+    with pytest.raises(Refused, match="space"):
+        kms.get(key)
+    assert runtime.asked == []
+
+
+def test_secret_is_awaited_through_the_runtime(kms: NovaKms, runtime: Runtime) -> None:
+    runtime.answer = [(200, '{"found": true, "value": "dg=="}'), NO_VALUE].pop
+
+    assert kms.secret("api.key", wait=60) == b"v"
+    assert runtime.asked == [("/v1/kms/kv/get", {"key": "nova-kms/secrets/api.key"})] * 2
+
+
+def test_real_runtime_serves_values_batches_and_secrets(dev: Any, real: NovaKms, name: str) -> None:
+    settings = {"NOVA_KMS_CLIENT_VIA": "capsule", "NOVA_KMS_CLIENT_TRUSTS_ABSENCE": "true"}
+    key = name + "/a+b%ü?"
+    with NovaKms.configured({**dev["env"], **settings}) as kms:
+        assert kms.derive("wallet/0") == real.derive("wallet/0")
+        kms.put_many({key: b"1", "nova-kms/secrets/capsule": b"2"})
+        assert kms.get_many([key, name]) == {key: b"1", name: None}
+        assert kms.secret("capsule") == b"2"
+        assert (kms.delete(key), kms.delete(key)) == (True, False)
 
 
 @pytest.mark.parametrize(
@@ -107,6 +159,7 @@ def test_runtimes_word_is_taken_where_the_app_says_so(runtime: Runtime) -> None:
         (400, 'KMS HTTP 400: {"code": "bad_request", "message": "key"}', Refused),
         (400, "KMS HTTP 502: <html>a proxy's page</html>", Unavailable),
         (400, "KMS KV value cannot be empty", Refused),
+        (400, "KMS integration not configured", Refused),
         (400, "mutual response signature verification failed", Unavailable),
         (503, "registry discovery failed", Unavailable),
     ],
@@ -137,6 +190,7 @@ def test_what_the_runtime_does_not_have_is_refused_before_it_is_asked(
         lambda: kms.sign("treasury", "hello"),
         lambda: kms.put("k", b"v", if_absent=True),
         lambda: kms.get("k", consistent=True),
+        lambda: kms.derive("disk", policy={"policy": 1, "callers": {"min_version": 2}}),
     ):
         with pytest.raises(Refused) as e:
             call()

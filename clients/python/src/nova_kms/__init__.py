@@ -1,40 +1,88 @@
 """A client of Nova KMS: keys, values and signatures for apps that run in TEEs."""
 
+from .batches import BatchResult
 from .blocking import NovaKms
 from .client import AsyncNovaKms
+from .cluster import Directory
+from .envelope import Envelope
 from .errors import (
     Conflict,
+    Expired,
+    InvalidProof,
     NotReplicated,
     NovaKmsError,
+    PolicyDenied,
     Refused,
+    SecretNotSet,
     StorageFull,
     Unavailable,
     Undecided,
 )
 from .keys import AppKeys, CapsuleKeys, Keys
+from .listing import AsyncKeyIterator, KeyIterator
+from .operations import (
+    Algorithm,
+    Delete,
+    Derive,
+    Get,
+    GetPublicKey,
+    Operation,
+    Put,
+    Sign,
+    WriteConcern,
+)
+from .policy import Policy, PolicyLike
+from .proofs import VerifiedKey, verify_key_proof, verify_key_proof_async
 from .registry import Registry
-from .request import Node
+from .request import Deadline, Node
+from .signing_keys import Ed25519Key, P256Key
 from .values import KeyList, PublicKey, Secret, Signature, Value, Written
 
 __all__ = [
+    "Algorithm",
     "AppKeys",
+    "AsyncKeyIterator",
     "AsyncNovaKms",
+    "BatchResult",
     "CapsuleKeys",
     "Conflict",
+    "Deadline",
+    "Delete",
+    "Derive",
+    "Directory",
+    "Ed25519Key",
+    "Envelope",
+    "Expired",
+    "Get",
+    "GetPublicKey",
+    "InvalidProof",
+    "KeyIterator",
     "KeyList",
     "Keys",
     "Node",
     "NotReplicated",
     "NovaKms",
     "NovaKmsError",
+    "Operation",
+    "P256Key",
+    "Policy",
+    "PolicyDenied",
+    "PolicyLike",
     "PublicKey",
+    "Put",
     "Refused",
     "Registry",
     "Secret",
+    "SecretNotSet",
+    "Sign",
     "Signature",
     "StorageFull",
     "Unavailable",
     "Undecided",
     "Value",
+    "VerifiedKey",
+    "WriteConcern",
     "Written",
+    "verify_key_proof",
+    "verify_key_proof_async",
 ]

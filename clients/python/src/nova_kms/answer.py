@@ -8,8 +8,10 @@ from typing import Any
 
 from .errors import (
     Conflict,
+    Expired,
     NotReplicated,
     NovaKmsError,
+    PolicyDenied,
     Refused,
     StorageFull,
     Unavailable,
@@ -19,7 +21,9 @@ from .errors import (
 OK = 200
 FORBIDDEN = 403
 NOT_FOUND = 404
+NOT_ALLOWED = 405
 CONFLICT = 409
+TOO_LARGE = 413
 TOO_MANY = 429
 SERVER_ERROR = 500
 UNAVAILABLE = 503
@@ -64,14 +68,15 @@ class Answer:
         if not self.is_proven:
             words += " (nothing proves that the node said so)"
         if self.status == CONFLICT:
-            return Conflict(words, self.fields.get("version"), self.fields.get("updated_at_ms"))
+            kind = Expired if self.code == "expired" else Conflict
+            return kind(words, self.fields.get("version"), self.fields.get("updated_at_ms"))
         if self.status == STORAGE_FULL:
             return StorageFull(words)
         if self.status == UNAVAILABLE:
             return _UNAVAILABLE.get(self.code, Unavailable)(words)
         if self.status == TOO_MANY or self.status >= SERVER_ERROR:
             return Unavailable(words)
-        return Refused(words, self.code)
+        return (PolicyDenied if self.code == "policy_denied" else Refused)(words, self.code)
 
     def _text(self, name: str) -> str:
         value = self.fields.get(name)

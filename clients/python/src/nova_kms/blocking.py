@@ -2,60 +2,28 @@
 
 from __future__ import annotations
 
-import asyncio
 import os
-import threading
-from collections.abc import Coroutine, Mapping, Sequence
-from concurrent.futures import CancelledError, Future
+from collections.abc import Coroutine, Iterable, Mapping, Sequence
 from datetime import timedelta
 from types import TracebackType
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast, overload
 
-from .client import DEFAULT_TIMEOUT, Algorithm, AsyncNovaKms, WriteConcern
+from .batches import BatchResult
+from .client import DEFAULT_TIMEOUT, AsyncNovaKms
 from .cluster import Directory
-from .errors import Unavailable
 from .keys import CAPSULE_URL, Keys
+from .listing import KeyIterator
+from .operations import Algorithm, Operation, WriteConcern
+from .policy import PolicyLike
 from .request import Node
+from .runtime import PerProcess, Session
+from .signing_keys import Ed25519Key, P256Key
 from .values import KeyList, PublicKey, Signature, Value, Written
 
+if TYPE_CHECKING:
+    from .account import KmsAccount
+
 T = TypeVar("T")
-
-
-class _LoopThread:
-    """An event loop in a thread, so that no call waits longer than it may, whatever it waits for.
-
-    Sockets alone have a time-out for each step, and looking up a name has none.
-    """
-
-    def __init__(self) -> None:
-        self.pid = os.getpid()
-        self._loop = asyncio.new_event_loop()
-        self._thread = threading.Thread(target=self._run, name="nova-kms", daemon=True)
-        self._thread.start()
-
-    def _run(self) -> None:
-        asyncio.set_event_loop(self._loop)
-        self._loop.run_forever()
-        self._loop.close()
-
-    def start(self, call: Coroutine[Any, Any, T]) -> Future[T]:
-        return asyncio.run_coroutine_threadsafe(call, self._loop)
-
-    def stop(self, last: Coroutine[Any, Any, None]) -> None:
-        """Cancels all calls, carries out ``last``, and ends."""
-        self.start(_end(last)).result()
-        self._loop.call_soon_threadsafe(self._loop.stop)
-        self._thread.join()
-
-
-async def _end(last: Coroutine[Any, Any, None]) -> None:
-    others = asyncio.all_tasks() - {asyncio.current_task()}
-    for task in others:
-        task.cancel()
-    await asyncio.gather(*others, return_exceptions=True)
-    await last
-    # A socket is closed in the turn after that of its connection.
-    await asyncio.sleep(0)
 
 
 class NovaKms:
@@ -64,13 +32,15 @@ class NovaKms:
     Every method has ``timeout``, the seconds after which the caller has its answer or an error;
     the client's own counts where it is left out. Until then other nodes are asked where one does
     not help, and all of them again, after a pause. Every method raises a :class:`NovaKmsError`.
+
+    Calls do blocking I/O in the calling thread, so the client works under gevent and after
+    ``fork``. Eight requests run at once, and further calls queue within their ``timeout``.
     """
 
     def __init__(self, client: AsyncNovaKms) -> None:
         """Use :meth:`nodes` or :meth:`capsule`."""
         self._client = client
-        self._lock = threading.Lock()
-        self._loop: _LoopThread | None = None
+        self._sessions = PerProcess(Session)
 
     @classmethod
     def nodes(
@@ -112,12 +82,23 @@ class NovaKms:
         """
         return cls(AsyncNovaKms.capsule(url, trusts_absence=trusts_absence, timeout=timeout))
 
+    @classmethod
+    def configured(cls, environment: Mapping[str, str] | None = None) -> NovaKms:
+        """Returns the client that the ``NOVA_KMS_CLIENT_*`` variables describe.
+
+        Args:
+            environment: The variables; those of the process if left out.
+
+        Raises:
+            ValueError: If a variable is missing or wrong. The message names it.
+        """
+        return cls(AsyncNovaKms.configured(environment))
+
     def close(self) -> None:
         """Closes all connections, and ends calls that are under way. Later ones open new ones."""
-        with self._lock:
-            loop, self._loop = self._loop, None
-        if loop is not None and loop.pid == os.getpid():
-            loop.stop(self._client.close())
+        if session := self._sessions.pop():
+            session.close()
+        Session().run(self._client.close())
 
     def __enter__(self) -> NovaKms:
         return self
@@ -131,22 +112,16 @@ class NovaKms:
         self.close()
 
     def _run(self, call: Coroutine[Any, Any, T]) -> T:
-        # With the lock, no call is given to a loop that has ended.
-        with self._lock:
-            # A forked process has the object, but not its thread.
-            if self._loop is None or self._loop.pid != os.getpid():
-                self._loop = _LoopThread()
-            answer = self._loop.start(call)
-        try:
-            return answer.result()
-        except CancelledError:
-            raise Unavailable("the client was closed") from None
-        except BaseException:
-            answer.cancel()
-            raise
+        return self._sessions.get().run(call)
 
     def derive(
-        self, path: str, context: str = "", length: int = 32, *, timeout: float | None = None
+        self,
+        path: str,
+        context: str = "",
+        length: int = 32,
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
     ) -> bytes:
         """Returns the app's key for ``path`` and ``context``: the same one on every instance.
 
@@ -154,9 +129,10 @@ class NovaKms:
             path: Up to 4096 bytes; ``data_key`` is refused.
             context: A further part of the name. ``a`` with the context ``b`` is ``a:b``.
             length: Bytes, up to 1024.
+            policy: The key's policy. A different policy gives a different key.
             timeout: Seconds.
         """
-        return self._run(self._client.derive(path, context, length, timeout=timeout))
+        return self._run(self._client.derive(path, context, length, policy=policy, timeout=timeout))
 
     def get(
         self, key: str, *, consistent: bool = False, timeout: float | None = None
@@ -179,7 +155,7 @@ class NovaKms:
         key: str,
         value: bytes,
         *,
-        ttl: timedelta | None = None,
+        ttl: timedelta | float | None = None,
         if_absent: bool = False,
         if_version: str | None = None,
         id: str | None = None,  # noqa: A002
@@ -191,7 +167,7 @@ class NovaKms:
         Args:
             key: Any text of up to 2048 bytes.
             value: The value; may be empty.
-            ttl: How long it lives; for ever if left out.
+            ttl: How long it lives, as a timedelta or in seconds; for ever if left out.
             if_absent: Write only where there is no value.
             if_version: Write only in the place of the value that has this version.
             id: A name of this write. For ten minutes another one of the same name is the same one,
@@ -232,8 +208,8 @@ class NovaKms:
         """Deletes a value; its arguments and errors are those of :meth:`put`.
 
         Returns:
-            Whether there was one; also False where an earlier try, to which no answer came, had
-            deleted it.
+            Whether there was one; nodes before release 1.1.0 also report False if an earlier
+            attempt deleted it and its response was lost.
         """
         return self._run(
             self._client.delete(
@@ -241,32 +217,114 @@ class NovaKms:
             )
         )
 
-    def keys(self, *, timeout: float | None = None) -> KeyList:
-        """Returns the keys of all values, sorted; ``is_complete`` says whether the node is sure."""
-        return self._run(self._client.keys(timeout=timeout))
+    def keys(self, prefix: str = "", *, timeout: float | None = None) -> KeyList:
+        """Returns the sorted keys with ``prefix``; ``is_complete`` tells if the nodes are sure."""
+        return self._run(self._client.keys(prefix, timeout=timeout))
+
+    def iter_keys(
+        self, prefix: str = "", *, page_size: int = 1000, timeout: float | None = None
+    ) -> KeyIterator:
+        """Iterates over the sorted keys with ``prefix``. ``timeout`` applies to each page."""
+        pages = self._client.iter_keys(prefix, page_size=page_size, timeout=timeout)
+        return KeyIterator(pages, self._run)
+
+    def batch(
+        self, operations: Iterable[Operation], *, timeout: float | None = None
+    ) -> list[BatchResult]:
+        """Performs any number of operations in few requests. A batch is not a transaction.
+
+        Returns:
+            For each operation, in order, its result or the :class:`NovaKmsError` that it met.
+
+        Raises:
+            ValueError: If a key is written and appears in another operation too.
+        """
+        return self._run(self._client.batch(operations, timeout=timeout))
+
+    def get_many(
+        self, keys: Iterable[str], *, consistent: bool = False, timeout: float | None = None
+    ) -> dict[str, Value | None]:
+        """Returns each key's value as :meth:`get` does, in few requests. Raises the first error."""
+        return self._run(self._client.get_many(keys, consistent=consistent, timeout=timeout))
+
+    def put_many(
+        self,
+        values: Mapping[str, bytes],
+        *,
+        ttl: timedelta | float | None = None,
+        timeout: float | None = None,
+    ) -> dict[str, Written]:
+        """Writes values as :meth:`put` does, in few requests.
+
+        It raises the first error, and the other values may be written then. :meth:`batch` reports
+        each outcome.
+        """
+        return self._run(self._client.put_many(values, ttl=ttl, timeout=timeout))
+
+    def secret(
+        self, name: str, *, wait: timedelta | float | None = None, timeout: float | None = None
+    ) -> Value:
+        """Returns a secret that an admin has set. Its ``decode()`` gives the text.
+
+        Args:
+            name: The secret's name.
+            wait: How long to keep asking until it is set, as a timedelta or in seconds.
+            timeout: Seconds for each read.
+
+        Raises:
+            SecretNotSet: If it is proven that the secret has no value.
+            Undecided: If that is unknown, as in Capsule mode without ``trusts_absence``.
+        """
+        return self._run(self._client.secret(name, wait=wait, timeout=timeout))
+
+    def set_admins(self, addresses: Iterable[str], *, timeout: float | None = None) -> Written:
+        """Names the wallets that may manage the app's secrets, in place of the app's owner.
+
+        An empty list admits nobody.
+        """
+        return self._run(self._client.set_admins(addresses, timeout=timeout))
 
     def public_key(
-        self, key: str, algorithm: Algorithm = "secp256k1", *, timeout: float | None = None
+        self,
+        key: str,
+        algorithm: Algorithm = "secp256k1",
+        *,
+        policy: PolicyLike | None = None,
+        proof: bool = False,
+        timeout: float | None = None,
     ) -> PublicKey:
         """Returns the public half of a signing key, whose private half nobody is ever given.
 
-        There is one under every name, without anything being created.
+        There is one under every name, without anything being created. With ``proof``, the
+        result has a proof that anyone can check with :func:`nova_kms.verify_key_proof`.
         """
-        return self._run(self._client.public_key(key, algorithm, timeout=timeout))
+        return self._run(
+            self._client.public_key(key, algorithm, policy=policy, proof=proof, timeout=timeout)
+        )
 
-    def address(self, key: str, *, timeout: float | None = None) -> str:
-        """Returns the Ethereum address of a signing key."""
-        return self._run(self._client.address(key, timeout=timeout))
+    def address(
+        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+    ) -> str:
+        """Returns the Ethereum address of a signing key, in lower case."""
+        return self._run(self._client.address(key, policy=policy, timeout=timeout))
+
+    def solana_address(
+        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+    ) -> str:
+        """Returns the Solana address of an Ed25519 signing key."""
+        return self._run(self._client.solana_address(key, policy=policy, timeout=timeout))
 
     def sign(
         self,
         key: str,
         message: str | bytes | None = None,
         *,
-        digest: bytes | None = None,
+        digest: bytes | str | None = None,
         typed_data: Mapping[str, Any] | None = None,
         transaction: Mapping[str, Any] | None = None,
+        authorization: Mapping[str, Any] | None = None,
         algorithm: Algorithm = "secp256k1",
+        policy: PolicyLike | None = None,
         timeout: float | None = None,
     ) -> Signature:
         """Has a signing key sign one thing.
@@ -274,10 +332,12 @@ class NovaKms:
         Args:
             key: The key's name.
             message: secp256k1 signs it as wallets do (EIP-191).
-            digest: 32 bytes, signed as they are; not for Ed25519.
+            digest: 32 bytes or their hex, signed as they are; not for Ed25519.
             typed_data: As ``eth_signTypedData_v4`` takes it (EIP-712); secp256k1 only.
-            transaction: Its fields; secp256k1 only.
+            transaction: As web3.py builds it, of type 0, 1, 2 or 4; secp256k1 only.
+            authorization: ``chainId``, ``address`` and ``nonce`` (EIP-7702); secp256k1 only.
             algorithm: That of the key.
+            policy: The key's policy. A different policy gives a different key.
             timeout: Seconds.
         """
         return self._run(
@@ -287,7 +347,50 @@ class NovaKms:
                 digest=digest,
                 typed_data=typed_data,
                 transaction=transaction,
+                authorization=authorization,
                 algorithm=algorithm,
+                policy=policy,
                 timeout=timeout,
             )
         )
+
+    def account(
+        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+    ) -> KmsAccount:
+        """Returns an eth-account account for web3.py, x402, the Hyperliquid SDK and others.
+
+        It needs the extra ``nova-kms[eth]``.
+        """
+        return self._run(self._client.account(key, policy=policy, timeout=timeout))
+
+    @overload
+    def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["p256"],
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
+    ) -> P256Key: ...
+
+    @overload
+    def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["ed25519"],
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
+    ) -> Ed25519Key: ...
+
+    def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["p256", "ed25519"],
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
+    ) -> P256Key | Ed25519Key:
+        """Returns a private key object for ``cryptography`` and PyJWT. Its ``sign`` blocks."""
+        made = self._client.signing_key(key, algorithm, policy=policy, timeout=timeout)
+        return cast("P256Key | Ed25519Key", self._run(made))

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
 from collections.abc import Mapping
 from typing import Any
 
 from .answer import FINAL, NOT_FOUND, OK, UNAVAILABLE, Answer
 from .errors import Refused, Unavailable, Undecided
-from .request import Deadline, Request
-from .transport import Http, NoAnswer, Response, parse_object
+from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Request
+from .runtime import Slot, Slots, TimeUp, sleep, within
+from .transport import Http, NoAnswer, Response, check_url, parse_object
 
 _ROUTES = {
     ("POST", "/kms/derive"): "/v1/kms/derive",
@@ -22,12 +22,19 @@ _FIELDS = {"path", "context", "length", "key", "value", "ttl_ms"}
 
 # What a node refused stands in the runtime's own words, whose status is 400 for nearly everything.
 _OF_A_NODE = re.compile(r"KMS HTTP (\d{3}): (.*)", re.DOTALL)
-_OF_THE_RUNTIME = re.compile(r"reserved|cannot be empty")
+_OF_THE_RUNTIME = re.compile(r"reserved|cannot be empty|not (configured|enabled)")
 
 _NO_VALUE = (
     "the runtime was told that there is no value, by a node that need not have said so; "
     "NovaKms.nodes() can tell, and capsule(trusts_absence=True) takes its word"
 )
+_FAILED_WRITE = (
+    "no node confirmed the {}: a node or a proxy answered 404, and the runtime hides the other "
+    "nodes' errors"
+)
+# The runtime puts a get's key into a URL's path, with a plus for each space. It would read another
+# key's value, and does not notice that.
+_UNREADABLE_KEY = re.compile(r" |(^|/)\.\.?(/|\Z)")
 _PAUSE = 1.0
 
 
@@ -35,49 +42,93 @@ class Capsule:
     """Asks the runtime, which asks the nodes."""
 
     def __init__(self, url: str, *, trusts_absence: bool) -> None:
-        self._url = url.rstrip("/")
+        self._url = check_url("url", url).rstrip("/")
         self._trusts_absence = trusts_absence
         self._http = Http()
+        self._slots = Slots(MAX_IN_FLIGHT)
 
     async def close(self) -> None:
         await self._http.close()
 
     async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
-        route = _ROUTES.get((request.method, request.path))
-        beyond = request.fields.keys() - _FIELDS
-        if route is None or beyond or not request.fields:
-            what = ", ".join(sorted(beyond)) or f"{request.method} {request.path}"
-            raise Refused(f"the Capsule runtime has no {what}: use NovaKms.nodes()", "unsupported")
-        answer = await self._call(route, request.fields, deadline)
-        is_read = request.method == "GET"
-        if answer.status == OK and (not is_read or answer.fields.get("found") is True):
+        route, fields = _translate(request)
+        answer = await self._call(route, fields, deadline)
+        if answer.status == OK:
             return answer.fields
         # The runtime has asked all nodes three times: there is nothing to wait for.
+        if request.method == "GET":
+            if not self._trusts_absence:
+                raise Undecided(_NO_VALUE)
+            return None
+        if request.method != "DELETE":
+            raise Unavailable(_FAILED_WRITE.format("request"))
         if not self._trusts_absence:
-            raise Undecided(_NO_VALUE)
-        return None
+            raise Undecided(f"{_FAILED_WRITE.format('delete')}. Perhaps there was no value")
+        # A failed delete looks like one of a missing key, so a read must tell them apart.
+        if not _UNREADABLE_KEY.search(fields["key"]):
+            read = await self._call(_ROUTES["GET", request.path], fields, deadline)
+            if read.status == NOT_FOUND:
+                return None
+        raise Undecided(_FAILED_WRITE.format("delete"))
 
     async def _call(self, route: str, fields: Mapping[str, Any], deadline: Deadline) -> Answer:
         """Asks until the runtime has done it, or says that there is no value."""
+        is_write = route.endswith(("/put", "/delete"))
         while True:
             try:
-                sent = self._http.send("POST", self._url + route, body=fields)
-                answer = _answer(await asyncio.wait_for(sent, max(deadline.remaining(), 0)))
+                response = await self._send(route, fields, deadline)
+                answer = _answer(route, response)
                 if answer.status in (OK, NOT_FOUND):
                     return answer
                 error = answer.error()
-            except (asyncio.TimeoutError, NoAnswer) as e:
+                may_have_acted = response.status != UNAVAILABLE or b"KMS HTTP" in response.body
+            except (TimeUp, NoAnswer) as e:
                 words = str(e) or "no answer in time"
                 error = Unavailable(f"the Capsule runtime at {self._url}: {words}")
+                may_have_acted = not isinstance(e, NoAnswer) or e.may_have_acted
+            if is_write and may_have_acted and not isinstance(error, FINAL):
+                # The runtime gives writes no identity, so a repetition could take effect twice.
+                raise type(error)(f"{error}; the write may still take effect")
             if isinstance(error, FINAL) or deadline.remaining() <= _PAUSE:
                 raise error
-            await asyncio.sleep(_PAUSE)
+            await sleep(_PAUSE)
+
+    async def _send(self, route: str, fields: Mapping[str, Any], deadline: Deadline) -> Response:
+        with Slot(self._slots) as slot:
+            if not await slot.take(deadline.remaining()):
+                raise NoAnswer("the time-out passed in the queue", may_have_acted=False)
+            sent = self._http.send("POST", self._url + route, body=fields)
+            return await within(deadline.remaining(), sent)
 
 
-def _answer(response: Response) -> Answer:
+def _translate(request: Request) -> tuple[str, dict[str, Any]]:
+    """Returns the runtime's route and body, or raises if the runtime can't do the request."""
+    if request.path == BATCH:
+        raise NoBatches
+    fields = dict(request.fields)
+    route = _ROUTES.get((request.method, request.path))
+    beyond = ", ".join(sorted(fields.keys() - _FIELDS))
+    if route is None or beyond or not fields:
+        what = "key list" if "limit" in fields else beyond if route else request.path
+        raise Refused(f"the Capsule runtime has no {what}: use NovaKms.nodes()", "unsupported")
+    if request.method != "DELETE" and _UNREADABLE_KEY.search(fields.get("key", "")):
+        raise Refused(
+            "the Capsule runtime can't read a key that contains a space, or '.' or '..' between "
+            "slashes: choose another key, or use NovaKms.nodes()",
+            "unsupported",
+        )
+    return route, fields
+
+
+def _answer(route: str, response: Response) -> Answer:
     """What the runtime says: a node's refusal, where there was one."""
+    fields = response.json()
+    if response.status in (OK, NOT_FOUND) and fields.get("found") is False:
+        return Answer(NOT_FOUND, {})
     if response.is_ok:
-        return Answer(OK, response.json())
+        if fields.get("success") is True or "key" in fields or fields.get("found") is True:
+            return Answer(OK, fields)
+        raise NoAnswer(f"its response to {route} confirms nothing")
     words = response.body.decode(errors="replace")
     of_a_node = _OF_A_NODE.search(words)
     if of_a_node:
@@ -85,6 +136,8 @@ def _answer(response: Response) -> Answer:
             fields = parse_object(of_a_node[2])
         except ValueError:
             fields = {"message": of_a_node[2]}
-        return Answer(int(of_a_node[1]), fields)
+        return Answer(max(int(of_a_node[1]), OK + 1), fields)
+    if response.status == NOT_FOUND:
+        raise Unavailable(f"the Capsule runtime has no {route}: check its URL and its manifest")
     is_refused = _OF_THE_RUNTIME.search(words)
     return Answer(response.status if is_refused else UNAVAILABLE, {"message": words})

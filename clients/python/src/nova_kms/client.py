@@ -2,28 +2,55 @@
 
 from __future__ import annotations
 
-import base64
-import binascii
+import functools
+import json
 import os
-import uuid
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from datetime import timedelta
 from types import TracebackType
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal, overload
 
+from .batches import Batches, BatchResult
 from .capsule import Capsule
 from .cluster import Cluster, Directory, Listed
-from .errors import Unavailable
-from .keys import CAPSULE_URL, CapsuleKeys, Keys
+from .errors import NovaKmsError, SecretNotSet, Unavailable, Undecided
+from .ethereum import read_address
+from .foreign import ForeignDirectory, ForeignKeys
+from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
+from .listing import MAX_PAGE_SIZE, AsyncKeyIterator
+from .operations import (
+    Algorithm,
+    Delete,
+    Derive,
+    Get,
+    GetPublicKey,
+    Operation,
+    Put,
+    Sign,
+    WriteConcern,
+    malformed,
+    seconds,
+)
+from .policy import PolicyLike, as_policy
+from .registry import Registry
 from .request import Deadline, Node, Request, Way
+from .runtime import PerProcess, Session, sleep
+from .settings import Settings
+from .signing_keys import Ed25519Key, P256Key, base58
 from .transport import Http
-from .values import KeyList, PublicKey, Secret, Signature, Value, Written
+from .values import KeyList, PublicKey, Signature, Value, Written
 
-Algorithm = Literal["secp256k1", "p256", "ed25519"]
-WriteConcern = Literal["local", "one", "majority", "all"]
+if TYPE_CHECKING:
+    from .account import KmsAccount
 
 DEFAULT_TIMEOUT = 30.0
-_DATA = "/kms/data"
+SECRETS = "nova-kms/secrets/"
+
+_ADMINS = "nova-kms/admins"
+_SECRET_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}")
+_FIRST_POLL = 0.25
+_LONGEST_POLL = 2.0
 
 
 class AsyncNovaKms:
@@ -35,7 +62,9 @@ class AsyncNovaKms:
     def __init__(self, way: Way, timeout: float = DEFAULT_TIMEOUT) -> None:
         """Use :meth:`nodes` or :meth:`capsule`."""
         self._way = way
-        self._timeout = timeout
+        self._timeout = seconds("timeout", timeout)
+        self._batches = Batches(way)
+        self._sessions = PerProcess(Session)
 
     @classmethod
     def nodes(
@@ -48,8 +77,11 @@ class AsyncNovaKms:
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.nodes`."""
         directory = Listed(nodes) if isinstance(nodes, Sequence) else nodes
-        http = Http(None if ca is None else os.fspath(ca))
-        return cls(Cluster(directory, keys or CapsuleKeys(), http), timeout)
+        if type(directory) not in (Listed, Registry):
+            directory = ForeignDirectory(directory)
+        if keys is not None and type(keys) not in (AppKeys, CapsuleKeys):
+            keys = ForeignKeys(keys)
+        return cls(Cluster(directory, keys or CapsuleKeys(), Http(ca)), timeout)
 
     @classmethod
     def capsule(
@@ -62,8 +94,16 @@ class AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.capsule`."""
         return cls(Capsule(url, trusts_absence=trusts_absence), timeout)
 
+    @classmethod
+    def configured(cls, environment: Mapping[str, str] | None = None) -> AsyncNovaKms:
+        """As :meth:`nova_kms.NovaKms.configured`."""
+        settings = Settings(os.environ if environment is None else environment)
+        return cls(settings.way(), settings.timeout() or DEFAULT_TIMEOUT)
+
     async def close(self) -> None:
         """As :meth:`nova_kms.NovaKms.close`."""
+        if session := self._sessions.pop():
+            session.close()
         await self._way.close()
 
     async def __aenter__(self) -> AsyncNovaKms:
@@ -78,32 +118,31 @@ class AsyncNovaKms:
         await self.close()
 
     async def derive(
-        self, path: str, context: str = "", length: int = 32, *, timeout: float | None = None
+        self,
+        path: str,
+        context: str = "",
+        length: int = 32,
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.derive`."""
-        fields = {"path": path, "context": context, "length": length}
-        answer = await self._must("POST", "/kms/derive", fields, "path", timeout)
-        return Secret(_base64(answer, "key"))
+        derive = Derive(path, context, length, policy=policy)
+        return derive.result(await self._ask(derive.request(), timeout))
 
     async def get(
         self, key: str, *, consistent: bool = False, timeout: float | None = None
     ) -> Value | None:
         """As :meth:`nova_kms.NovaKms.get`."""
-        fields = {"key": key, **({"consistent": "true"} if consistent else {})}
-        answer = await self._ask("GET", _DATA, fields, "key", timeout)
-        if answer is None:
-            return None
-        value = Value(_base64(answer, "value"))
-        value.version = answer.get("version")
-        value.updated_at_ms = answer.get("updated_at_ms")
-        return value
+        get = Get(key, consistent=consistent)
+        return get.result(await self._ask(get.request(), timeout))
 
     async def put(
         self,
         key: str,
         value: bytes,
         *,
-        ttl: timedelta | None = None,
+        ttl: timedelta | float | None = None,
         if_absent: bool = False,
         if_version: str | None = None,
         id: str | None = None,  # noqa: A002
@@ -111,17 +150,16 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> Written:
         """As :meth:`nova_kms.NovaKms.put`."""
-        if not isinstance(value, (bytes, bytearray, memoryview)):
-            raise TypeError("value: bytes are stored; encode text first")
-        fields: dict[str, Any] = {"key": key, "value": base64.b64encode(value).decode()}
-        fields["ttl_ms"] = 0 if ttl is None else _milliseconds(ttl)
-        if if_absent:
-            fields["if_absent"] = True
-        fields.update(_conditions(if_absent or if_version is not None, if_version, id))
-        if write_concern is not None:
-            fields["write_concern"] = write_concern
-        answer = await self._must("PUT", _DATA, fields, "key", timeout)
-        return Written(answer.get("version"), answer.get("updated_at_ms"), answer.get("replicas"))
+        put = Put(
+            key,
+            value,
+            ttl=ttl,
+            if_absent=if_absent,
+            if_version=if_version,
+            id=id,
+            write_concern=write_concern,
+        )
+        return put.result(await self._ask(put.request(), timeout))
 
     async def delete(
         self,
@@ -133,123 +171,215 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> bool:
         """As :meth:`nova_kms.NovaKms.delete`."""
-        fields = {"key": key, **_conditions(if_version is not None, if_version, id)}
-        if write_concern is not None:
-            fields["write_concern"] = write_concern
-        return await self._ask("DELETE", _DATA, fields, "key", timeout) is not None
+        delete = Delete(key, if_version=if_version, id=id, write_concern=write_concern)
+        return delete.result(await self._ask(delete.request(), timeout))
 
-    async def keys(self, *, timeout: float | None = None) -> KeyList:
+    async def keys(self, prefix: str = "", *, timeout: float | None = None) -> KeyList:
         """As :meth:`nova_kms.NovaKms.keys`."""
-        answer = await self._must("GET", _DATA, {}, None, timeout)
-        names = answer.get("keys")
-        if not isinstance(names, list) or not all(isinstance(name, str) for name in names):
-            raise _malformed("keys")
-        keys = KeyList(names)
-        keys.is_complete = answer.get("complete") is True
+        ask = functools.partial(self._way.ask, deadline=self._deadline(timeout))
+        pages = AsyncKeyIterator(ask, prefix, MAX_PAGE_SIZE)
+        keys = KeyList([key async for key in pages])
+        keys.is_complete = pages.is_complete
         return keys
 
+    def iter_keys(
+        self, prefix: str = "", *, page_size: int = 1000, timeout: float | None = None
+    ) -> AsyncKeyIterator:
+        """As :meth:`nova_kms.NovaKms.iter_keys`, for ``async for``."""
+        return AsyncKeyIterator(lambda request: self._ask(request, timeout), prefix, page_size)
+
+    async def batch(
+        self, operations: Iterable[Operation], *, timeout: float | None = None
+    ) -> list[BatchResult]:
+        """As :meth:`nova_kms.NovaKms.batch`."""
+        return await self._batches.run(list(operations), self._deadline(timeout))
+
+    async def get_many(
+        self, keys: Iterable[str], *, consistent: bool = False, timeout: float | None = None
+    ) -> dict[str, Value | None]:
+        """As :meth:`nova_kms.NovaKms.get_many`."""
+        gets = [Get(key, consistent=consistent) for key in dict.fromkeys(_several("keys", keys))]
+        results = _successes(await self.batch(gets, timeout=timeout))
+        return dict(zip((get.key for get in gets), results, strict=True))
+
+    async def put_many(
+        self,
+        values: Mapping[str, bytes],
+        *,
+        ttl: timedelta | float | None = None,
+        timeout: float | None = None,
+    ) -> dict[str, Written]:
+        """As :meth:`nova_kms.NovaKms.put_many`."""
+        puts = [Put(key, value, ttl=ttl) for key, value in values.items()]
+        results = _successes(await self.batch(puts, timeout=timeout))
+        return dict(zip((put.key for put in puts), results, strict=True))
+
+    async def secret(
+        self, name: str, *, wait: timedelta | float | None = None, timeout: float | None = None
+    ) -> Value:
+        """As :meth:`nova_kms.NovaKms.secret`."""
+        key = secret_key(name)
+        end, pause = Deadline(0 if wait is None else seconds("wait", wait)), _FIRST_POLL
+        while True:
+            limit = self._deadline(timeout).remaining()
+            if end.remaining() > 0 or pause > _FIRST_POLL:
+                limit = min(limit, max(end.remaining(), 0) + _LONGEST_POLL)
+            try:
+                value = await self.get(key, timeout=limit)
+            except (Undecided, Unavailable):
+                if end.remaining() <= 0:
+                    raise
+            else:
+                if value is not None:
+                    return value
+                if end.remaining() <= 0:
+                    raise SecretNotSet(f"the secret '{name}' is not set: use 'nova-kms secret set'")
+            await sleep(max(min(pause, end.remaining()), 0))
+            pause = min(2 * pause, _LONGEST_POLL)
+
+    async def set_admins(
+        self, addresses: Iterable[str], *, timeout: float | None = None
+    ) -> Written:
+        """As :meth:`nova_kms.NovaKms.set_admins`."""
+        admins = [read_address("addresses", a) for a in _several("addresses", addresses)]
+        value = json.dumps(list(dict.fromkeys(admins))).encode()
+        return await self.put(_ADMINS, value, timeout=timeout)
+
     async def public_key(
-        self, key: str, algorithm: Algorithm = "secp256k1", *, timeout: float | None = None
+        self,
+        key: str,
+        algorithm: Algorithm = "secp256k1",
+        *,
+        policy: PolicyLike | None = None,
+        proof: bool = False,
+        timeout: float | None = None,
     ) -> PublicKey:
         """As :meth:`nova_kms.NovaKms.public_key`."""
-        fields = {"key": key, "algorithm": algorithm}
-        answer = await self._must("POST", "/kms/public-key", fields, "key", timeout)
-        return PublicKey(_text(answer, "public_key"), answer.get("address"))
+        get = GetPublicKey(key, algorithm, policy=policy, proof=proof)
+        return get.result(await self._ask(get.request(), timeout))
 
-    async def address(self, key: str, *, timeout: float | None = None) -> str:
+    async def address(
+        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+    ) -> str:
         """As :meth:`nova_kms.NovaKms.address`."""
-        address = (await self.public_key(key, timeout=timeout)).address
+        address = (await self.public_key(key, policy=policy, timeout=timeout)).address
         if address is None:
-            raise _malformed("address")
+            raise malformed("address")
         return address
+
+    async def solana_address(
+        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+    ) -> str:
+        """As :meth:`nova_kms.NovaKms.solana_address`."""
+        found = await self.public_key(key, "ed25519", policy=policy, timeout=timeout)
+        return base58(bytes.fromhex(found.public_key))
 
     async def sign(
         self,
         key: str,
         message: str | bytes | None = None,
         *,
-        digest: bytes | None = None,
+        digest: bytes | str | None = None,
         typed_data: Mapping[str, Any] | None = None,
         transaction: Mapping[str, Any] | None = None,
+        authorization: Mapping[str, Any] | None = None,
         algorithm: Algorithm = "secp256k1",
+        policy: PolicyLike | None = None,
         timeout: float | None = None,
     ) -> Signature:
         """As :meth:`nova_kms.NovaKms.sign`."""
-        what: dict[str, Any] = {}
-        if isinstance(message, str):
-            what["message"] = message
-        elif message is not None:
-            what["message_base64"] = base64.b64encode(message).decode()
-        if digest is not None:
-            what["digest"] = digest.hex()
-        if typed_data is not None:
-            what["typed_data"] = typed_data
-        if transaction is not None:
-            what["transaction"] = transaction
-        if len(what) != 1:
-            raise TypeError("one of message, digest, typed_data and transaction is signed")
-        fields = {"key": key, "algorithm": algorithm, **what}
-        answer = await self._must("POST", "/kms/sign", fields, "key", timeout)
-        return Signature(
-            _text(answer, "signature"),
-            answer.get("digest"),
-            answer.get("raw_transaction"),
-            answer.get("transaction_hash"),
+        sign = Sign(
+            key,
+            message,
+            digest=digest,
+            typed_data=typed_data,
+            transaction=transaction,
+            authorization=authorization,
+            algorithm=algorithm,
+            policy=policy,
+        )
+        return sign.result(await self._ask(sign.request(), timeout))
+
+    async def account(
+        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+    ) -> KmsAccount:
+        """As :meth:`nova_kms.NovaKms.account`."""
+        try:
+            from .account import KmsAccount  # noqa: PLC0415
+        except ImportError as e:
+            raise ImportError("account() needs an extra: pip install 'nova-kms[eth]'") from e
+        policy = as_policy(policy)
+        address = await self.address(key, policy=policy, timeout=timeout)
+        return KmsAccount(address, self._signer(key, policy=policy, timeout=timeout))
+
+    @overload
+    async def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["p256"],
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
+    ) -> P256Key: ...
+
+    @overload
+    async def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["ed25519"],
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
+    ) -> Ed25519Key: ...
+
+    async def signing_key(
+        self,
+        key: str,
+        algorithm: Literal["p256", "ed25519"],
+        *,
+        policy: PolicyLike | None = None,
+        timeout: float | None = None,
+    ) -> P256Key | Ed25519Key:
+        """As :meth:`nova_kms.NovaKms.signing_key`."""
+        if algorithm not in ("p256", "ed25519"):
+            raise ValueError("algorithm must be p256 or ed25519; for secp256k1 use account()")
+        policy = as_policy(policy)
+        found = await self.public_key(key, algorithm, policy=policy, timeout=timeout)
+        sign = self._signer(key, algorithm=algorithm, policy=policy, timeout=timeout)
+        return (P256Key if algorithm == "p256" else Ed25519Key)(
+            bytes.fromhex(found.public_key), sign
         )
 
-    async def _ask(
-        self,
-        method: str,
-        path: str,
-        fields: Mapping[str, Any],
-        echo: str | None,
-        timeout: float | None,
-    ) -> Mapping[str, Any] | None:
-        deadline = Deadline(self._timeout if timeout is None else timeout)
-        return await self._way.ask(Request(method, path, fields, echo), deadline)
+    def _deadline(self, timeout: float | None) -> Deadline:
+        return Deadline(self._timeout if timeout is None else seconds("timeout", timeout))
 
-    async def _must(
-        self,
-        method: str,
-        path: str,
-        fields: Mapping[str, Any],
-        echo: str | None,
-        timeout: float | None,
-    ) -> Mapping[str, Any]:
-        answer = await self._ask(method, path, fields, echo, timeout)
-        if answer is None:
-            raise _malformed("status")
-        return answer
+    async def _ask(self, request: Request, timeout: float | None) -> Mapping[str, Any] | None:
+        return await self._way.ask(request, self._deadline(timeout))
+
+    def _signer(self, key: str, **options: Any) -> Callable[..., Signature]:
+        """Returns a blocking ``sign`` for the adapters, whose libraries can't await."""
+
+        def sign(message: bytes | None = None, **content: Any) -> Signature:
+            return self._sessions.get().run(self.sign(key, message, **content, **options))
+
+        return sign
 
 
-def _conditions(is_conditional: bool, version: str | None, name: str | None) -> dict[str, str]:
-    conditions = {} if version is None else {"if_version": version}
-    if name is None and is_conditional:
-        # So that the client can repeat the request where no answer comes: it takes effect once.
-        name = str(uuid.uuid4())
-    return conditions if name is None else {**conditions, "id": name}
+def secret_key(name: str) -> str:
+    """Returns the key under which a secret is stored."""
+    if not _SECRET_NAME.fullmatch(name):
+        raise ValueError(f"a secret's name must match {_SECRET_NAME.pattern}")
+    return SECRETS + name
 
 
-def _milliseconds(ttl: timedelta) -> int:
-    milliseconds = ttl // timedelta(milliseconds=1)
-    if milliseconds < 1:
-        raise ValueError("ttl: a value lives for a millisecond at least")
-    return milliseconds
+def _several(name: str, texts: Iterable[str]) -> Iterable[str]:
+    if isinstance(texts, str):
+        raise TypeError(f"{name} must be a list, not one string")
+    return texts
 
 
-def _malformed(name: str) -> Unavailable:
-    return Unavailable(f"the node's answer is not as the protocol has it: {name}")
-
-
-def _text(answer: Mapping[str, Any], name: str) -> str:
-    value = answer.get(name)
-    if not isinstance(value, str):
-        raise _malformed(name)
-    return value
-
-
-def _base64(answer: Mapping[str, Any], name: str) -> bytes:
-    try:
-        return base64.b64decode(_text(answer, name), validate=True)
-    except binascii.Error:
-        raise _malformed(name) from None
+def _successes(results: list[BatchResult]) -> list[Any]:
+    for result in results:
+        if isinstance(result, NovaKmsError):
+            raise result
+    return results

@@ -2,23 +2,42 @@
 
 from __future__ import annotations
 
-import asyncio
 import math
 import random
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from .answer import FINAL, FORBIDDEN, NOT_FOUND, OK, TOO_MANY, UNAVAILABLE, Answer
-from .errors import NotReplicated, NovaKmsError, Refused, Unavailable, Undecided
+from .answer import (
+    FINAL,
+    FORBIDDEN,
+    NOT_ALLOWED,
+    NOT_FOUND,
+    OK,
+    TOO_LARGE,
+    TOO_MANY,
+    UNAVAILABLE,
+    Answer,
+)
+from .errors import (
+    NotReplicated,
+    NovaKmsError,
+    PolicyDenied,
+    Refused,
+    StorageFull,
+    Unavailable,
+    Undecided,
+)
 from .exchange import NodeClient
 from .keys import Keys
-from .request import Deadline, Node, Request
+from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Node, Request
+from .runtime import Slot, Slots, TimeUp, sleep, within
 from .transport import Http, NoAnswer
 
 _FIRST_PAUSE = 0.1
 _LONGEST_PAUSE = 2.0
 _AGE_AFTER_FAILURE = 5.0
+_IN_DOUBT = "the outcome is unknown, and the write may still take effect"
 
 
 class Directory(Protocol):
@@ -65,6 +84,8 @@ class _Failure:
     is_forbidden: bool = False
     may_have_acted: bool = False
     is_late: bool = False
+    is_permanent: bool = False
+    is_limited: bool = False
 
 
 class _Call:
@@ -77,6 +98,20 @@ class _Call:
 
     def add(self, failure: _Failure) -> None:
         self._failures.append(failure)
+        if failure.may_have_acted:
+            for write in self.request.writes:
+                write.may_have_acted = True
+
+    def is_in_doubt(self) -> bool:
+        """Whether this is a write that an attempt so far may have carried out."""
+        return self.request.is_write and (
+            any(failure.may_have_acted for failure in self._failures)
+            or any(write.may_have_acted for write in self.request.writes)
+        )
+
+    def refusal(self, error: NovaKmsError) -> NovaKmsError:
+        """Returns ``error``, unless its promise that nothing has changed may be false."""
+        return Undecided(f"{error}; {_IN_DOUBT}") if self.is_in_doubt() else error
 
     def is_without_value(self, node: Node, members: int) -> bool:
         """Counts the word of an older node; true once most nodes have given theirs."""
@@ -95,12 +130,15 @@ class _Call:
     def error(self) -> NovaKmsError:
         """What all the failures come to."""
         kinds = {failure.kind for failure in self._failures}
-        if self.request.is_conditional and any(f.may_have_acted for f in self._failures):
+        if self.request.is_conditional and self.is_in_doubt():
             kinds.add(Undecided)
+        words = self.words() or "the time-out passed before a node was asked"
+        if self.is_in_doubt():
+            words += f"; {_IN_DOUBT}"
         for kind in (NotReplicated, Undecided):
             if kind in kinds:
-                return kind(self.words())
-        return Unavailable(self.words() or "there was no time to ask a node")
+                return kind(words)
+        return Unavailable(words)
 
 
 class Cluster:
@@ -116,6 +154,7 @@ class Cluster:
         self._http = http
         self._clients: dict[Node, NodeClient] = {}
         self._preferred: Node | None = None
+        self._slots = Slots(MAX_IN_FLIGHT)
 
     async def close(self) -> None:
         await self._directory.close()
@@ -124,9 +163,23 @@ class Cluster:
 
     async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
         call = _Call(request)
+        deadline = Deadline(
+            min([deadline.remaining(), *(w.seconds_left() for w in request.writes)])
+        )
+        with Slot(self._slots) as slot:
+            try:
+                return await self._rounds(call, deadline, slot)
+            except StorageFull as e:
+                raise call.refusal(e) from None
+
+    async def _rounds(
+        self, call: _Call, deadline: Deadline, slot: Slot
+    ) -> Mapping[str, Any] | None:
         pause = _FIRST_PAUSE
         max_age = math.inf
         while True:
+            if not await slot.take(deadline.remaining()):
+                raise call.error()
             nodes = await self._directory.nodes(deadline, max_age=max_age)
             max_age = _AGE_AFTER_FAILURE
             clients = self._in_order(nodes)
@@ -144,30 +197,46 @@ class Cluster:
             if all(failure.is_forbidden for failure in failures):
                 # A node that started anew has other keys, and refuses what is for its old ones.
                 if set(await self._directory.nodes(deadline, max_age=0)) == set(nodes):
-                    raise Refused(call.words(), "forbidden")
+                    raise call.refusal(Refused(call.words(), "forbidden"))
                 continue
+            if all(failure.is_permanent for failure in failures):
+                raise call.error()
+            if not any(failure.is_limited for failure in failures):
+                # After a 429 the slot stays taken, so that the queue slows down with this call.
+                slot.free()
             wait = max(pause * random.uniform(0.5, 1), min(f.wait for f in failures))  # noqa: S311
             if wait >= deadline.remaining():
                 raise call.error()
-            await asyncio.sleep(wait)
+            await sleep(wait)
             pause = min(2 * pause, _LONGEST_PAUSE)
 
     def _in_order(self, nodes: Sequence[Node]) -> list[NodeClient]:
         """Their clients, from the preferred one on; those of nodes that are gone are dropped."""
-        kept = self._clients
-        self._clients = {n: kept.get(n) or NodeClient(n, self._keys, self._http) for n in nodes}
-        first = nodes.index(self._preferred) if self._preferred in nodes else 0
-        return [self._clients[node] for node in (*nodes[first:], *nodes[:first])]
+        kept, preferred = self._clients, self._preferred
+        clients = {
+            n: kept.get(n) or kept.setdefault(n, NodeClient(n, self._keys, self._http))
+            for n in nodes
+        }
+        if len(kept) > len(clients):
+            self._clients = dict(clients)
+        first = nodes.index(preferred) if preferred in nodes else 0
+        return [clients[node] for node in (*nodes[first:], *nodes[:first])]
 
     async def _within(
         self, seconds: float, client: NodeClient, call: _Call, members: int
     ) -> Mapping[str, Any] | _Failure | None:
         node = client.node
         try:
-            return await asyncio.wait_for(self._ask(client, call, members), seconds)
+            return await within(seconds, self._ask(client, call, members))
         except NoAnswer as e:
-            return _Failure(node, Unavailable, str(e), may_have_acted=e.may_have_acted)
-        except asyncio.TimeoutError:
+            return _Failure(
+                node,
+                Unavailable,
+                str(e),
+                may_have_acted=e.may_have_acted,
+                is_permanent=e.is_permanent,
+            )
+        except TimeUp:
             words = f"no answer within {seconds:.1f} s"
             return _Failure(node, Unavailable, words, may_have_acted=True, is_late=True)
 
@@ -178,6 +247,11 @@ class Cluster:
         answer = await client.ask(request)
         if answer.status == OK:
             return answer.fields
+        if request.path == BATCH and answer.status in (NOT_FOUND, NOT_ALLOWED, TOO_LARGE):
+            raise NoBatches
+        if "limit" in request.fields and answer.status == TOO_LARGE:
+            # An older node tries to return its whole list. Another one may have pages.
+            return _Failure(node, Unavailable, str(answer.error()), is_permanent=True)
         if request.is_about_a_value and answer.status == NOT_FOUND:
             if answer.is_proven:
                 return None
@@ -191,7 +265,7 @@ class Cluster:
 def _failure(node: Node, refusal: Answer) -> _Failure:
     """Why the next node is to be asked; raises what that one would say, too."""
     error = refusal.error()
-    is_forbidden = refusal.status == FORBIDDEN
+    is_forbidden = refusal.status == FORBIDDEN and not isinstance(error, PolicyDenied)
     # A node may refuse a caller, or a time, that others don't: their clocks and caches differ.
     if refusal.is_proven and not is_forbidden and isinstance(error, FINAL):
         raise error
@@ -203,5 +277,6 @@ def _failure(node: Node, refusal: Answer) -> _Failure:
         str(error),
         wait=refusal.retry_after,
         is_forbidden=is_forbidden,
-        may_have_acted=not is_early,
+        may_have_acted=not is_early and refusal.status not in (FORBIDDEN, TOO_MANY),
+        is_limited=refusal.status == TOO_MANY,
     )

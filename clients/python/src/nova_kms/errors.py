@@ -34,6 +34,13 @@ class Conflict(NovaKmsError):
         self.updated_at_ms = updated_at_ms
 
 
+class Expired(Conflict):
+    """A repeated conditional put took effect earlier, but its value is gone by now.
+
+    If the value was a lock, the caller does not hold it.
+    """
+
+
 class StorageFull(NovaKmsError):
     """There is no room for the value. Nothing has changed."""
 
@@ -53,3 +60,18 @@ class Refused(NovaKmsError):
 
 class Unavailable(NovaKmsError):
     """No node gave an answer in time that can be believed. A write may be stored all the same."""
+
+
+class PolicyDenied(Refused):
+    """The key's policy forbids the request. The message names the closest rule and the field."""
+
+    def __init__(self, message: str, code: str = "policy_denied") -> None:
+        super().__init__(message, code)
+
+
+class SecretNotSet(NovaKmsError):
+    """The app's secret has no value. An admin sets it with ``nova-kms secret set``."""
+
+
+class InvalidProof(NovaKmsError):
+    """A key proof does not show that the key belongs to the app. Do not trust the key."""

@@ -6,7 +6,7 @@ import contextlib
 import hashlib
 import json
 import time
-from collections import deque
+from collections import OrderedDict, deque
 from collections.abc import Mapping
 from typing import Any
 
@@ -32,7 +32,7 @@ class NodeClient:
         # Each answer brings one for a later request. They end by time: the latest goes first.
         self._nonces: deque[str] = deque(maxlen=_KEPT_NONCES)
         # An older node's envelopes don't say which request they answer: none counts twice.
-        self._opened: dict[bytes, None] = {}
+        self._opened: OrderedDict[bytes, object] = OrderedDict()
         self._is_older: bool | None = None
 
     async def ask(self, request: Request) -> Answer:
@@ -41,8 +41,8 @@ class NodeClient:
         Raises:
             NoAnswer: Where none came that can be believed.
         """
-        if self._nonces:
-            answer = await self._send(request, self._nonces.pop())
+        if nonce := self._kept_nonce():
+            answer = await self._send(request, nonce)
             if answer.status != FORBIDDEN or answer.code != "unauthorized" or answer.is_proven:
                 return answer
             # The nonce was too old, or the node has restarted.
@@ -59,11 +59,17 @@ class NodeClient:
             await self.ask(Request("POST", "/kms/derive", fields, "path"))
         return self._is_older is True
 
+    def _kept_nonce(self) -> str | None:
+        try:
+            return self._nonces.pop()
+        except IndexError:
+            return None
+
     async def _fetch_nonce(self) -> str:
         try:
             response = await self._http.send("GET", self.node.url + "/nonce")
         except NoAnswer as e:
-            raise NoAnswer(str(e), may_have_acted=False) from None
+            raise NoAnswer(str(e), may_have_acted=False, is_permanent=e.is_permanent) from None
         nonce = response.json().get("nonce")
         if response.status != OK or not isinstance(nonce, str) or not nonce.isascii():
             message = f"it gave no nonce, but {response.status}"
@@ -98,14 +104,14 @@ class NodeClient:
         if not is_signed:
             raise NoAnswer("its answer is not signed by its wallet")
         fields = await self._open(response.json(), asked)
-        if request.echo and fields.get(request.echo) != request.fields[request.echo]:
-            raise NoAnswer("its answer is to another request")
+        if mismatch := request.mismatch(fields):
+            raise NoAnswer(mismatch)
         return Answer(OK, fields, is_proven=True, is_signed=True)
 
     async def _seal(self, request: Request, now: float) -> dict[str, str]:
         # Which route the body is for, and when: a node takes it for no other.
         bound = {"method": request.method, "route": request.route, "at_ms": int(now * 1000)}
-        text = json.dumps({**request.fields, "bound": bound}, ensure_ascii=False)
+        text = json.dumps({**request.next_attempt(), "bound": bound}, ensure_ascii=False)
         envelope = await self._keys.seal(self._public_key, text)
         return {
             "sender_tee_pubkey": envelope.sender.hex(),
@@ -167,13 +173,15 @@ class NodeClient:
 
         What this instance sealed itself has no ``app_id``: both directions have the same key.
         """
-        if asked["status"] != OK or "app_id" not in fields or nonce in self._opened:
+        # One step checks and records the nonce, since other threads may get the same envelope.
+        mark = object()
+        is_new = self._opened.setdefault(nonce, mark) is mark
+        if len(self._opened) > _KEPT_ENVELOPES:
+            self._opened.popitem(last=False)
+        if asked["status"] != OK or "app_id" not in fields or not is_new:
             raise NoAnswer("its answer is to another request")
         if self._is_older is False:
             raise NoAnswer(
                 "its answers said before which request they are to, and this one does not"
             )
         self._is_older = True
-        self._opened[nonce] = None
-        if len(self._opened) > _KEPT_ENVELOPES:
-            del self._opened[next(iter(self._opened))]

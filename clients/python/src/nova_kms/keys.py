@@ -8,7 +8,7 @@ import coincurve
 
 from . import eip191
 from .envelope import Envelope, EnvelopeCipher
-from .transport import Http, NoAnswer
+from .transport import Http, NoAnswer, check_url
 
 CAPSULE_URL = "http://127.0.0.1:18000"
 """Where the Capsule runtime listens inside an enclave, unless the manifest says otherwise."""
@@ -93,7 +93,7 @@ class CapsuleKeys:
 
     def __init__(self, url: str = CAPSULE_URL) -> None:
         """Takes the URL of the Capsule API."""
-        self._url = url.rstrip("/")
+        self._url = check_url("url", url).rstrip("/")
         self._http = Http()
 
     def __repr__(self) -> str:

@@ -2,26 +2,28 @@
 
 from __future__ import annotations
 
-import asyncio
 import contextlib
+import functools
 import itertools
 import math
+import os
 import random
 import time
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, NamedTuple
 
 from .errors import Unavailable
+from .ethereum import read_unsigned
 from .keys import from_hex
 from .request import Deadline, Node
-from .transport import Http, NoAnswer
+from .runtime import Slot, Slots, TimeUp, gather, sleep, within
+from .transport import Http, NoAnswer, check_url, origin
 
 HELIOS_URL = "http://127.0.0.1:18545"
 """Where an enclave's own light client of the chain listens."""
 
 _MAX_AGE = 300.0
 _PAUSE = 1.0
-_AT_ONCE = 8
 _ACTIVE = 0
 _REVOKED = 2
 
@@ -36,6 +38,15 @@ _GET_INSTANCE = "ebd348de"
 _GET_INSTANCE_BY_WALLET = "9863f8a2"
 _GET_INSTANCES_FOR_VERSION = "ba4f74fc"
 _GET_ACTIVE_INSTANCES = "8c228cbf"
+_MASTER_SECRET_HASH = "1ef99d10"  # noqa: S105 - a function selector
+
+
+class ClusterState(NamedTuple):
+    """The chain's id, the master secret's hash (zero if it is unset) and the current members."""
+
+    chain_id: int
+    master_secret_hash: bytes
+    members: Sequence[Node]
 
 
 class _RevertedError(Exception):
@@ -48,13 +59,21 @@ class Registry:
     It needs the extra ``nova-kms[registry]``.
     """
 
-    def __init__(self, address: str, kms_app_id: int, rpc_url: str = HELIOS_URL) -> None:
+    def __init__(
+        self,
+        address: str,
+        kms_app_id: int,
+        rpc_url: str = HELIOS_URL,
+        *,
+        ca: str | os.PathLike[str] | None = None,
+    ) -> None:
         """Asks nothing yet.
 
         Args:
             address: That of ``NovaAppRegistry``.
             kms_app_id: The app that the nodes are instances of.
             rpc_url: A provider of the chain. It is believed: one that lies names other nodes.
+            ca: A PEM file with the provider's certificate authority, if it is not a public one.
         """
         try:
             import eth_abi.abi  # noqa: F401, PLC0415
@@ -62,15 +81,45 @@ class Registry:
             raise ImportError("Registry needs an extra: pip install 'nova-kms[registry]'") from None
         self._address = address
         self._app_id = kms_app_id
-        self._rpc_url = rpc_url
-        self._http = Http()
+        self._rpc_url = check_url("rpc_url", rpc_url)
+        self._http = Http(ca)
         self._nodes: Sequence[Node] = ()
         self._read_at = 0.0
+        self._first_reader = Slots(1)
 
     async def close(self) -> None:
         await self._http.close()
 
     async def nodes(self, deadline: Deadline, *, max_age: float = math.inf) -> Sequence[Node]:
+        with Slot(self._first_reader) as slot:
+            # One call reads the chain for a whole burst.
+            if not self._nodes and not await slot.take(deadline.remaining()):
+                raise Unavailable(self._failure(TimeUp()))
+            return await self._refreshed(deadline, max_age)
+
+    async def cluster_state(self, kms_registry: str, deadline: Deadline) -> ClusterState:
+        """Reads what a key proof is checked against. Nothing comes from a cache."""
+        try:
+            return await within(deadline.remaining(), self._cluster_state(kms_registry))
+        except (NoAnswer, TimeUp) as e:
+            raise Unavailable(self._failure(e)) from None
+
+    async def _cluster_state(self, kms_registry: str) -> ClusterState:
+        chain_id = (await self._rpc("eth_chainId", []))[1].get("result")
+        try:
+            number = read_unsigned("chain id", chain_id)
+        except ValueError:
+            raise NoAnswer("it gave no chain id") from None
+        try:
+            secret_hash = await self._call(_MASTER_SECRET_HASH, [], "bytes32", kms_registry)
+        except _RevertedError:
+            secret_hash = bytes(32)
+        return ClusterState(number, secret_hash, await self._read())
+
+    def _failure(self, error: Exception) -> str:
+        return f"the chain at {origin(self._rpc_url)}: {str(error) or 'no answer in time'}"
+
+    async def _refreshed(self, deadline: Deadline, max_age: float) -> Sequence[Node]:
         age = time.monotonic() - self._read_at
         if self._nodes and age < min(max_age, _MAX_AGE):
             return self._nodes
@@ -79,9 +128,11 @@ class Registry:
             # A chain that is silent leaves time for the nodes that are known.
             share = deadline.remaining() / (4 if self._nodes else 1)
             try:
-                found = await asyncio.wait_for(self._read(), max(share, 0))
-            except (NoAnswer, asyncio.TimeoutError) as e:
-                why = f"the chain at {self._rpc_url}: {str(e) or 'no answer in time'}"
+                found = await within(share, self._read())
+            except (NoAnswer, TimeUp) as e:
+                why = self._failure(e)
+                if isinstance(e, NoAnswer) and e.is_permanent and not self._nodes:
+                    raise Unavailable(why) from None
             else:
                 why = f"the registry has no node of the app {self._app_id}"
                 if set(found) != set(self._nodes):
@@ -91,7 +142,7 @@ class Registry:
                 return self._nodes
             if deadline.remaining() <= _PAUSE:
                 raise Unavailable(why)
-            await asyncio.sleep(_PAUSE)
+            await sleep(_PAUSE)
 
     async def _read(self) -> list[Node]:
         try:
@@ -124,23 +175,22 @@ class Registry:
         return await self._each(_GET_INSTANCE_BY_WALLET, by_wallet, _INSTANCE)
 
     async def _each(self, selector: str, calls: Sequence[Sequence[int]], result: str) -> list[Any]:
-        turns = asyncio.Semaphore(_AT_ONCE)
+        return await gather([functools.partial(self._call, selector, c, result) for c in calls])
 
-        async def one(arguments: Sequence[int]) -> Any:
-            async with turns:
-                return await self._call(selector, arguments, result)
+    async def _rpc(self, method: str, parameters: list[Any]) -> tuple[int, dict[str, Any]]:
+        body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
+        response = await self._http.send("POST", self._rpc_url, body=body)
+        return response.status, response.json()
 
-        return await asyncio.gather(*map(one, calls))
-
-    async def _call(self, selector: str, arguments: Sequence[int], result: str) -> Any:
+    async def _call(
+        self, selector: str, arguments: Sequence[int], result: str, contract: str | None = None
+    ) -> Any:
         from eth_abi.abi import decode  # noqa: PLC0415
         from eth_abi.exceptions import DecodingError  # noqa: PLC0415
 
         data = "0x" + selector + "".join(f"{argument:064x}" for argument in arguments)
-        call = {"to": self._address, "data": data}
-        body = {"jsonrpc": "2.0", "id": 1, "method": "eth_call", "params": [call, "latest"]}
-        response = await self._http.send("POST", self._rpc_url, body=body)
-        answer = response.json()
+        call = {"to": contract or self._address, "data": data}
+        status, answer = await self._rpc("eth_call", [call, "latest"])
         error = answer.get("error")
         if isinstance(error, dict) and "revert" in str(error.get("message")).lower():
             raise _RevertedError
@@ -148,7 +198,7 @@ class Registry:
         if returned == "0x":
             raise _RevertedError
         if not isinstance(returned, str):
-            raise NoAnswer(f"it refused a call, with status {response.status}")
+            raise NoAnswer(f"it refused a call, with status {status}")
         try:
             return decode([result], from_hex(returned))[0]
         except (ValueError, DecodingError):

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
-from collections.abc import Mapping
-from dataclasses import dataclass
+import time
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Any, Protocol
 from urllib.parse import quote, urlencode, urlsplit
 
 from .envelope import public_key
 from .keys import from_hex
+from .once import Once
+
+BATCH = "/kms/batch"
+DATA = "/kms/data"
+MAX_IN_FLIGHT = 8
+"""Requests of one client at once. A node takes 32 from all instances of an app together."""
 
 _WALLET = re.compile("0x[0-9a-f]{40}")
 
@@ -24,12 +30,19 @@ class Request:
         path: The route, without its query.
         fields: Those of the body, or of the query where there is no body.
         echo: The field that an answer repeats; None where it repeats none.
+        extensions: Fields that a response must contain, with these values. Older nodes ignore
+            what they do not know, and then leave these out.
+        once: The identity of a write, unless the caller gave it an ``id``.
+        entries: The operations of a batch, each with its name.
     """
 
     method: str
     path: str
     fields: Mapping[str, Any]
     echo: str | None = None
+    extensions: Mapping[str, Any] = field(default_factory=dict)
+    once: Once | None = None
+    entries: Sequence[tuple[str, Request]] = ()
 
     @property
     def has_body(self) -> bool:
@@ -46,23 +59,58 @@ class Request:
     @property
     def is_about_a_value(self) -> bool:
         """Whether the answer may be that there is no value."""
-        return self.path == "/kms/data" and "value" not in self.fields and "key" in self.fields
+        return self.path == DATA and "value" not in self.fields and "key" in self.fields
 
     @property
     def is_conditional(self) -> bool:
         """Whether it is a write that starts from something."""
         return "id" in self.fields
 
+    @property
+    def is_write(self) -> bool:
+        """Whether the request, or an operation in it, changes a value."""
+        return self.method in ("PUT", "DELETE") or any(r.is_write for _, r in self.entries)
+
+    @property
+    def writes(self) -> list[Once]:
+        """The identities of the writes in this request."""
+        return [r.once for r in (self, *(entry for _, entry in self.entries)) if r.once]
+
+    def next_attempt(self) -> dict[str, Any]:
+        """Returns the body of the attempt that is about to be sent."""
+        body = dict(self.fields)
+        if self.once is not None:
+            body["once"] = self.once.next_attempt()
+        if "consistent" in body:
+            body["consistent"] = True
+        if self.entries:
+            body["operations"] = [{"op": op, **entry.next_attempt()} for op, entry in self.entries]
+        return body
+
+    def mismatch(self, response: Mapping[str, Any]) -> str | None:
+        """Returns why a successful response does not answer this request, if it does not."""
+        if self.echo and response.get(self.echo) != self.fields[self.echo]:
+            return "its answer is to another request"
+        if any(response.get(name) != value for name, value in self.extensions.items()):
+            return "it ignored the key's policy; policies need nodes of release 1.1.0 or later"
+        if self.fields.get("proof") and not isinstance(response.get("proof"), dict):
+            return "it gave no proof; key proofs need nodes of release 1.1.0 or later"
+        return None
+
+
+class NoBatches(Exception):
+    """The batch must be sent as single requests."""
+
 
 class Deadline:
     """The time by which the caller has its answer."""
 
     def __init__(self, seconds: float) -> None:
-        self._end = asyncio.get_running_loop().time() + seconds
+        self._end = time.monotonic() + seconds
 
     def remaining(self) -> float:
         """Seconds until then; none or fewer once it is over."""
-        return self._end - asyncio.get_running_loop().time()
+        return self._end - time.monotonic()
 
 
 class Way(Protocol):

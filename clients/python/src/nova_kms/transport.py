@@ -2,19 +2,34 @@
 
 from __future__ import annotations
 
-import asyncio
+import base64
 import functools
 import json
+import os
 import ssl
-from collections.abc import Mapping
+import weakref
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from http import HTTPStatus
 from typing import Any
+from urllib.parse import SplitResult, quote, unquote, urlsplit
+from urllib.request import getproxies, proxy_bypass
 
-import httpx
+import certifi
+import httpcore
+
+from .runtime import PerLoop, PerProcess, TimeUp, blocking_call
+from .sockets import DeadlineSockets
 
 _MAX_ANSWER_BYTES = 64 << 20
-_LIMITS = httpx.Limits(max_connections=100, max_keepalive_connections=20, keepalive_expiry=20)
-_DIRECT = ("all://127.0.0.1", "all://localhost", "all://[::1]")
+_LIMITS: Mapping[str, Any] = {
+    "max_connections": None,
+    "max_keepalive_connections": 32,
+    "keepalive_expiry": 20,
+}
+_DIRECT = ("127.0.0.1", "localhost", "::1")
+_HEADERS = {"accept": "application/json", "accept-encoding": "identity", "user-agent": "nova-kms"}
+_URL_CHARACTERS = "%/:=&?~+!$,;'@()*[]"
 
 
 class NoAnswer(Exception):
@@ -22,11 +37,32 @@ class NoAnswer(Exception):
 
     Attributes:
         may_have_acted: Whether the other side may have done what was asked.
+        is_permanent: Whether a retry will fail too, because the client is misconfigured.
     """
 
-    def __init__(self, message: str, may_have_acted: bool = True) -> None:
+    def __init__(
+        self, message: str, may_have_acted: bool = True, *, is_permanent: bool = False
+    ) -> None:
         super().__init__(message)
         self.may_have_acted = may_have_acted
+        self.is_permanent = is_permanent
+
+
+def origin(url: str) -> str:
+    """Returns a URL's scheme, host and port. Providers put API keys in all its other parts."""
+    parts = urlsplit(url)
+    return f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}"
+
+
+def check_url(name: str, url: str) -> str:
+    """Returns ``url``, or raises a ValueError that does not repeat it."""
+    try:
+        parts = urlsplit(url)
+        if parts.scheme in ("http", "https") and parts.hostname and parts.port != 0:
+            return url
+    except ValueError:
+        pass
+    raise ValueError(f"{name} must be a URL that starts with http:// or https://")
 
 
 def parse_object(text: bytes | str) -> dict[str, Any]:
@@ -55,7 +91,7 @@ class Response:
     @property
     def is_ok(self) -> bool:
         """Whether the status is 200."""
-        return self.status == httpx.codes.OK
+        return self.status == HTTPStatus.OK
 
     def json(self) -> dict[str, Any]:
         """The body, an object; empty where it is none."""
@@ -68,36 +104,38 @@ class Response:
 @functools.cache
 def _usual_trust() -> ssl.SSLContext:
     """One for all: to read the certificates takes longer than most requests."""
-    return httpx.create_ssl_context()
+    file, folder = os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR")
+    if folder and not file:
+        return ssl.create_default_context(capath=folder)
+    return ssl.create_default_context(cafile=file or certifi.where())
+
+
+class _Pools:
+    """Connection pools, one for each origin, since each may need a different proxy."""
+
+    def __init__(self) -> None:
+        self.blocking: dict[str, httpcore.ConnectionPool] = {}
+        self.asynchronous: dict[str, httpcore.AsyncConnectionPool] = {}
+
+
+def _close_blocking(pools: PerProcess[_Pools]) -> None:
+    for pool in list((pools.pop() or _Pools()).blocking.values()):
+        pool.close()
 
 
 class Http:
-    """Connections that are kept and shared by the requests of one event loop."""
+    """Connections that are kept and shared by the requests of one process or event loop."""
 
-    def __init__(self, ca: str | None = None) -> None:
+    def __init__(self, ca: str | os.PathLike[str] | None = None) -> None:
         """Opens nothing yet.
 
         Args:
             ca: File with the certificates that are trusted, PEM; None for the usual ones.
         """
-        self._verify = ssl.create_default_context(cafile=ca) if ca else _usual_trust()
-        self._client: httpx.AsyncClient | None = None
-        self._loop: asyncio.AbstractEventLoop | None = None
-
-    def _connections(self) -> httpx.AsyncClient:
-        """Those of the running loop: no other one can use them, nor can a forked process."""
-        loop = asyncio.get_running_loop()
-        if self._client is None or self._loop is not loop:
-            self._loop = loop
-            self._client = httpx.AsyncClient(
-                verify=self._verify,
-                timeout=None,  # noqa: S113
-                # An enclave's way out is a proxy, which the environment names.
-                mounts=dict.fromkeys(_DIRECT),
-                limits=_LIMITS,
-                headers={"accept": "application/json", "accept-encoding": "identity"},
-            )
-        return self._client
+        self._trust = _read_authorities(ca) if ca else None
+        self._of_process = PerProcess(_Pools)
+        self._of_loop = PerLoop(_Pools)
+        weakref.finalize(self, _close_blocking, self._of_process)
 
     async def send(
         self,
@@ -111,30 +149,127 @@ class Http:
         Raises:
             NoAnswer: Where no whole answer came.
         """
-        content = None if body is None else json.dumps(body, ensure_ascii=False).encode()
-        headers = dict(headers or {})
-        if content is not None:
-            headers["content-type"] = "application/json"
         try:
-            async with self._connections().stream(
-                method, url, headers=headers, content=content
-            ) as answer:
-                read = bytearray()
-                async for chunk in answer.aiter_raw():
-                    read += chunk
-                    if len(read) > _MAX_ANSWER_BYTES:
-                        raise NoAnswer("the answer is too long")
-                return Response(answer.status_code, answer.headers, bytes(read))
-        except (httpx.ConnectError, httpx.UnsupportedProtocol) as e:
-            raise NoAnswer(f"can't connect ({type(e).__name__})", may_have_acted=False) from None
-        except httpx.ProxyError:
-            message = "the proxy did not connect; an enclave's egress.allow has to have this host"
-            raise NoAnswer(message, may_have_acted=False) from None
-        except httpx.HTTPError as e:
+            request = _request(method, urlsplit(url), headers or {}, body)
+            if blocking_call() is None:
+                return await self._send_async(origin(url), request)
+            return self._send_blocking(origin(url), request)
+        except httpcore.TimeoutException:
+            raise TimeUp from None
+        except (httpcore.ConnectError, ssl.SSLCertVerificationError) as e:
+            raise _connect_failure(e) from None
+        except httpcore.ProxyError as e:
+            raise _proxy_failure(str(e)) from None
+        except (httpcore.NetworkError, httpcore.ProtocolError, ssl.SSLError) as e:
             raise NoAnswer(f"the exchange failed ({type(e).__name__})") from None
 
+    def _send_blocking(self, place: str, request: Mapping[str, Any]) -> Response:
+        pools = self._of_process.get().blocking
+        pool = pools.get(place) or pools.setdefault(
+            place,
+            httpcore.ConnectionPool(**self._options(place), network_backend=DeadlineSockets()),
+        )
+        with pool.stream(**request) as answer:
+            read = bytearray()
+            for chunk in answer.iter_stream():
+                _append(read, chunk)
+            return _response(answer.status, answer.headers, read)
+
+    async def _send_async(self, place: str, request: Mapping[str, Any]) -> Response:
+        pools = self._of_loop.get().asynchronous
+        if place not in pools:
+            pools[place] = httpcore.AsyncConnectionPool(**self._options(place))
+        async with pools[place].stream(**request) as answer:
+            read = bytearray()
+            async for chunk in answer.aiter_stream():
+                _append(read, chunk)
+            return _response(answer.status, answer.headers, read)
+
+    def _options(self, place: str) -> dict[str, Any]:
+        parts = urlsplit(place)
+        trust = (self._trust or _usual_trust()) if parts.scheme == "https" else None
+        return {**_LIMITS, "ssl_context": trust, "proxy": _proxy(parts)}
+
     async def close(self) -> None:
-        """Closes the connections of the running loop."""
-        if self._client is not None and self._loop is asyncio.get_running_loop():
-            await self._client.aclose()
-        self._client = None
+        """Closes the connections of this process and of the running loop."""
+        _close_blocking(self._of_process)
+        if blocking_call() is None:
+            for pool in (self._of_loop.pop() or _Pools()).asynchronous.values():
+                await pool.aclose()
+
+
+def _read_authorities(file: str | os.PathLike[str]) -> ssl.SSLContext:
+    with open(file, "rb") as pem:
+        # Editors add byte order marks and comments, which OpenSSL does not take as data.
+        text = pem.read().decode("ascii", errors="ignore")
+    try:
+        if "BEGIN" in text:
+            return ssl.create_default_context(cadata=text)
+    except ssl.SSLError:
+        pass
+    raise ssl.SSLError(0, f"ca: {os.fspath(file)} must contain certificates in PEM format")
+
+
+def _proxy(target: SplitResult) -> httpcore.Proxy | None:
+    """Returns the proxy that the environment names. It is an enclave's only way out."""
+    proxies = getproxies()
+    url = proxies.get(target.scheme) or proxies.get("all")
+    if not url or target.hostname in _DIRECT or proxy_bypass(target.netloc):
+        return None
+    url = url if "://" in url else "http://" + url
+    credentials = _credentials(urlsplit(url))
+    return httpcore.Proxy(origin(url), auth=credentials)
+
+
+def _credentials(url: SplitResult) -> tuple[bytes, bytes] | None:
+    if url.username is None:
+        return None
+    return unquote(url.username).encode(), unquote(url.password or "").encode()
+
+
+def _request(
+    method: str, url: SplitResult, headers: Mapping[str, str], body: Mapping[str, Any] | None
+) -> dict[str, Any]:
+    host = url.netloc.rpartition("@")[2]
+    sent = {"host": host if host.isascii() else host.encode("idna").decode(), **_HEADERS, **headers}
+    content = None if body is None else json.dumps(body, ensure_ascii=False).encode()
+    if content is not None:
+        sent["content-type"] = "application/json"
+    if credentials := _credentials(url):
+        sent["authorization"] = "Basic " + base64.b64encode(b":".join(credentials)).decode()
+    target = quote((url.path or "/") + ("?" + url.query if url.query else ""), _URL_CHARACTERS)
+    address = f"{url.scheme}://{sent['host']}{target}"
+    return {"method": method, "url": address, "headers": sent, "content": content}
+
+
+def _append(read: bytearray, chunk: bytes) -> None:
+    read += chunk
+    if len(read) > _MAX_ANSWER_BYTES:
+        raise NoAnswer("the answer is too long")
+
+
+def _response(status: int, headers: Iterable[tuple[bytes, bytes]], body: bytearray) -> Response:
+    if status == HTTPStatus.PROXY_AUTHENTICATION_REQUIRED:
+        raise _proxy_failure(str(status))
+    named = {name.decode("latin-1").lower(): value.decode("latin-1") for name, value in headers}
+    return Response(status, named, bytes(body))
+
+
+def _connect_failure(error: BaseException) -> NoAnswer:
+    cause = error.args[0] if isinstance(error, httpcore.ConnectError) and error.args else error
+    if isinstance(cause, ssl.SSLCertVerificationError):
+        message = (
+            f"its TLS certificate was rejected ({cause.verify_message}); check the URL, or name "
+            "the certificate authority with ca= or NOVA_KMS_CLIENT_CA_FILE"
+        )
+        return NoAnswer(message, may_have_acted=False, is_permanent=True)
+    reason = getattr(cause, "reason", None) or getattr(cause, "strerror", None)
+    return NoAnswer(f"can't connect ({reason or type(error).__name__})", may_have_acted=False)
+
+
+def _proxy_failure(status: str) -> NoAnswer:
+    if status.startswith("407"):
+        message = "the proxy wants a valid user and password (407); put them in the proxy's URL"
+        return NoAnswer(message, may_have_acted=False, is_permanent=True)
+    message = "the proxy did not connect; an enclave's egress.allow has to have this host"
+    return NoAnswer(message, may_have_acted=False)

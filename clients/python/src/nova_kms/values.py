@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from typing import Any
 
 
 class Secret(bytes):
@@ -58,10 +59,14 @@ class PublicKey:
     Attributes:
         public_key: Hex of the uncompressed point; of Ed25519 the 32 bytes.
         address: The Ethereum address, of secp256k1.
+        policy_hash: The hash of the key's policy, if it has one.
+        proof: If requested, the JSON object to publish, which ``verify_key_proof`` checks.
     """
 
     public_key: str
     address: str | None = None
+    policy_hash: str | None = None
+    proof: dict[str, Any] | None = field(default=None, hash=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,9 +78,11 @@ class Signature:
         digest: What was signed, in hex; None of Ed25519.
         raw_transaction: The signed transaction, ready to be sent, where there is one.
         transaction_hash: Its hash.
+        authorization: The signed EIP-7702 authorization, ready for an ``authorizationList``.
     """
 
     signature: str
     digest: str | None = None
     raw_transaction: str | None = None
     transaction_hash: str | None = None
+    authorization: dict[str, str] | None = field(default=None, hash=False)

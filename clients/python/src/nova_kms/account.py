@@ -1,0 +1,151 @@
+"""An eth-account account whose key stays in the cluster. It needs the extra ``nova-kms[eth]``."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Iterable, Mapping
+from typing import Any, NoReturn
+
+from eth_account.datastructures import SignedMessage, SignedSetCodeAuthorization, SignedTransaction
+from eth_account.messages import SignableMessage
+from eth_account.signers.local import LocalAccount
+from eth_keys.datatypes import Signature as RecoverableSignature
+from eth_typing import ChecksumAddress, HexAddress, HexStr
+from hexbytes import HexBytes
+
+from .errors import Refused
+from .ethereum import checksummed, prefixed, read_address
+from .transactions import authorization_fields, transaction_fields
+from .typed_data import hash_parts, typed_data_fields
+from .values import Signature
+
+_PERSONAL_MESSAGE = b"E"
+_TYPED_DATA = b"\x01"
+_ETHEREUM_V = 27
+_EIP155_V = 35
+
+
+class KmsAccount(LocalAccount):
+    """An account from :meth:`nova_kms.NovaKms.account`.
+
+    It extends ``LocalAccount`` because web3.py's signing middleware accepts nothing else. It sends
+    the whole transaction or message to the node, never just a digest, so policies and the audit
+    log see what is signed. Its methods block, also if an ``AsyncNovaKms`` made it.
+    """
+
+    def __init__(self, address: str, sign: Callable[..., Signature]) -> None:
+        self._address = ChecksumAddress(HexAddress(HexStr(checksummed(address))))
+        self._sign = sign
+
+    def __repr__(self) -> str:
+        return f"KmsAccount({self.address})"
+
+    @property
+    def key(self) -> NoReturn:
+        """Raises AttributeError, because the private key never leaves the cluster."""
+        raise AttributeError("a Nova KMS account has no private key; call its sign_* methods")
+
+    def encrypt(self, password: str, kdf: Any = None, iterations: int | None = None) -> NoReturn:
+        """Raises :class:`Refused`, because the private key never leaves the cluster."""
+        raise Refused("the private key of a Nova KMS account can't be exported", "unsupported")
+
+    def unsafe_sign_hash(self, message_hash: Any) -> NoReturn:
+        """Raises :class:`Refused`, because a digest could stand for any action."""
+        raise Refused(
+            "an account does not sign bare digests; use sign_typed_data, sign_message or "
+            "sign_transaction, or call kms.sign(name, digest=...) deliberately",
+            "unsupported",
+        )
+
+    def sign_message(self, signable_message: SignableMessage) -> SignedMessage:
+        """Signs the result of ``encode_defunct``, or of ``encode_typed_data``.
+
+        ``encode_typed_data`` keeps only two hashes. Libraries such as the Hyperliquid SDK call it
+        just before this method, so the account looks among its caller's local variables for the
+        typed data that has exactly those hashes, and signs that. If there is none, it refuses.
+        """
+        version, header, body = map(bytes, signable_message)
+        if (version, header) == (_PERSONAL_MESSAGE, b"thereum Signed Message:\n%d" % len(body)):
+            return _signed_message(self._sign(body))
+        frame = inspect.currentframe()
+        variables = list(frame.f_back.f_locals.values()) if frame and frame.f_back else []
+        del frame
+        data = _typed_data_with(header + body, variables) if version == _TYPED_DATA else None
+        if data is None:
+            raise Refused(
+                "this message contains only hashes, which an account does not sign; "
+                "call sign_typed_data(full_message=...) with the typed data itself",
+                "unsupported",
+            )
+        return _signed_message(self._sign(typed_data=data))
+
+    def sign_typed_data(
+        self,
+        domain_data: Mapping[str, Any] | None = None,
+        message_types: Mapping[str, Any] | None = None,
+        message_data: Mapping[str, Any] | None = None,
+        full_message: Mapping[str, Any] | None = None,
+    ) -> SignedMessage:
+        """Signs typed data (EIP-712), given in three parts or as ``full_message``."""
+        parts = {"domain": domain_data, "types": message_types, "message": message_data}
+        if full_message is not None and any(part is not None for part in parts.values()):
+            raise ValueError("pass either full_message or its three parts")
+        return _signed_message(self._sign(typed_data=full_message or parts))
+
+    def sign_transaction(
+        self, transaction_dict: Mapping[str, Any], blobs: Any = None
+    ) -> SignedTransaction:
+        """Signs a transaction of type 0, 1, 2 or 4."""
+        if blobs:
+            raise Refused("blob transactions (type 3) are not supported", "unsupported")
+        transaction = dict(transaction_dict)
+        sender = transaction.pop("from", None)
+        if sender is not None and read_address("from", prefixed(sender)) != self.address.lower():
+            raise Refused(f"'from' must be this account's address, {self.address}", "bad_request")
+        signed = self._sign(transaction=transaction)
+        r, s, parity = _split(signed)
+        fields = transaction_fields(transaction)
+        v = parity if "access_list" in fields else parity + _EIP155_V + 2 * int(fields["chain_id"])
+        raw, hash_ = HexBytes(signed.raw_transaction or ""), HexBytes(signed.transaction_hash or "")
+        return SignedTransaction(raw, hash_, r, s, v)
+
+    # LocalAccount declares SignedMessage here, but returns this type too.
+    def sign_authorization(  # type: ignore[override]
+        self, authorization: Mapping[str, Any]
+    ) -> SignedSetCodeAuthorization:
+        """Signs an EIP-7702 authorization with ``chainId``, ``address`` and ``nonce``."""
+        signed = self._sign(authorization=authorization)
+        r, s, parity = _split(signed)
+        fields = authorization_fields(authorization)
+        return SignedSetCodeAuthorization(
+            chain_id=int(fields["chainId"]),
+            address=bytes.fromhex(fields["address"][2:]),
+            nonce=int(fields["nonce"]),
+            y_parity=parity,
+            r=r,
+            s=s,
+            signature=RecoverableSignature(vrs=(parity, r, s)),
+            authorization_hash=HexBytes(signed.digest or ""),
+        )
+
+
+def _typed_data_with(hashes: bytes, candidates: Iterable[object]) -> Mapping[str, Any] | None:
+    for candidate in candidates:
+        if isinstance(candidate, dict) and "types" in candidate:
+            try:
+                if hash_parts(typed_data_fields(candidate)) == hashes:
+                    return candidate
+            except ValueError:
+                continue
+    return None
+
+
+def _split(signed: Signature) -> tuple[int, int, int]:
+    raw = bytes.fromhex(signed.signature[2:])
+    return int.from_bytes(raw[:32], "big"), int.from_bytes(raw[32:64], "big"), raw[64] % _ETHEREUM_V
+
+
+def _signed_message(signed: Signature) -> SignedMessage:
+    r, s, parity = _split(signed)
+    digest = HexBytes(signed.digest or "")
+    return SignedMessage(digest, r, s, parity + _ETHEREUM_V, HexBytes(signed.signature))

@@ -1,0 +1,108 @@
+"""Lets the blocking client call an application's own ``Keys`` or ``Directory``.
+
+Those interfaces are asynchronous, and an implementation may need a real event loop. This is the
+only case in which the blocking client starts one.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextvars
+import math
+import threading
+import weakref
+from collections.abc import Coroutine, Sequence
+from typing import Any, TypeVar
+
+from .cluster import Directory
+from .envelope import Envelope
+from .keys import Keys
+from .request import Deadline, Node
+from .runtime import PerProcess, TimeUp, blocking_call, within
+
+T = TypeVar("T")
+
+_CLOSE_SECONDS = 30.0
+
+
+def _start_loop() -> asyncio.AbstractEventLoop:
+    loop = asyncio.new_event_loop()
+
+    def run() -> None:
+        loop.run_forever()
+        loop.close()
+
+    threading.Thread(target=run, name="nova-kms", daemon=True).start()
+    return loop
+
+
+def _stop_loop(loops: PerProcess[asyncio.AbstractEventLoop]) -> None:
+    if loop := loops.pop():
+        loop.call_soon_threadsafe(loop.stop)
+
+
+class Bridge:
+    """An event loop in a thread, which starts on first use and ends with its client."""
+
+    def __init__(self) -> None:
+        self._loops = PerProcess(_start_loop)
+        self._starting = PerProcess(threading.Lock)
+        weakref.finalize(self, _stop_loop, self._loops)
+
+    async def call(self, work: Coroutine[Any, Any, T]) -> T:
+        """Awaits ``work``: directly under asyncio, and on the loop in a blocking call."""
+        call = blocking_call()
+        if call is None:
+            return await work
+        with self._starting.get():
+            loop = self._loops.get()
+        # The task copies this thread's context, which must not make its waits block the loop.
+        future = contextvars.Context().run(asyncio.run_coroutine_threadsafe, work, loop)
+        try:
+            return future.result(call.remaining())
+        except concurrent.futures.TimeoutError:
+            raise TimeUp from None
+        finally:
+            future.cancel()
+
+    async def close(self, last: Coroutine[Any, Any, None]) -> None:
+        """Awaits ``last`` and stops the loop."""
+        try:
+            await within(_CLOSE_SECONDS, self.call(last))
+        finally:
+            _stop_loop(self._loops)
+
+
+class ForeignKeys:
+    """An application's own ``Keys``."""
+
+    def __init__(self, keys: Keys) -> None:
+        self._keys = keys
+        self._bridge = Bridge()
+
+    async def sign(self, text: str) -> str:
+        return await self._bridge.call(self._keys.sign(text))
+
+    async def seal(self, receiver: bytes, plaintext: str) -> Envelope:
+        return await self._bridge.call(self._keys.seal(receiver, plaintext))
+
+    async def open(self, envelope: Envelope) -> str:
+        return await self._bridge.call(self._keys.open(envelope))
+
+    async def close(self) -> None:
+        await self._bridge.close(self._keys.close())
+
+
+class ForeignDirectory:
+    """An application's own ``Directory``."""
+
+    def __init__(self, directory: Directory) -> None:
+        self._directory = directory
+        self._bridge = Bridge()
+
+    async def nodes(self, deadline: Deadline, *, max_age: float = math.inf) -> Sequence[Node]:
+        return await self._bridge.call(self._directory.nodes(deadline, max_age=max_age))
+
+    async def close(self) -> None:
+        await self._bridge.close(self._directory.close())

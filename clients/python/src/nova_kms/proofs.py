@@ -1,0 +1,192 @@
+"""Checks that a key belongs to an app. This needs the chain, and no identity."""
+
+from __future__ import annotations
+
+import functools
+import os
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+
+from . import eip191
+from .errors import InvalidProof, Unavailable
+from .ethereum import keccak256, prefixed, read_address, read_bytes, read_unsigned, to_hex
+from .policy import Policy
+from .registry import ClusterState, Registry
+from .request import Deadline, Node
+from .runtime import Session, TimeUp, gather, within
+from .transport import Http, NoAnswer, parse_object
+from .typed_data import typed_data_digest, typed_data_fields
+
+_NO_POLICY = to_hex(bytes(32))
+_APP_KEY = {
+    "appId": "uint256",
+    "name": "string",
+    "algorithm": "string",
+    "publicKey": "bytes",
+    "policyHash": "bytes32",
+    "generation": "uint32",
+}
+_SECONDS_PER_NODE = 5.0
+
+
+@dataclass(frozen=True, slots=True)
+class VerifiedKey:
+    """A key that the cluster has certified. Check that ``app_id`` is the app that you expect.
+
+    Attributes:
+        app_id: The app that owns the key.
+        name: The key's name.
+        algorithm: The key's algorithm.
+        public_key: The public key in hex.
+        address: The Ethereum address of a secp256k1 key, in lower case.
+        policy_hash: The hash of the key's policy, or None if the key has no policy.
+        policy: That policy, if the proof includes it.
+    """
+
+    app_id: int
+    name: str
+    algorithm: str
+    public_key: str
+    address: str | None
+    policy_hash: str | None
+    policy: Policy | None
+
+
+class _Claim(NamedTuple):
+    key: VerifiedKey
+    chain_id: int
+    kms_registry: str
+    signer: str
+    generation: int
+
+
+def verify_key_proof(
+    proof: Mapping[str, Any] | str,
+    registry: Registry,
+    *,
+    ca: str | os.PathLike[str] | None = None,
+    timeout: float = 30.0,
+) -> VerifiedKey:
+    """Checks a published key proof against the chain and the cluster's current members.
+
+    Args:
+        proof: ``PublicKey.proof``, or its JSON text.
+        registry: Names the cluster that you trust.
+        ca: A PEM file with the nodes' certificate authority, if it is not a public one.
+        timeout: Seconds.
+
+    Raises:
+        InvalidProof: If the proof is false, or is not from this cluster.
+        Unavailable: If the chain or too many members did not respond. The proof may be true.
+    """
+    return Session().run(verify_key_proof_async(proof, registry, ca=ca, timeout=timeout))
+
+
+async def verify_key_proof_async(
+    proof: Mapping[str, Any] | str,
+    registry: Registry,
+    *,
+    ca: str | os.PathLike[str] | None = None,
+    timeout: float = 30.0,
+) -> VerifiedKey:
+    """Does what :func:`verify_key_proof` does, for asyncio."""
+    deadline = Deadline(timeout)
+    try:
+        claim = _claim(parse_object(proof.lstrip("\ufeff")) if isinstance(proof, str) else proof)
+    except KeyError as e:
+        raise InvalidProof(f"the proof has no member {e}") from None
+    except (ValueError, TypeError) as e:
+        raise InvalidProof(f"the proof is invalid: {e}") from None
+    state = await registry.cluster_state(claim.kms_registry, deadline)
+    if claim.chain_id != state.chain_id:
+        raise InvalidProof(f"the proof is for chain {claim.chain_id}, not {state.chain_id}")
+    if not any(state.master_secret_hash):
+        raise InvalidProof(f"the proof's registry {claim.kms_registry} has no master secret hash")
+    http = Http(ca)
+    try:
+        ask = functools.partial(_endorses, http, claim, state, deadline)
+        votes = await gather([functools.partial(ask, node) for node in state.members])
+    finally:
+        await http.close()
+    # The endorsed text names the proof's KMSRegistry, so a majority also vouches for that address.
+    silent = [vote for vote in votes if isinstance(vote, str)]
+    count = f"{votes.count(True)} of {len(votes)} members endorse the proof's signer"
+    if 2 * votes.count(True) > len(votes):
+        return claim.key
+    if 2 * (votes.count(True) + len(silent)) > len(votes):
+        raise Unavailable(f"only {count}; " + "; ".join(silent))
+    raise InvalidProof(f"only {count}")
+
+
+def proof_digest(response: Mapping[str, Any], chain_id: int, kms_registry: str) -> bytes:
+    """Returns the digest that the cluster signs for a response of ``/kms/public-key``."""
+    domain = {"name": "Nova KMS", "version": "1"}
+    data = {
+        "types": {"AppKey": [{"name": name, "type": kind} for name, kind in _APP_KEY.items()]},
+        "domain": {**domain, "chainId": chain_id, "verifyingContract": kms_registry},
+        "message": {
+            "appId": response["app_id"],
+            "name": response["key"],
+            "algorithm": response["algorithm"],
+            "publicKey": prefixed(response["public_key"]),
+            "policyHash": response.get("policy_hash", _NO_POLICY),
+            "generation": response.get("generation", 0),
+        },
+    }
+    return typed_data_digest(typed_data_fields(data))
+
+
+def _claim(response: Mapping[str, Any]) -> _Claim:
+    """Checks everything that needs no network. Unsigned members must agree with signed ones."""
+    proof = response["proof"]
+    chain_id = read_unsigned("chain_id", proof["chain_id"])
+    kms_registry = read_address("kms_registry", proof["kms_registry"])
+    signer = read_address("signer", proof["signer"])
+    signature = read_bytes("signature", proof["signature"]).hex()
+    if eip191.recover(proof_digest(response, chain_id, kms_registry), signature) != signer:
+        raise ValueError("its signature does not match its contents")
+    public_key = read_bytes("public_key", prefixed(response["public_key"]))
+    address = None
+    if response["algorithm"] == "secp256k1":
+        address = to_hex(keccak256(public_key[1:])[12:])
+    if "address" in response and read_address("address", response["address"]) != address:
+        raise ValueError("its address does not belong to its public key")
+    policy_hash = to_hex(read_bytes("policy_hash", response.get("policy_hash", _NO_POLICY)))
+    policy = Policy(response["policy"]) if "policy" in response else None
+    if policy is not None and policy.hash != policy_hash:
+        raise ValueError("its policy does not have the certified hash")
+    key = VerifiedKey(
+        read_unsigned("app_id", response["app_id"]),
+        response["key"],
+        response["algorithm"],
+        public_key.hex(),
+        address,
+        None if policy_hash == _NO_POLICY else policy_hash,
+        policy,
+    )
+    generation = read_unsigned("generation", response.get("generation", 0))
+    return _Claim(key, chain_id, kms_registry, signer, generation)
+
+
+async def _endorses(
+    http: Http, claim: _Claim, state: ClusterState, deadline: Deadline, node: Node
+) -> bool | str:
+    """Returns whether a member endorses the proof's signer, or why that is unknown."""
+    try:
+        asked = http.send("GET", node.url + "/.well-known/cluster-key")
+        response = await within(min(deadline.remaining(), _SECONDS_PER_NODE), asked)
+    except (NoAnswer, TimeUp) as e:
+        return f"{node}: {str(e) or 'no answer in time'}"
+    said = response.json()
+    names = ("chain_id", "kms_registry", "master_secret_hash", "signer", "latest_generation")
+    text = "NovaKMS:ClusterKey:" + ":".join(str(said.get(name)).lower() for name in names)
+    try:
+        is_signed = eip191.signer(text, str(said.get("signature"))) == node.wallet
+    except ValueError:
+        is_signed = False
+    if not is_signed:
+        return f"{node}: status {response.status} without a signed endorsement"
+    # Only the latest generation counts, because a thief may have the older ones.
+    expected = (claim.chain_id, claim.kms_registry, to_hex(state.master_secret_hash), claim.signer)
+    return text == "NovaKMS:ClusterKey:" + ":".join(map(str, (*expected, claim.generation)))

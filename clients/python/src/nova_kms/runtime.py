@@ -1,0 +1,251 @@
+"""Runs the same protocol code with asyncio or with blocking I/O.
+
+The protocol is written once, as coroutines that wait only through this module and
+:mod:`nova_kms.transport`. Inside :meth:`Session.run` those waits block the calling thread, so the
+coroutine never suspends and needs no event loop. That is what gevent and ``fork`` require.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import math
+import os
+import socket
+import threading
+import time
+from collections import deque
+from collections.abc import Awaitable, Callable, Coroutine, Iterator, Sequence
+from contextvars import ContextVar
+from typing import Any, Generic, NamedTuple, TypeVar
+
+from .errors import Unavailable
+
+T = TypeVar("T")
+
+_MAX_WORKERS = 8
+_MAX_WAIT = 86_400.0
+
+
+class TimeUp(Exception):
+    """The time given to :func:`within` or :meth:`Slots.acquire` has run out."""
+
+
+class Session:
+    """The blocking calls of one client, which another thread can end."""
+
+    def __init__(self) -> None:
+        self.closed = threading.Event()
+        self._sockets: set[socket.socket] = set()
+
+    def run(self, call: Coroutine[Any, Any, T], end: float = math.inf) -> T:
+        """Runs ``call`` to its end in this thread."""
+        token = _CALL.set(BlockingCall(self, end))
+        try:
+            call.send(None)
+        except StopIteration as done:
+            result: T = done.value
+            return result
+        else:
+            call.close()
+            raise RuntimeError("a blocking call tried to wait for an event loop")
+        finally:
+            _CALL.reset(token)
+
+    def close(self) -> None:
+        """Ends the calls in progress with :class:`Unavailable`."""
+        self.closed.set()
+        for waiting in self._sockets.copy():
+            with contextlib.suppress(OSError), _duplicate(waiting) as copy:
+                copy.shutdown(socket.SHUT_RDWR)
+
+    def check(self) -> None:
+        """Raises :class:`Unavailable` if the client was closed."""
+        if self.closed.is_set():
+            raise Unavailable("the client was closed")
+
+    @contextlib.contextmanager
+    def waiting_on(self, connection: socket.socket) -> Iterator[None]:
+        """Lets :meth:`close` interrupt the wait for ``connection``."""
+        self._sockets.add(connection)
+        try:
+            self.check()
+            yield
+        finally:
+            self._sockets.discard(connection)
+            self.check()
+
+
+def _duplicate(connection: socket.socket) -> socket.socket:
+    """Duplicates a socket, so that shutting it down leaves the TLS state to its own thread."""
+    return socket.fromfd(connection.fileno(), connection.family, connection.type)
+
+
+class BlockingCall(NamedTuple):
+    """The session of the running blocking call, and the monotonic time by which a wait ends."""
+
+    session: Session
+    end: float
+
+    def remaining(self) -> float:
+        """Returns the seconds that the next wait may take, or raises :class:`TimeUp`."""
+        self.session.check()
+        seconds = self.end - time.monotonic()
+        if seconds <= 0:
+            raise TimeUp
+        return min(seconds, _MAX_WAIT)
+
+
+_CALL: ContextVar[BlockingCall | None] = ContextVar("nova_kms_call", default=None)
+
+
+def blocking_call() -> BlockingCall | None:
+    """Returns the running blocking call, or None under asyncio."""
+    return _CALL.get()
+
+
+async def within(seconds: float, work: Awaitable[T]) -> T:
+    """Awaits ``work``, and raises :class:`TimeUp` if it takes longer than ``seconds``."""
+    call = _CALL.get()
+    if call is None:
+        try:
+            return await asyncio.wait_for(work, min(max(seconds, 0), _MAX_WAIT))
+        except asyncio.TimeoutError:
+            raise TimeUp from None
+    token = _CALL.set(call._replace(end=min(call.end, time.monotonic() + seconds)))
+    try:
+        return await work
+    finally:
+        _CALL.reset(token)
+
+
+async def sleep(seconds: float) -> None:
+    """Pauses the call."""
+    call = _CALL.get()
+    if call is None:
+        await asyncio.sleep(seconds)
+    else:
+        call.session.closed.wait(seconds)
+        call.session.check()
+
+
+async def gather(jobs: Sequence[Callable[[], Awaitable[T]]]) -> list[T]:
+    """Runs up to eight jobs at once. Returns their results in order, or raises the first error."""
+    todo = deque(enumerate(jobs))
+    results: dict[int, T] = {}
+    errors: list[Exception] = []
+
+    async def work() -> None:
+        while not errors:
+            try:
+                position, job = todo.popleft()
+            except IndexError:
+                return
+            try:
+                results[position] = await job()
+            except Exception as e:
+                errors.append(e)
+
+    workers = range(min(len(jobs), _MAX_WORKERS))
+    call = _CALL.get()
+    if call is None:
+        await asyncio.gather(*(work() for _ in workers))
+    else:
+        helpers = [
+            threading.Thread(target=call.session.run, args=(work(), call.end), daemon=True)
+            for _ in workers[1:]
+        ]
+        for helper in helpers:
+            helper.start()
+        try:
+            await work()
+        finally:
+            todo.clear()
+        for helper in helpers:
+            helper.join()
+    if errors:
+        raise errors[0]
+    return [results[position] for position in range(len(jobs))]
+
+
+class PerProcess(Generic[T]):
+    """A value that a forked process makes anew, since a lost thread may hold its locks."""
+
+    def __init__(self, make: Callable[[], T]) -> None:
+        self._make = make
+        self._values: dict[int, T] = {}
+
+    def get(self) -> T:
+        """Returns this process's value."""
+        pid = os.getpid()
+        value = self._values.get(pid)
+        return self._values.setdefault(pid, self._make()) if value is None else value
+
+    def pop(self) -> T | None:
+        """Removes this process's value and returns it."""
+        return self._values.pop(os.getpid(), None)
+
+
+class PerLoop(Generic[T]):
+    """A value that belongs to the running event loop."""
+
+    def __init__(self, make: Callable[[], T]) -> None:
+        self._make = make
+        self._current: tuple[asyncio.AbstractEventLoop, T] | None = None
+
+    def get(self) -> T:
+        """Returns the running loop's value."""
+        loop, current = asyncio.get_running_loop(), self._current
+        if current is None or current[0] is not loop:
+            current = self._current = (loop, self._make())
+        return current[1]
+
+    def pop(self) -> T | None:
+        """Removes the value, and returns it if it belongs to the running loop."""
+        current, self._current = self._current, None
+        return current[1] if current and current[0] is asyncio.get_running_loop() else None
+
+
+class Slots:
+    """Limits how many calls do something at once. The others queue."""
+
+    def __init__(self, count: int) -> None:
+        self._threads = PerProcess(lambda: threading.Semaphore(count))
+        self._tasks = PerLoop(lambda: asyncio.Semaphore(count))
+
+    async def acquire(self, seconds: float) -> Callable[[], None]:
+        """Takes a slot and returns the function that frees it, or raises :class:`TimeUp`."""
+        if _CALL.get() is not None:
+            threads = self._threads.get()
+            if not threads.acquire(timeout=min(max(seconds, 0), _MAX_WAIT)):
+                raise TimeUp
+            return threads.release
+        tasks = self._tasks.get()
+        await (within(seconds, tasks.acquire()) if tasks.locked() else tasks.acquire())
+        return tasks.release
+
+
+class Slot:
+    """One call's place among :class:`Slots`, which is freed at the end of a ``with`` block."""
+
+    def __init__(self, slots: Slots) -> None:
+        self._slots = slots
+        self._release: Callable[[], None] | None = None
+
+    async def take(self, seconds: float) -> bool:
+        """Waits for the slot unless the call has it, and returns whether it has it now."""
+        with contextlib.suppress(TimeUp):
+            self._release = self._release or await self._slots.acquire(seconds)
+        return self._release is not None
+
+    def free(self) -> None:
+        """Lets the next call have the slot."""
+        release, self._release = self._release, None
+        if release is not None:
+            release()
+
+    def __enter__(self) -> Slot:
+        return self
+
+    def __exit__(self, *error: object) -> None:
+        self.free()

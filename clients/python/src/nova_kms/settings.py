@@ -1,0 +1,104 @@
+"""Reads the ``NOVA_KMS_CLIENT_*`` variables, which all clients of Nova KMS share."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from typing import TypeVar
+
+from .capsule import Capsule
+from .cluster import Cluster
+from .ethereum import prefixed, read_address
+from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
+from .registry import Registry
+from .request import Way
+from .transport import Http, check_url
+
+T = TypeVar("T")
+
+_PREFIX = "NOVA_KMS_CLIENT_"
+_NUMBER = r"([0-9]+(?:\.[0-9]+)?)"
+_DURATION = re.compile(rf"P(?:{_NUMBER}D)?(?:T(?:{_NUMBER}H)?(?:{_NUMBER}M)?(?:{_NUMBER}S)?)?")
+
+
+class Settings:
+    """The variables of one environment. Each error is a ValueError that names the variable."""
+
+    def __init__(self, environment: Mapping[str, str]) -> None:
+        self._environment = environment
+
+    def timeout(self) -> float | None:
+        """Returns the seconds that a call may take, if they are set."""
+        return self._optional("DEADLINE", _duration)
+
+    def way(self) -> Way:
+        """Returns the configured way to the cluster."""
+        via = self._required("VIA", str.lower)
+        capsule = self._optional("CAPSULE_URL", _url) or CAPSULE_URL
+        if via == "capsule":
+            return Capsule(capsule, trusts_absence=bool(self._optional("TRUSTS_ABSENCE", _boolean)))
+        if via != "nodes":
+            raise ValueError(f"{_PREFIX}VIA must be 'nodes' or 'capsule'")
+        registry = Registry(
+            self._required("REGISTRY", lambda text: read_address("value", prefixed(text))),
+            self._required("KMS_APP_ID", int),
+            self._required("RPC_URL", _url),
+        )
+        return Cluster(registry, self._keys(capsule), self._optional("CA_FILE", Http) or Http())
+
+    def _keys(self, capsule: str) -> Keys:
+        if self._text("WALLET_KEY_FILE") or self._text("TEE_KEY_FILE"):
+            wallet = self._required("WALLET_KEY_FILE", _file)
+            tee = self._required("TEE_KEY_FILE", _file)
+            try:
+                return AppKeys(wallet, tee)
+            except ValueError as e:
+                name = "WALLET" if str(e).startswith("wallet") else "TEE"
+                raise ValueError(f"{_PREFIX}{name}_KEY_FILE is not usable: {e}") from None
+        return CapsuleKeys(capsule)
+
+    def _text(self, name: str) -> str:
+        text = self._environment.get(_PREFIX + name, "").strip()
+        # Docker's --env-file keeps the quotes that a shell would remove.
+        is_quoted = len(text) > 1 and text[0] == text[-1] and text[0] in "\"'"
+        return text[1:-1].strip() if is_quoted else text
+
+    def _optional(self, name: str, read: Callable[[str], T]) -> T | None:
+        try:
+            return read(self._text(name)) if self._text(name) else None
+        except (ValueError, OSError) as e:
+            # Not the path: someone may have put the key itself into the variable.
+            reason = getattr(e, "strerror", None) or e
+            raise ValueError(f"{_PREFIX}{name} is not usable: {reason}") from None
+
+    def _required(self, name: str, read: Callable[[str], T]) -> T:
+        value = self._optional(name, read)
+        if value is None:
+            raise ValueError(f"{_PREFIX}{name} is not set; 'nova-kms dev' prints local settings")
+        return value
+
+
+def _url(text: str) -> str:
+    return check_url("it", text)
+
+
+def _file(path: str) -> str:
+    data = Path(path).read_bytes()
+    is_utf16 = data.startswith((b"\xff\xfe", b"\xfe\xff"))
+    return data.decode("utf-16" if is_utf16 else "utf-8-sig", errors="replace").strip()
+
+
+def _boolean(text: str) -> bool:
+    if text.lower() not in ("true", "false"):
+        raise ValueError("it must be true or false")
+    return text.lower() == "true"
+
+
+def _duration(text: str) -> float:
+    match = _DURATION.fullmatch(text.upper())
+    parts = zip(match.groups() if match else (), (86_400, 3600, 60, 1), strict=False)
+    total = sum(float(number) * unit for number, unit in parts if number)
+    if total <= 0:
+        raise ValueError("it must be a positive ISO 8601 duration such as PT30S")
+    return total

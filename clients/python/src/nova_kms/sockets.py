@@ -1,0 +1,105 @@
+"""Blocking sockets on which all steps of a request share one deadline.
+
+A socket's own time-out applies to each read, so a peer that sends one byte at a time could hold a
+call for ever. Looking up a name has no time-out at all.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import encodings.idna  # noqa: F401 - a lazy import can deadlock a process that is forked meanwhile
+import ipaddress
+import socket
+import ssl
+import threading
+from collections.abc import Iterable
+from typing import Any
+
+import httpcore
+
+from .runtime import BlockingCall, TimeUp, blocking_call
+
+_WRITE_BYTES = 16 * 1024
+
+
+def _call() -> BlockingCall:
+    call = blocking_call()
+    if call is None:
+        raise RuntimeError("blocking sockets were used outside a blocking call")
+    return call
+
+
+class _Stream(httpcore.NetworkStream):
+    def __init__(self, stream: httpcore.NetworkStream) -> None:
+        self._stream = stream
+        self._socket: socket.socket = stream.get_extra_info("socket")
+
+    def read(self, max_bytes: int, timeout: float | None = None) -> bytes:
+        call = _call()
+        with call.session.waiting_on(self._socket):
+            return self._stream.read(max_bytes, call.remaining())
+
+    def write(self, buffer: bytes, timeout: float | None = None) -> None:
+        call = _call()
+        with call.session.waiting_on(self._socket):
+            for start in range(0, len(buffer), _WRITE_BYTES):
+                self._stream.write(buffer[start : start + _WRITE_BYTES], call.remaining())
+
+    def start_tls(
+        self,
+        ssl_context: ssl.SSLContext,
+        server_hostname: str | None = None,
+        timeout: float | None = None,
+    ) -> httpcore.NetworkStream:
+        with contextlib.ExitStack() as on_failure:
+            on_failure.callback(self.close)
+            secured = self._stream.start_tls(ssl_context, server_hostname, _call().remaining())
+            on_failure.pop_all()
+        return _Stream(secured)
+
+    def close(self) -> None:
+        self._stream.close()
+
+    def get_extra_info(self, info: str) -> Any:
+        return self._stream.get_extra_info(info)
+
+
+class DeadlineSockets(httpcore.NetworkBackend):
+    """Opens connections whose waits end with the running blocking call's deadline."""
+
+    def connect_tcp(
+        self,
+        host: str,
+        port: int,
+        timeout: float | None = None,
+        local_address: str | None = None,
+        socket_options: Iterable[httpcore.SOCKET_OPTION] | None = None,
+    ) -> httpcore.NetworkStream:
+        call, sockets = _call(), httpcore.SyncBackend()
+        *others, last = _addresses(host, call)
+        for position, address in enumerate(others):
+            share = call.remaining() / (len(others) + 1 - position)
+            with contextlib.suppress(httpcore.ConnectError, httpcore.ConnectTimeout):
+                return _Stream(sockets.connect_tcp(address, port, share))
+        return _Stream(sockets.connect_tcp(last, port, call.remaining()))
+
+
+def _addresses(host: str, call: BlockingCall) -> list[str]:
+    with contextlib.suppress(ValueError):
+        return [str(ipaddress.ip_address(host))]
+    found: list[str] = []
+
+    def look_up() -> None:
+        with contextlib.suppress(OSError, UnicodeError):
+            records = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
+            found.extend(str(record[4][0]) for record in records)
+
+    # The thread ends with the look-up. Under gevent it is a greenlet.
+    resolver = threading.Thread(target=look_up, name="nova-kms-dns", daemon=True)
+    resolver.start()
+    resolver.join(call.remaining())
+    if resolver.is_alive():
+        raise TimeUp
+    if not found:
+        raise httpcore.ConnectError(socket.gaierror(socket.EAI_NONAME, "unknown host"))
+    return found

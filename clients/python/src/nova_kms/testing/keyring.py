@@ -1,0 +1,161 @@
+"""The fake's keys, derived and used exactly as a node does."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+from collections.abc import Mapping
+from typing import Any
+
+import coincurve
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
+from cryptography.hazmat.primitives.kdf.hkdf import HKDF
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
+from .. import eip191
+from ..errors import Refused
+from ..ethereum import to_hex
+from ..policy import Policy
+from ..proofs import proof_digest
+from ..typed_data import typed_data_digest
+from . import encoding
+from .rules import Caller, check_caller, check_content, message_of
+
+_ORDERS = {
+    "secp256k1": 0xFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFEBAAEDCE6AF48A03BBFD25E8CD0364141,
+    "p256": 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551,
+}
+_MAX_PATH_BYTES = 4096
+_MAX_LENGTH = 1024
+_CHAIN_ID = 31337
+_KMS_REGISTRY = "0x" + "00" * 20
+
+_Key = coincurve.PrivateKey | ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey
+
+
+class Keyring:
+    """All keys of one app. Invalid requests raise ValueError."""
+
+    def __init__(self, master_secret: bytes, app_id: int) -> None:
+        self._master_secret = master_secret
+        self._app_id = app_id
+
+    def derive(self, fields: Mapping[str, Any], caller: Caller, now: int) -> dict[str, Any]:
+        """Answers ``/kms/derive``."""
+        path, context, length = fields["path"], fields["context"], int(fields["length"])
+        if not path or max(len(path.encode()), len(context.encode())) > _MAX_PATH_BYTES:
+            raise ValueError(
+                f"'path' needs 1 to {_MAX_PATH_BYTES} bytes, 'context' at most as many"
+            )
+        if not 1 <= length <= _MAX_LENGTH:
+            raise ValueError(f"'length' must be between 1 and {_MAX_LENGTH}")
+        if path.split(":")[0] == "data_key":
+            raise Refused("the path 'data_key' is reserved", "reserved_path")
+        salt = self._salt("app", fields)
+        check_caller(fields.get("policy", {}), caller, now)
+        key = self._hkdf(salt, f"{path}:{context}" if context else path, length)
+        return {"key": base64.b64encode(key).decode()}
+
+    def public_key(self, fields: Mapping[str, Any]) -> dict[str, Any]:
+        """Answers ``/kms/public-key``. Its proofs name a cluster that does not exist."""
+        key = self._signing_key(fields)
+        response = {"app_id": self._app_id, "key": fields["key"], "algorithm": fields["algorithm"]}
+        response.update(public_key=_public_bytes(key).hex(), generation=0, latest_generation=0)
+        if isinstance(key, coincurve.PrivateKey):
+            response["address"] = eip191.wallet_of(key.public_key)
+        if "policy" in fields:
+            response.update(policy=fields["policy"], policy_hash=Policy(fields["policy"]).hash)
+        if fields.get("proof"):
+            signer = coincurve.PrivateKey.from_int(self._scalar("nova-kms:cluster", "proofs"))
+            response["proof"] = {
+                "chain_id": _CHAIN_ID,
+                "kms_registry": _KMS_REGISTRY,
+                "signer": eip191.wallet_of(signer.public_key),
+                "signature": to_hex(
+                    _sign(signer, proof_digest(response, _CHAIN_ID, _KMS_REGISTRY))
+                ),
+            }
+        return response
+
+    def sign(self, fields: Mapping[str, Any], caller: Caller, now: int) -> dict[str, Any]:
+        """Answers ``/kms/sign``."""
+        key, message = self._signing_key(fields), message_of(fields)
+        check_caller(fields.get("policy", {}), caller, now)
+        if isinstance(key, coincurve.PrivateKey):
+            return _sign_for_ethereum(key, fields, now)
+        if isinstance(key, ed25519.Ed25519PrivateKey) and message is not None:
+            return {"signature": to_hex(key.sign(message))}
+        if isinstance(key, ed25519.Ed25519PrivateKey) or (
+            message is None and "digest" not in fields
+        ):
+            raise ValueError(f"a {fields['algorithm']} key can't sign this kind of content")
+        digest = (
+            bytes.fromhex(fields["digest"]) if message is None else hashlib.sha256(message).digest()
+        )
+        method = ec.ECDSA(utils.Prehashed(hashes.SHA256()), deterministic_signing=True)
+        return {"signature": to_hex(key.sign(digest, method)), "digest": digest.hex()}
+
+    def _signing_key(self, fields: Mapping[str, Any]) -> _Key:
+        algorithm = fields["algorithm"]
+        salt, info = self._salt("signing", fields), f"{algorithm}:{fields['key']}"
+        if algorithm == "ed25519":
+            return ed25519.Ed25519PrivateKey.from_private_bytes(self._hkdf(salt, info, 32))
+        if algorithm == "p256":
+            return ec.derive_private_key(self._scalar(salt, info, algorithm), ec.SECP256R1())
+        if algorithm != "secp256k1":
+            raise ValueError("'algorithm' must be secp256k1, p256 or ed25519")
+        return coincurve.PrivateKey.from_int(self._scalar(salt, info))
+
+    def _salt(self, purpose: str, fields: Mapping[str, Any]) -> str:
+        salt = f"nova-kms:{purpose}:{self._app_id}"
+        if "policy" not in fields:
+            return salt
+        if "allow" in fields["policy"] and fields.get("algorithm") != "secp256k1":
+            raise ValueError("'policy.allow' is only for secp256k1 signing keys")
+        return f"{salt}:policy:{Policy(fields['policy']).hash[2:]}"
+
+    def _scalar(self, salt: str, info: str, curve: str = "secp256k1") -> int:
+        return int.from_bytes(self._hkdf(salt, info, 48), "big") % (_ORDERS[curve] - 1) + 1
+
+    def _hkdf(self, salt: str, info: str, length: int) -> bytes:
+        hkdf = HKDF(hashes.SHA256(), length, salt.encode(), info.encode())
+        return hkdf.derive(self._master_secret)
+
+
+def _public_bytes(key: _Key) -> bytes:
+    if isinstance(key, coincurve.PrivateKey):
+        return key.public_key.format(compressed=False)
+    if isinstance(key, ed25519.Ed25519PrivateKey):
+        return key.public_key().public_bytes_raw()
+    return key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
+
+
+def _sign(key: coincurve.PrivateKey, digest: bytes) -> bytes:
+    signature = key.sign_recoverable(digest, hasher=None)
+    return signature[:-1] + bytes([signature[-1] + 27])
+
+
+def _sign_for_ethereum(
+    key: coincurve.PrivateKey, fields: Mapping[str, Any], now: int
+) -> dict[str, Any]:
+    transaction, authorization = fields.get("transaction"), fields.get("authorization")
+    if transaction is not None:
+        encoding.check_transaction(transaction, eip191.wallet_of(key.public_key))
+        digest = encoding.transaction_digest(transaction)
+    elif authorization is not None:
+        digest = encoding.authorization_digest(authorization)
+    elif "typed_data" in fields:
+        digest = typed_data_digest(fields["typed_data"])
+    elif "digest" in fields:
+        digest = bytes.fromhex(fields["digest"])
+    else:
+        digest = eip191.message_hash(message_of(fields) or b"")
+    check_content(fields.get("policy", {}), fields, now)
+    signature = _sign(key, digest)
+    response: dict[str, Any] = {"digest": digest.hex(), "signature": to_hex(signature)}
+    if transaction is not None:
+        response.update(encoding.signed_transaction(transaction, signature))
+    if authorization is not None:
+        response["authorization"] = encoding.signed_authorization(authorization, signature)
+    return response

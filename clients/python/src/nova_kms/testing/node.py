@@ -1,0 +1,71 @@
+"""Answers the client's requests in memory, as one node does."""
+
+from __future__ import annotations
+
+import base64
+import threading
+import time
+from collections import deque
+from collections.abc import Mapping
+from typing import Any, NamedTuple
+
+from ..errors import NovaKmsError, Refused
+from ..request import BATCH, DATA, Deadline, NoBatches, Request
+from .keyring import Keyring
+from .rules import Caller
+from .store import Store
+
+_MAX_KEY_BYTES = 2048
+
+
+class Fault(NamedTuple):
+    """An injected failure of one operation."""
+
+    error: NovaKmsError
+    after_effect: bool
+
+
+class FakeNode:
+    """A way to a cluster that exists only in this object."""
+
+    def __init__(self, master_secret: bytes, app_id: int, now: float | None) -> None:
+        self.store = Store(int((time.time() if now is None else now) * 1000))
+        self.caller = Caller(1, 1, "0x" + "00" * 32)
+        self.faults: deque[Fault] = deque()
+        self._keyring = Keyring(master_secret, app_id)
+        self._lock = threading.Lock()
+
+    def set(self, key: str, value: bytes) -> None:
+        """Stores a value from outside the app."""
+        with self._lock:
+            self.store.write({"key": key, "value": base64.b64encode(value).decode()})
+
+    async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
+        if request.path == BATCH:
+            raise NoBatches
+        with self._lock:
+            fault = self.faults.popleft() if self.faults else None
+            if fault is not None and not fault.after_effect:
+                raise fault.error
+            try:
+                response = self._perform(request.method, request.path, request.fields)
+            except ValueError as e:
+                raise Refused(str(e), "bad_request") from None
+            if fault is not None:
+                raise fault.error
+            return response
+
+    async def close(self) -> None:
+        pass
+
+    def _perform(self, method: str, path: str, fields: Mapping[str, Any]) -> dict[str, Any] | None:
+        if "key" in fields and not 1 <= len(fields["key"].encode()) <= _MAX_KEY_BYTES:
+            raise ValueError(f"'key' must have 1 to {_MAX_KEY_BYTES} bytes")
+        if path == DATA and method == "GET":
+            return self.store.get(fields["key"]) if "key" in fields else self.store.page(fields)
+        if path == DATA:
+            return self.store.write(fields)
+        if path == "/kms/public-key":
+            return self._keyring.public_key(fields)
+        use = self._keyring.derive if path == "/kms/derive" else self._keyring.sign
+        return use(fields, self.caller, self.store.now_ms // 1000)

@@ -1,0 +1,122 @@
+"""Evaluates a policy in normal form against a converted request, as a node does."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, NamedTuple
+
+from ..errors import PolicyDenied
+from ..ethereum import WORD_BYTES, keccak256
+from ..signatures import function_parameters, primary_members
+from ..typed_data import DOMAIN, encode_type, encode_value
+
+_Json = Mapping[str, Any]
+_Checks = Iterator[tuple[str, bool]]
+
+
+class Caller(NamedTuple):
+    """The registry's record of the calling version."""
+
+    version: int
+    enrolled_at: int
+    measurement: str
+
+
+def message_of(fields: _Json) -> bytes | None:
+    """Returns the message of a signing request, if it has one."""
+    if "message" in fields:
+        return str(fields["message"]).encode()
+    return base64.b64decode(fields["message_base64"]) if "message_base64" in fields else None
+
+
+def check_caller(policy: _Json, caller: Caller, now: int) -> None:
+    """Raises :class:`PolicyDenied` unless the caller meets all of ``callers``."""
+    callers = policy.get("callers", {})
+    age = now - caller.enrolled_at if caller.enrolled_at else -1
+    holds: dict[str, Callable[[Any], bool]] = {
+        "min_version": lambda least: caller.version >= int(least),
+        "min_version_age_seconds": lambda least: age >= int(least),
+        "measurements": lambda allowed: caller.measurement in allowed,
+    }
+    for name, limit in callers.items():
+        if not holds[name](limit):
+            raise PolicyDenied(f"the calling version does not meet 'callers.{name}'")
+
+
+def check_content(policy: _Json, fields: _Json, now: int) -> None:
+    """Raises :class:`PolicyDenied` unless a rule of ``allow`` matches, or there is no ``allow``."""
+    if "allow" not in policy:
+        return
+    message = message_of(fields)
+    kind = next(
+        (k for k in ("transaction", "typed_data", "digest", "authorization") if k in fields),
+        "message",
+    )
+    failures = []
+    for position, rule in enumerate(policy["allow"]):
+        if kind not in rule:
+            continue
+        if message is not None:
+            checks = _message(rule[kind], message)
+        elif kind == "transaction":
+            checks = _transaction(rule[kind], fields[kind], now)
+        else:
+            checks = _typed_data(rule[kind], fields[kind])
+        failed = [name for name, holds in checks if not holds]
+        if not failed:
+            return
+        failures.append((len(failed), f"the closest rule, allow[{position}], fails at {failed[0]}"))
+    raise PolicyDenied(min(failures)[1] if failures else f"the policy has no rule for a {kind}")
+
+
+def _message(rule: _Json, message: bytes) -> _Checks:
+    yield "its length: a message of 32 bytes could be a digest", len(message) != WORD_BYTES
+    yield "'prefix'", message.startswith(rule["prefix"].encode())
+
+
+def _transaction(rule: _Json, tx: _Json, now: int) -> _Checks:
+    yield "'type': an authorization list is never allowed", "authorization_list" not in tx
+    yield "'chain_id'", tx["chain_id"] == rule["chain_id"]
+    yield "'to'", tx["to"] in rule["to"]
+    yield "'max_value'", int(tx["value"]) <= int(rule["max_value"])
+    price = int(tx["gas_price"] if "gas_price" in tx else tx["max_fee_per_gas"])
+    yield "'max_fee'", int(tx["gas_limit"]) * price <= int(rule["max_fee"])
+    if limit := rule.get("nonce_limit"):
+        earned = (
+            max(0, now - int(limit["since"])) // int(limit["every_seconds"])
+            if "since" in limit
+            else 0
+        )
+        yield "'nonce_limit'", int(tx["nonce"]) <= int(limit["base"]) + earned
+    data = bytes.fromhex(tx["data"][2:])
+    if "function" not in rule:
+        yield "'data', which must be empty without a 'function'", not data
+        return
+    yield "'function'", data[:4] == keccak256(rule["function"].encode())[:4]
+    parameters = function_parameters("function", rule["function"])
+    for position, constraint in enumerate(rule.get("arguments", ())):
+        kind, offset = parameters[position]
+        argument = data[4 + offset : 4 + offset + WORD_BYTES]
+        yield f"'arguments[{position}]'", _meets(constraint, kind, argument)
+
+
+def _typed_data(rule: _Json, data: _Json) -> _Checks:
+    types, domain = data["types"], data["domain"]
+    signed = {member["name"]: member["type"] for member in types[DOMAIN]}
+    yield "'chain_id'", signed.get("chainId") == "uint256" and domain["chainId"] == rule["chain_id"]
+    contract = domain["verifyingContract"] if signed.get("verifyingContract") == "address" else None
+    yield "'verifying_contract'", contract == rule["verifying_contract"]
+    is_same_type = encode_type(types, data["primaryType"]) == rule["type"]
+    yield "'type'", is_same_type
+    if is_same_type:
+        members = primary_members("type", rule["type"])
+        for name, constraint in rule.get("fields", {}).items():
+            value = encode_value(types, members[name], data["message"][name])
+            yield f"'fields.{name}'", _meets(constraint, members[name], value)
+
+
+def _meets(constraint: _Json, kind: str, value: bytes) -> bool:
+    if "max" in constraint:
+        return len(value) == WORD_BYTES and int.from_bytes(value, "big") <= int(constraint["max"])
+    return not constraint or any(encode_value({}, kind, v) == value for v in constraint["one_of"])

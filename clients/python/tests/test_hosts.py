@@ -1,0 +1,251 @@
+"""The blocking client on real hosts: gevent, fork, TLS, proxies, settings and slow peers."""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import contextlib
+import datetime
+import gc
+import ipaddress
+import os
+import signal
+import socket
+import ssl
+import subprocess
+import sys
+import threading
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+from mock_node import MockNode
+
+from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Registry, Unavailable
+
+UNDER_GEVENT = """
+from gevent import monkey; monkey.patch_all()
+import socket, gevent
+from mock_node import MockNode, app_keys
+from nova_kms import Node, NovaKms, Unavailable
+
+app = app_keys()
+node = MockNode(app, {}).node
+by_name = node.url.replace("127.0.0.1", "localhost")
+kms = NovaKms.nodes([Node(by_name, node.wallet, node.public_key)], app)
+print(len({job.get() for job in [gevent.spawn(kms.derive, f"p/{i}") for i in range(20)]}))
+silent = socket.create_server(("127.0.0.1", 0))
+try:
+    NovaKms.capsule(f"http://127.0.0.1:{silent.getsockname()[1]}").get("k", timeout=0.2)
+except Unavailable:
+    print("timed out")
+"""
+
+
+def at(url: str, node: MockNode) -> list[Node]:
+    return [Node(url, node.node.wallet, node.node.public_key)]
+
+
+@contextlib.contextmanager
+def serving(handle: Callable[[socket.socket], None]) -> Iterator[str]:
+    """Handles one connection, and yields the address."""
+
+    def serve() -> None:
+        with contextlib.suppress(OSError), server.accept()[0] as connection:
+            handle(connection)
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        threading.Thread(target=serve, daemon=True).start()
+        yield f"127.0.0.1:{server.getsockname()[1]}"
+
+
+def test_calls_run_and_time_out_under_gevent() -> None:
+    run = subprocess.run(
+        [sys.executable, "-c", UNDER_GEVENT],
+        cwd=Path(__file__).parent,
+        capture_output=True,
+        text=True,
+        timeout=120,
+        check=False,
+    )
+
+    assert run.stdout.splitlines() == ["20", "timed out"], run.stderr
+
+
+@pytest.mark.filterwarnings("ignore::DeprecationWarning")
+def test_child_is_served_although_lost_threads_hold_every_slot(
+    kms: NovaKms, nodes: list[MockNode]
+) -> None:
+    kms.put("k", b"v")
+    arrived, release = threading.Barrier(9, timeout=60), threading.Event()
+
+    def hold(asked: Any) -> None:
+        if asked.fields.get("key") == "busy":
+            arrived.wait()
+            release.wait(120)
+
+    nodes[0].refuse = hold
+    busy = [threading.Thread(target=lambda: kms.get("busy", timeout=360)) for _ in range(8)]
+    for thread in busy:
+        thread.start()
+    arrived.wait()
+    child = os.fork()
+    if child == 0:
+        signal.alarm(60)
+        try:
+            os._exit(0 if kms.get("k") == b"v" else 1)
+        finally:
+            os._exit(2)
+    status = os.waitpid(child, 0)[1]
+    release.set()
+    for thread in busy:
+        thread.join()
+
+    assert os.waitstatus_to_exitcode(status) == 0
+
+
+def test_dropped_client_leaves_no_thread_or_socket(app: AppKeys, nodes: list[MockNode]) -> None:
+    before = set(threading.enumerate())
+    kms = NovaKms.nodes([nodes[0].node], app)
+    kms.put("k", b"v")
+    (handler,) = set(threading.enumerate()) - before
+
+    del kms
+    gc.collect()
+
+    # The only new thread is the mock's, and it ends when the client's socket closes.
+    handler.join(60)
+    assert not handler.is_alive()
+
+
+def test_peer_that_trickles_bytes_cannot_outlast_the_timeout() -> None:
+    done = threading.Event()
+
+    def trickle(connection: socket.socket) -> None:
+        connection.sendall(b"HTTP/1.1 200 OK\r\nx: ")
+        while not done.wait(0.05):
+            connection.sendall(b"x")
+
+    with serving(trickle) as address, NovaKms.capsule("http://" + address) as kms:
+        with pytest.raises(Unavailable, match="in time"):
+            kms.get("k", timeout=0.3)
+        done.set()
+
+
+def test_name_lookup_cannot_outlast_the_timeout(monkeypatch: pytest.MonkeyPatch) -> None:
+    done = threading.Event()
+    monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: done.wait() and [])
+
+    with pytest.raises(Unavailable, match="in time"):
+        NovaKms.capsule("http://localhost:1").get("k", timeout=0.1)
+    done.set()
+
+
+def test_own_keys_may_use_an_event_loop(app: AppKeys, nodes: list[MockNode]) -> None:
+    class Waiting:
+        seal, open, close = app.seal, app.open, app.close
+
+        async def sign(self, text: str) -> str:
+            return await asyncio.create_task(app.sign(text))
+
+    with NovaKms.nodes([nodes[0].node], Waiting()) as kms:
+        assert len(kms.derive("wallet/0")) == 32
+
+
+@pytest.fixture
+def authority(nodes: list[MockNode], tmp_path: Path) -> Path:
+    """Turns on TLS at the first node, and returns its certificate as an editor may save it."""
+    key, subject = ec.generate_private_key(ec.SECP256R1()), x509.Name.from_rfc4514_string("CN=test")
+    span = (datetime.datetime(2020, 1, 1), datetime.datetime(2120, 1, 1))
+    names = x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address("127.0.0.1"))])
+    builder = x509.CertificateBuilder(subject, subject, key.public_key(), 1, *span)
+    pem = serialization.Encoding.PEM
+    certificate = builder.add_extension(names, False).sign(key, hashes.SHA256()).public_bytes(pem)
+    private = key.private_bytes(
+        pem, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
+    )
+    (tmp_path / "server.pem").write_bytes(certificate + private)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(tmp_path / "server.pem")
+    listener = nodes[0].server.socket
+    nodes[0].server.get_request = lambda: (context.wrap_socket(listener.accept()[0], True), "")
+    (tmp_path / "ca.pem").write_bytes(b"\xef\xbb\xbf" + certificate.replace(b"\n", b"\r\n"))
+    return tmp_path / "ca.pem"
+
+
+def test_missing_authority_is_named_at_once(
+    app: AppKeys, nodes: list[MockNode], authority: Path
+) -> None:
+    secured = at(nodes[0].node.url.replace("http", "https"), nodes[0])
+
+    async def read() -> None:
+        async with AsyncNovaKms.nodes(secured, app, timeout=3600) as kms:
+            await kms.get("k")
+
+    with pytest.raises(Unavailable, match=r"self.signed certificate.*ca="):
+        NovaKms.nodes(secured, app, timeout=3600).get("k")
+    with pytest.raises(Unavailable, match=r"self.signed certificate.*ca="):
+        asyncio.run(read())
+    with NovaKms.nodes(secured, app, ca=authority) as kms:
+        assert kms.get("k") is None
+
+
+def test_proxy_gets_its_password_and_a_407_is_named(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    received = []
+
+    def refuse(connection: socket.socket) -> None:
+        received.append(connection.recv(4096))
+        connection.sendall(b"HTTP/1.1 407 No\r\ncontent-length: 0\r\n\r\n")
+
+    with serving(refuse) as address:
+        monkeypatch.setenv("https_proxy", f"http://me:p%40ss@{address}")
+        monkeypatch.delenv("no_proxy", raising=False)
+        with pytest.raises(Unavailable, match="user and password") as e:
+            NovaKms.nodes(at("https://kms.invalid", nodes[0]), app, timeout=3600).get("k")
+
+    assert base64.b64encode(b"me:p@ss") in received[0]
+    assert "p%40ss" not in str(e.value)
+
+
+@pytest.mark.usefixtures("one_round")
+def test_error_hides_the_providers_api_key(app: AppKeys) -> None:
+    with serving(lambda connection: None) as address:
+        registry = Registry("0x" + "00" * 20, 1, f"http://u:APIKEY@{address}/v2/APIKEY?k=APIKEY")
+        with pytest.raises(Unavailable, match=f"the chain at http://{address}: ") as e:
+            NovaKms.nodes(registry, app).get("k")
+
+    assert "APIKEY" not in str(e.value)
+
+
+@pytest.mark.parametrize(
+    ("variable", "value"),
+    [
+        ("VIA", ""),
+        ("VIA", "peers"),
+        ("RPC_URL", "host/APIKEY"),
+        ("REGISTRY", "0x12"),
+        ("KMS_APP_ID", "one"),
+        ("DEADLINE", "30"),
+        ("CA_FILE", "APIKEY"),
+        ("CA_FILE", __file__),
+        ("WALLET_KEY_FILE", "APIKEY"),
+    ],
+)
+def test_wrong_setting_is_named_and_not_shown(variable: str, value: str) -> None:
+    good = {
+        "VIA": ' "nodes"\r',
+        "RPC_URL": "http://127.0.0.1:1",
+        "REGISTRY": "0x" + "00" * 20,
+        "KMS_APP_ID": "1",
+    }
+    environment = {"NOVA_KMS_CLIENT_" + k: v for k, v in {**good, variable: value}.items()}
+
+    with pytest.raises(ValueError, match="NOVA_KMS_CLIENT_" + variable) as e:
+        NovaKms.configured(environment)
+    assert "APIKEY" not in str(e.value)
