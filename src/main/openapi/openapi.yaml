@@ -34,8 +34,12 @@ servers: [{url: /, description: This node.}]
 tags:
   - {name: public, description: "For everyone: no proof, and bodies in plain."}
   - name: operators
-    description: "For callers that the operator admits: by a token, or by the address."
+    description: "For callers that the operator admits: by a token, an address or a wallet."
   - {name: apps, description: "For instances of apps: each request proven, and every body sealed."}
+  - name: admins
+    description: >-
+      For an app's admins: the wallets in the JSON array under its key `nova-kms/admins`, or its owner
+      if that key has no value.
   - name: custodians
     description: >-
       For the custodians of the master secret: every body sealed, by the key of their own.
@@ -129,6 +133,171 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /admin/{operation}:
+    post:
+      tags: [operators]
+      operationId: admin
+      summary: Runs an operation of the node
+      description: >-
+        For the wallets in `KMS_OPERATORS`, also while the gate is closed. The operations are those
+        of JMX, and `download` and `upload`, which carry a backup in chunks.
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters:
+        - name: operation
+          in: path
+          required: true
+          description: The operation.
+          schema:
+            type: string
+            enum: [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/AdminRequest"}
+        required: true
+      responses:
+        "200":
+          description: The result, sealed for the key that sent the request.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/AdminResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/PersonError"}
+        "403": {$ref: "#/components/responses/PersonError"}
+        "404": {$ref: "#/components/responses/PersonError"}
+        "409": {$ref: "#/components/responses/PersonError"}
+        "507": {$ref: "#/components/responses/PersonError"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/PersonError"}
+  /apps/{app}/public-key:
+    post:
+      tags: [admins]
+      operationId: apps.publicKey
+      summary: Returns the public half of one of the app's signing keys
+      description: >-
+        As `POST /kms/public-key`.
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters: [{$ref: "#/components/parameters/AppInPath"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/PublicKeyRequest"}
+        required: true
+      responses:
+        "200":
+          description: The result, sealed for the key that sent the request.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/PublicKeyResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/PersonError"}
+        "403": {$ref: "#/components/responses/PersonError"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/PersonError"}
+  /apps/{app}/secrets/delete:
+    post:
+      tags: [admins]
+      operationId: secrets.delete
+      summary: Deletes a secret
+      description: >-
+        As `DELETE /kms/data`, for the key `nova-kms/secrets/<name>`.
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters: [{$ref: "#/components/parameters/AppInPath"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/SecretRequest"}
+        required: true
+      responses:
+        "200":
+          description: The result, sealed for the key that sent the request.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/SecretResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/PersonError"}
+        "403": {$ref: "#/components/responses/PersonError"}
+        "404": {$ref: "#/components/responses/PersonError"}
+        "409": {$ref: "#/components/responses/PersonError"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/PersonError"}
+  /apps/{app}/secrets/list:
+    post:
+      tags: [admins]
+      operationId: secrets.list
+      summary: Lists the secrets, without their values
+      description: >-
+        The secrets are sorted by name. A page has at most 1,000.
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters: [{$ref: "#/components/parameters/AppInPath"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/SecretListRequest"}
+        required: true
+      responses:
+        "200":
+          description: The result, sealed for the key that sent the request.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/SecretListResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/PersonError"}
+        "403": {$ref: "#/components/responses/PersonError"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/PersonError"}
+  /apps/{app}/secrets/set:
+    post:
+      tags: [admins]
+      operationId: secrets.set
+      summary: Stores a secret
+      description: >-
+        As `PUT /kms/data`, for the key `nova-kms/secrets/<name>`, which the app reads.
+      security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
+      parameters: [{$ref: "#/components/parameters/AppInPath"}]
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/Envelope"}
+            x-sealed-schema: {$ref: "#/components/schemas/SecretRequest"}
+        required: true
+      responses:
+        "200":
+          description: The result, sealed for the key that sent the request.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/NodeEnvelope"}
+              x-sealed-schema: {$ref: "#/components/schemas/SecretResponse"}
+          headers: *app
+        "400": {$ref: "#/components/responses/PersonError"}
+        "403": {$ref: "#/components/responses/PersonError"}
+        "409": {$ref: "#/components/responses/PersonError"}
+        "507": {$ref: "#/components/responses/PersonError"}
+        "413": {$ref: "#/components/responses/AppTooLarge"}
+        "415": {$ref: "#/components/responses/AppNotJson"}
+        "429": {$ref: "#/components/responses/AppTooManyRequests"}
+        "500": {$ref: "#/components/responses/AppInternalError"}
+        "503": {$ref: "#/components/responses/PersonError"}
   /console:
     get:
       tags: [public]
@@ -1019,6 +1188,25 @@ components:
       in: header
       name: x-kms-timestamp
       description: "When it was signed: Unix seconds, in decimal."
+    x-wallet-signature:
+      type: apiKey
+      in: header
+      name: x-wallet-signature
+      description: >-
+        The EIP-191 signature of a person's wallet over `NovaKMS:WalletAuth:<nonce>:<the node's
+        wallet>:<timestamp>:<path>:<hex SHA-256 of the body>`. The body is an envelope from a fresh
+        P-384 key. Its plaintext must contain `bound` with `method`, `route`, `at_ms` and `signer`,
+        the wallet in lower case.
+    x-wallet-nonce:
+      type: apiKey
+      in: header
+      name: x-wallet-nonce
+      description: A nonce from `GET /nonce` or from an earlier response.
+    x-wallet-timestamp:
+      type: apiKey
+      in: header
+      name: x-wallet-timestamp
+      description: The time of signing, in Unix seconds.
     devIdentity:
       type: apiKey
       in: header
@@ -1033,6 +1221,12 @@ components:
         What the operator has set as `KMS_METRICS_TOKEN`. Where nothing is set, the caller's address
         has to be one of `KMS_METRICS_ALLOW`.
   parameters:
+    AppInPath:
+      name: app
+      in: path
+      required: true
+      description: The app's id in the registry, in decimal.
+      schema: {type: string}
     AppWallet:
       name: x-app-wallet
       in: header
@@ -1207,6 +1401,18 @@ components:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
               - {properties: {code: {enum: [service_unavailable, undecided]}}}
+      headers:
+        <<: *app-error
+        Retry-After: {$ref: "#/components/headers/RetryAfterIfKnown"}
+    PersonError:
+      description: >-
+        The codes are those of the same request of an app. 403 means that the signature is invalid,
+        the envelope names another request or signer, or the signer has no permission. 503
+        `undecided` can mean that the app's admins are unknown. An error is sealed only if the
+        signer has permission.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/SealedErrorBody"}
       headers:
         <<: *app-error
         Retry-After: {$ref: "#/components/headers/RetryAfterIfKnown"}
@@ -1686,6 +1892,7 @@ components:
         - journal
         - replication
         - signatures
+        - secrets
         - batches
         - cluster
       properties:
@@ -1726,6 +1933,13 @@ components:
           $ref: "#/components/schemas/ConsoleResponse.SignaturesView"
           description: What was signed for apps since the start
           type: object
+        secrets:
+          description: What apps' admins have done with secrets at this node since it started
+          type: object
+          required: [set, deleted]
+          properties:
+            set: {description: Secrets stored, type: integer, format: int64, minimum: 0}
+            deleted: {description: Secrets deleted, type: integer, format: int64, minimum: 0}
         batches:
           $ref: "#/components/schemas/ConsoleResponse.BatchesView"
           description: Batches and paged lists since the start
@@ -2204,6 +2418,136 @@ components:
             compare, and for `if_version`
           type: string
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+    AdminRequest:
+      description: >-
+        The arguments of an operation. Most have none.
+      type: object
+      required: [bound]
+      properties:
+        seconds:
+          description: For `drain`, the time limit, 0 to 300.
+          type: integer
+        wallet:
+          description: For `pull`, the node to merge from.
+          type: string
+        wallets:
+          description: For `lost`, wallets separated by commas, or `awaited`.
+          type: string
+        file:
+          description: For `restore`, the name of a backup in `KMS_DATA_DIR`.
+          type: string
+        transfer:
+          description: For `download` and `upload`, from the first response. Omit it to begin.
+          type: string
+        offset:
+          description: For `download` and `upload`, the position of the chunk in the file.
+          type: integer
+        data:
+          description: For `upload`, Base64 of up to 512 KiB.
+          type: string
+        merge:
+          description: For `upload`, whether to merge the records. Otherwise they are only checked.
+          type: boolean
+        last:
+          description: For `upload`, whether the file ends with this chunk.
+          type: boolean
+        bound:
+          description: The request and its signer.
+          $ref: "#/components/schemas/BoundRequest"
+    AdminResponse:
+      description: >-
+        The result of the JMX operation, or for `status` the attributes, with names in snake case. A
+        result that is not composite is in `result`.
+      type: object
+      required: [bound]
+      properties:
+        transfer:
+          description: For `download` and `upload`, the name of the transfer.
+          type: string
+        file:
+          description: The name of the backup.
+          type: string
+        data:
+          description: For `download`, Base64 of the chunk.
+          type: string
+        last:
+          description: For `download`, whether the file ends with this chunk.
+          type: boolean
+        records:
+          description: The number of records so far.
+          type: integer
+        bound:
+          description: The request that this answers.
+          $ref: "#/components/schemas/BoundRequest"
+    SecretListRequest:
+      description: >-
+        One page of the list of secrets.
+      type: object
+      required: [bound]
+      properties:
+        after:
+          description: The `next` of the previous page.
+          type: string
+        limit:
+          description: The maximum number of secrets, 1 to 10,000.
+          type: integer
+        bound:
+          description: The request and its signer.
+          $ref: "#/components/schemas/BoundRequest"
+    SecretListResponse:
+      description: >-
+        One page of the list of secrets.
+      type: object
+      required: [app_id, secrets, complete, bound]
+      properties:
+        app_id:
+          description: The app.
+          type: integer
+        secrets:
+          description: The name, version and time of each secret.
+          type: array
+          items: {type: object, required: [name, version, updated_at_ms]}
+        complete:
+          description: Whether this node is known to hold every record.
+          type: boolean
+        next:
+          description: The `after` of the next page. Absent on the last page.
+          type: string
+        bound:
+          description: The request that this answers.
+          $ref: "#/components/schemas/BoundRequest"
+    SecretRequest:
+      description: >-
+        A secret to store or delete. The other fields of `DataWriteRequest` or `DataDeleteRequest`
+        may be added, except `key`.
+      type: object
+      required: [name, bound]
+      properties:
+        name:
+          description: The name of the secret.
+          type: string
+          pattern: "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$"
+        value:
+          description: Base64 of the value to store.
+          type: string
+        bound:
+          description: The request and its signer.
+          $ref: "#/components/schemas/BoundRequest"
+    SecretResponse:
+      description: >-
+        As `DataWriteResponse` or `DataDeleteResponse`, with `name` instead of `key`.
+      type: object
+      required: [app_id, name, bound]
+      properties:
+        app_id:
+          description: The app.
+          type: integer
+        name:
+          description: The name of the secret.
+          type: string
+        bound:
+          description: The request that this answers.
+          $ref: "#/components/schemas/BoundRequest"
     DataWriteRequest:
       description: A value to write.
       type: object

@@ -130,6 +130,7 @@ function renderAbout(state) {
     ? `${bytes(journal.bytes)}, ${some(journal.queued_records, 'record')} waiting for the disk, ${journal.last_sync === null ? 'nothing written yet' : `last written ${ago(Date.parse(state.now) - Date.parse(journal.last_sync))}`}`
     : journal.problem ?? JOURNALS[journal.state] ?? journal.state);
   put('Signed for apps', signed(signatures));
+  put('App secrets', `${count(state.secrets.set)} set, ${count(state.secrets.deleted)} deleted`);
   put('Batches', `${count(state.batches.requests)}, with ${some(state.batches.operations, 'operation')}`);
   put('Pages of key lists', count(state.batches.list_pages));
 }

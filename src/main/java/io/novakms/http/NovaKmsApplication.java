@@ -1,5 +1,7 @@
 package io.novakms.http;
 
+import io.novakms.http.api.AdminResource;
+import io.novakms.http.api.AppsResource;
 import io.novakms.http.api.AttestationResource;
 import io.novakms.http.api.BatchResource;
 import io.novakms.http.api.ClusterKeyResource;
@@ -48,6 +50,8 @@ public class NovaKmsApplication extends Application {
         SignResource.class,
         DataResource.class,
         BatchResource.class,
+        AppsResource.class,
+        AdminResource.class,
         SyncResource.class,
         CustodyResource.class,
         ConsoleResource.class,

@@ -64,6 +64,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final SignatureMeters signatures = new SignatureMeters(meters);
   private final ExchangeMeters exchanges = new ExchangeMeters(meters);
   private final BatchMeters batches = new BatchMeters(meters);
+  private final SecretMeters secrets = new SecretMeters(meters);
   private final RequestMeters requests;
 
   /** Watches no part of the node yet. */
@@ -155,6 +156,11 @@ public final class NodeMetrics implements AutoCloseable {
   /** Counts batches and the pages of key lists. */
   public BatchMeters batches() {
     return batches;
+  }
+
+  /** Returns the counters of operations on apps' secrets. */
+  public SecretMeters secrets() {
+    return secrets;
   }
 
   /** Counts rejected requests. */

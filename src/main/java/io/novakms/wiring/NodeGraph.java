@@ -21,6 +21,7 @@ import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.StoredValues;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.handover.Handovers;
+import io.novakms.journal.BackupTransfers;
 import io.novakms.journal.Backups;
 import io.novakms.journal.Disk;
 import io.novakms.journal.DurableLog;
@@ -57,6 +58,7 @@ import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.AppDirectory;
+import io.novakms.registry.AppOwners;
 import io.novakms.registry.ChainFacts;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.registry.Web3Chain;
@@ -132,11 +134,13 @@ public class NodeGraph implements AutoCloseable {
   private final DataStore store;
   private final Optional<NodeJournal> journal;
   private final Backups backups;
+  private final BackupTransfers transfers;
 
   // The chain.
   private final Web3Chain chain;
   private final ChainFacts chainFacts;
   private final AppAuthorizer apps;
+  private final AppOwners owners;
 
   // Callers.
   private final NonceStore nonces;
@@ -223,6 +227,9 @@ public class NodeGraph implements AutoCloseable {
             tee::wallet,
             store,
             log);
+    this.transfers =
+        new BackupTransfers(
+            backups, store, log, tee::wallet, world.random(), config.store().maxValueBytes());
 
     this.chain =
         new Web3Chain(
@@ -235,6 +242,9 @@ public class NodeGraph implements AutoCloseable {
             config.chain().timeout(),
             ticker,
             scheduler);
+    this.owners =
+        new AppOwners(
+            substitutes.owners(chain), config.chain().registryCacheTtl(), ticker, scheduler);
 
     RegisteredApps registered =
         new RegisteredApps(
@@ -360,6 +370,7 @@ public class NodeGraph implements AutoCloseable {
         .watch(nonces, limits)
         .watch(apps, secret, tee)
         .watch(custody)
+        .watch(backups)
         .watch(handovers);
     replication.registerWith(metrics);
     if (world.hasOwnJvm()) {
@@ -550,6 +561,20 @@ public class NodeGraph implements AutoCloseable {
   @Singleton
   public Backups backups() {
     return backups;
+  }
+
+  /** Sends and receives backups in chunks. */
+  @Produces
+  @Singleton
+  public BackupTransfers transfers() {
+    return transfers;
+  }
+
+  /** Tells who owns an app. */
+  @Produces
+  @Singleton
+  public AppOwners owners() {
+    return owners;
   }
 
   /** Asks the registry for a caller, without a cache. */

@@ -57,9 +57,10 @@ class RoomOrderTest {
           "transport",
           "wiring",
           "wiring.server",
+          "admin",
           "tool");
   private static final List<String> ENTRIES =
-      List.of("http", "health", "timer", "admin", "custodian", "registrar");
+      List.of("http", "health", "timer", "custodian", "registrar");
 
   /** The rooms inside an entry, in their order. */
   private static final List<String> HTTP_ROOMS =
@@ -211,7 +212,7 @@ class RoomOrderTest {
         .that()
         .resideInAnyPackage(
             ROOMS.stream()
-                .filter(room -> !room.startsWith("wiring"))
+                .filter(room -> !room.startsWith("wiring") && !room.equals("admin"))
                 .map(this::name)
                 .toArray(String[]::new))
         .should()

@@ -215,6 +215,7 @@ class ConsoleRouteTest extends ServedNode {
             "journal",
             "replication",
             "signatures",
+            "secrets",
             "batches",
             "cluster");
     assertThat(state.at("/gate/open").booleanValue()).isFalse();

@@ -1,18 +1,23 @@
 package io.novakms.http;
 
+import io.novakms.admin.RemoteAdmin;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
+import io.novakms.http.api.AppAdmins;
 import io.novakms.http.api.AppData;
+import io.novakms.http.api.AppSecrets;
+import io.novakms.http.api.BackupChunks;
 import io.novakms.http.api.DirectRoutes;
 import io.novakms.http.api.KeyOperations;
 import io.novakms.http.exchange.ExchangeFilter;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.CallerPolicies;
+import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.warmup.OwnRequests;
 import io.novakms.metrics.NodeMetrics;
@@ -23,6 +28,7 @@ import io.novakms.registry.ChainFacts;
 import io.novakms.secret.custody.Custody;
 import io.novakms.sync.SyncService;
 import io.novakms.tee.Envelopes;
+import io.novakms.testing.PersonBeans;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.server.LockWatchdog;
@@ -177,6 +183,11 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> node.sync).to(SyncService.class);
                 bindFactory(InProcessServer.this::guard).to(RequestGuard.class);
                 bindFactory(InProcessServer.this::data).to(AppData.class);
+                bindFactory(() -> persons().guard()).to(PersonGuard.class);
+                bindFactory(() -> persons().admins()).to(AppAdmins.class);
+                bindFactory(() -> persons().secrets(data())).to(AppSecrets.class);
+                bindFactory(() -> persons().admin()).to(RemoteAdmin.class);
+                bindFactory(() -> persons().chunks()).to(BackupChunks.class);
                 bindFactory(InProcessServer.this::keys).to(KeyOperations.class);
                 bindFactory(() -> node.graph.chainFacts()).to(ChainFacts.class);
                 bindFactory(() -> node.signer).to(ResponseSigner.class);
@@ -197,6 +208,10 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
 
   private KeyOperations keys() {
     return new KeyOperations(node.graph.chainFacts(), node.metrics);
+  }
+
+  private PersonBeans persons() {
+    return new PersonBeans(node.graph);
   }
 
   private AppData data() {

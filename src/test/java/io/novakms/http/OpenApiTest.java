@@ -187,6 +187,9 @@ class OpenApiTest extends ServedNode {
             "x-kms-signature",
             "x-kms-nonce",
             "x-kms-timestamp",
+            "x-wallet-signature",
+            "x-wallet-nonce",
+            "x-wallet-timestamp",
             "x-tee-wallet");
     assertThat(at("#/components/securitySchemes/operatorToken/scheme").textValue())
         .isEqualTo("bearer");

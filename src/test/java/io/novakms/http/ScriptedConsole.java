@@ -47,6 +47,7 @@ final class ScriptedConsole implements AutoCloseable {
          "max_app_bytes": 10485760, "set_aside_secrets": 0, "set_aside_bytes": 0, "changes": 14},
        "journal": {"bytes": 33554432, "queued_records": 0},
        "signatures": {"messages": 1204, "digests": 0, "typed_data": 1, "transactions": 2},
+       "secrets": {"set": 3, "deleted": 1},
        "batches": {"requests": 12, "operations": 840, "list_pages": 3},
        "cluster": {"kms_app_id": 1, "registry_address": "%s", "kms_registry_address": "%s",
          "push_interval_ms": 2000, "total_rejected": 1, "total_unusable": 1,

@@ -9,6 +9,7 @@ import io.novakms.http.message.DisplayText;
 import io.novakms.journal.JournalStatus;
 import io.novakms.metrics.BatchMeters;
 import io.novakms.metrics.NodeMetrics;
+import io.novakms.metrics.SecretMeters;
 import io.novakms.metrics.SignatureMeters;
 import io.novakms.model.Wallet;
 import io.novakms.node.GateSnapshot;
@@ -47,6 +48,7 @@ final class ConsoleResponse {
         .with("journal", journal(now.journal()))
         .with("replication", MembershipFacts.addTo(replication(now.replication()), now))
         .with("signatures", signatures(metrics.signatures()))
+        .with("secrets", secrets(metrics.secrets()))
         .with("batches", batches(metrics.batches()))
         .with("cluster", ConsoleCluster.of(now, config));
   }
@@ -132,6 +134,12 @@ final class ConsoleResponse {
         .with("undecided_claims", now.claims().undecided())
         .with("claimed_keys", now.claims().keys())
         .with("unprotected_by", now.unprotectedBy().stream().limit(MAX_WALLETS).toList());
+  }
+
+  private static Facts secrets(SecretMeters counts) {
+    return new Facts()
+        .with("set", counts.of(SecretMeters.Operation.SET))
+        .with("deleted", counts.of(SecretMeters.Operation.DELETE));
   }
 
   private static Facts batches(BatchMeters counts) {

@@ -1,0 +1,88 @@
+package io.novakms.http.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.config.TypedAddress;
+import io.novakms.config.TypedText;
+import io.novakms.crypto.StoredValues;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Wallet;
+import io.novakms.registry.AppOwners;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DataRecord;
+import io.novakms.sync.claim.ConditionalWrites;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which people may act for an app: the wallets that the app stored under {@value #KEY}, or
+ * its owner if a majority confirms that there is no such list.
+ */
+@Dependent
+public class AppAdmins {
+  /** The key under which an app stores its admins, as a JSON array of addresses. */
+  static final String KEY = "nova-kms/admins";
+
+  private final AppOwners owners;
+  private final ConditionalWrites reads;
+  private final StoredValues values;
+
+  /** Reads the list through {@code reads}, and the owner from {@code owners}. */
+  @Inject
+  public AppAdmins(AppOwners owners, ConditionalWrites reads, StoredValues values) {
+    this.owners = owners;
+    this.reads = reads;
+    this.values = values;
+  }
+
+  /**
+   * Returns only if {@code wallet} is an admin of {@code app}. The list is read consistently, so
+   * every node refuses a removed admin as soon as the removal is acknowledged.
+   *
+   * @throws KmsException FORBIDDEN if it is not; UNAVAILABLE if that cannot be established
+   */
+  void require(VerifiedSecret secret, AppId app, Wallet wallet) {
+    Wallet owner = owners.of(app);
+    Optional<DataRecord> list = reads.read(secret, app, KEY);
+    if (list.isEmpty() && !owner.equals(wallet)) {
+      throw refusal(wallet, app, "only its owner, " + owner + ", is one");
+    }
+    if (list.isPresent() && !parse(open(secret, app, list.get())).contains(wallet)) {
+      throw refusal(wallet, app, "the app names its admins under the key " + KEY);
+    }
+  }
+
+  private byte[] open(VerifiedSecret secret, AppId app, DataRecord record) {
+    return values.open(secret.keys().dataKey(app), record.ciphertext());
+  }
+
+  /** A malformed list admits nobody: falling back to the owner would undo the app's choice. */
+  private static Set<Wallet> parse(byte[] stored) {
+    Set<Wallet> admins = new HashSet<>();
+    try {
+      JsonNode list = StrictJson.value(TypedText.of(stored));
+      if (list.isArray()) {
+        list.forEach(entry -> admins.add(TypedAddress.parse(entry.asText())));
+      }
+      return admins;
+    } catch (KmsException | IllegalArgumentException e) {
+      return Set.of();
+    }
+  }
+
+  private static KmsException refusal(Wallet wallet, AppId app, String why) {
+    return new KmsException(
+        Kind.FORBIDDEN,
+        "the request is signed by "
+            + wallet
+            + ", which is not an admin of app "
+            + app
+            + ": "
+            + why);
+  }
+}

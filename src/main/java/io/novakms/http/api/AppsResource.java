@@ -1,0 +1,92 @@
+package io.novakms.http.api;
+
+import io.novakms.http.guard.PersonGuard;
+import io.novakms.http.guard.RequestGuard.Handler;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.registry.AppCaller;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+
+/** The routes under {@code /apps}, which an app's admins call with their own wallets. */
+@ApplicationScoped
+@Path("/apps/{app}")
+public class AppsResource {
+  private final PersonGuard guard;
+  private final AppAdmins admins;
+  private final AppSecrets secrets;
+  private final KeyOperations keys;
+
+  /** Only for the container's proxy. */
+  public AppsResource() {
+    this(null, null, null, null);
+  }
+
+  /** Creates the resource behind {@code guard}. */
+  @Inject
+  public AppsResource(PersonGuard guard, AppAdmins admins, AppSecrets secrets, KeyOperations keys) {
+    this.guard = guard;
+    this.admins = admins;
+    this.secrets = secrets;
+    this.keys = keys;
+  }
+
+  /** Stores a secret. */
+  @POST
+  @Path("secrets/set")
+  public Response setSecret(@Context HttpServletRequest request, @PathParam("app") String app) {
+    return answer(request, app, "secret.set", secrets::set);
+  }
+
+  /** Deletes a secret. */
+  @POST
+  @Path("secrets/delete")
+  public Response deleteSecret(@Context HttpServletRequest request, @PathParam("app") String app) {
+    return answer(request, app, "secret.delete", secrets::delete);
+  }
+
+  /** Lists the names and versions of the secrets. */
+  @POST
+  @Path("secrets/list")
+  public Response listSecrets(@Context HttpServletRequest request, @PathParam("app") String app) {
+    return answer(request, app, "secret.list", secrets::list);
+  }
+
+  /** Returns the public half of one of the app's signing keys. */
+  @POST
+  @Path("public-key")
+  public Response publicKey(@Context HttpServletRequest request, @PathParam("app") String app) {
+    return answer(request, app, "public_key", keys::publicKey);
+  }
+
+  private Response answer(
+      HttpServletRequest request, String id, String action, Handler<AppCaller> handler) {
+    AppId app = app(id);
+    return guard.answerAppAdmin(
+        request, action, app, (secret, wallet) -> admins.require(secret, app, wallet), handler);
+  }
+
+  private static AppId app(String id) {
+    try {
+      AppId app = AppId.parse(id);
+      if (!app.equals(AppId.CLUSTER)) {
+        return app;
+      }
+    } catch (IllegalArgumentException e) {
+      throw invalidId(e);
+    }
+    throw invalidId(null);
+  }
+
+  private static KmsException invalidId(Throwable cause) {
+    return new KmsException(
+        Kind.BAD_REQUEST, "the app id in the path must be a positive whole number", cause);
+  }
+}

@@ -1,0 +1,52 @@
+package io.novakms.testing;
+
+import io.novakms.admin.NodeOperations;
+import io.novakms.admin.RemoteAdmin;
+import io.novakms.http.api.AppAdmins;
+import io.novakms.http.api.AppData;
+import io.novakms.http.api.AppSecrets;
+import io.novakms.http.api.BackupChunks;
+import io.novakms.http.guard.Bindings;
+import io.novakms.http.guard.PersonGuard;
+import io.novakms.wiring.NodeGraph;
+
+/** Builds the beans behind the wallet-signed routes of {@code node}, as CDI does in a server. */
+public record PersonBeans(NodeGraph node) {
+  /** Returns the guard of these routes. */
+  public PersonGuard guard() {
+    return new PersonGuard(
+        node.gate(),
+        node.callers(),
+        node.limits(),
+        node.envelopes(),
+        new Bindings(node.envelopes(), node.clock(), node.config()),
+        node.signer(),
+        node.nonces(),
+        node.audit(),
+        node.metrics(),
+        node.config());
+  }
+
+  /** Returns the check of an app's admins. */
+  public AppAdmins admins() {
+    return new AppAdmins(node.owners(), node.claims(), node.values());
+  }
+
+  /** Returns the handlers of secrets. */
+  public AppSecrets secrets(AppData data) {
+    return new AppSecrets(data, node.store(), node.repair(), node.metrics());
+  }
+
+  /** Returns the operations that JMX offers, too. */
+  public RemoteAdmin admin() {
+    NodeOperations operations =
+        new NodeOperations(
+            node.maintenance(), node.gate(), node.backups(), node.catchUp(), node.audit());
+    return new RemoteAdmin(node.observer(), operations, node.config(), node.custody());
+  }
+
+  /** Returns the handlers of backups in chunks. */
+  public BackupChunks chunks() {
+    return new BackupChunks(node.transfers(), admin(), node.gate());
+  }
+}
