@@ -64,6 +64,9 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
 # All nodes have the same image: whichever is first makes the secret, and the chain takes one.
 ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
 
+# A node closes if its light client shows no newer block than this: see docs/membership.md.
+ENV CHAIN_MAX_AGE_SECONDS=120
+
 # It opens warm: the first requests of apps would take many times as long as later ones.
 ENV KMS_WARM_UP_SECONDS=10
 

@@ -436,6 +436,47 @@ tests:
           - labels: '{instance="behind"}'
             value: 1
 
+  - name: a cluster without a majority names its dead records, and a node that is cut off names none
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_majority_available{cluster="stopped",instance="a"}'
+        values: '0x10'
+      - series: 'nova_kms_peer_unreachable{cluster="stopped",instance="a",peer="0xdead",record="7"}'
+        values: '1x10'
+      - series: 'nova_kms_peer_unreachable{cluster="stopped",instance="a",peer="0xb",record="8"}'
+        values: '0x10'
+      - series: 'nova_kms_majority_available{cluster="split",instance="cut off"}'
+        values: '0x10'
+      - series: 'nova_kms_majority_available{cluster="split",instance="well"}'
+        values: '1x10'
+      - series: 'nova_kms_peer_unreachable{cluster="split",instance="cut off",peer="0xc",record="9"}'
+        values: '1x10'
+    promql_expr_test:
+      - expr: sum by (cluster) (ALERTS{alertname="KmsNoMajority",alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - labels: '{cluster="stopped"}'
+            value: 1
+      - expr: sum by (peer, record) (ALERTS{alertname="KmsRecordBlocksMajority",alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - labels: '{peer="0xdead",record="7"}'
+            value: 1
+
+  - name: a membership change that stays pending is reported, and one that settles is not
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_membership_settled{cluster="c",instance="pending"}'
+        values: '0x20'
+      - series: 'nova_kms_membership_settled{cluster="c",instance="settles"}'
+        values: '0x2 1x18'
+    promql_expr_test:
+      - expr: sum by (instance) (ALERTS{alertname="KmsMembershipNotSettled",alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - labels: '{instance="pending"}'
+            value: 1
+
   - name: values that can be replaced beside an older member are told of, and a start is not
     interval: 1m
     input_series:

@@ -223,6 +223,45 @@ groups:
 
   - name: nova-kms-replication
     rules:
+      - alert: KmsNoMajority
+        expr: max by (cluster) (nova_kms_majority_available) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'No node of {{ $labels.cluster }} reaches a majority of the members, so writes fail.'
+          description: >-
+            KmsRecordBlocksMajority and cluster.unreachable_members in /status name the members that
+            do not respond. Start them, or remove their records from the registry.
+          runbook: docs/recover.md#most-nodes-are-lost
+
+      # A node that is cut off sees all others as unreachable, so every node has to agree.
+      - alert: KmsRecordBlocksMajority
+        expr: >-
+          min by (cluster, peer, record) (nova_kms_peer_unreachable) == 1
+          and on (cluster) max by (cluster) (nova_kms_majority_available) == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Instance {{ $labels.record }} ({{ $labels.peer }}) is registered and does not respond.'
+          description: >-
+            It counts in every majority, and no node reaches one. Start its node. If the node is gone
+            for good, make sure that it is stopped, and remove this record from the registry.
+          runbook: docs/recover.md#most-nodes-are-lost
+
+      - alert: KmsMembershipNotSettled
+        expr: max by (cluster, instance) (nova_kms_membership_settled) == 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'A membership change is still pending at {{ $labels.instance }}.'
+          description: >-
+            Writes need a majority of both the former and the new members until it has settled.
+            cluster.membership.awaited in /status names the members that it waits for.
+          runbook: docs/membership.md#membership-changes
+
       - alert: KmsPeersUnreachable
         expr: nova_kms_peers{state="unreachable"} > 0
         for: 10m
@@ -312,7 +351,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} lets apps replace values that are to be written once.'
           description: >-
-            {{ $value }} members know no conditional writes, or were never asked, so that two
+            {{ $value }} members run a release without conditional writes, so that two
             instances of an app can overwrite each other's new wallet (KMS_CREATE_ONLY_KEYS). The log
             and the console name the members: upgrade them, or have them removed from the registry.
           runbook: docs/app-api.md#keys-that-are-written-once

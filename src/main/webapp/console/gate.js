@@ -1,11 +1,13 @@
 // The gate: open or closed, since when, why, what to do, and how long the lease lasts.
 
 import { $, attr, show, text } from './dom.js';
-import { bounded, place, span, timeOfDay } from './format.js';
+import { bounded, place, shortWallet, span, timeOfDay } from './format.js';
 import { REASONS } from './reasons.js';
 
 const WORDS = { open: 'Open', doubt: 'Open, in doubt', closed: 'Closed', lost: 'No answer' };
 const BARS = { open: 'up', doubt: 'up', closed: 'down', lost: 'unknown' };
+
+const MAX_RECORDS = 8;
 
 let spokenLast = null;
 
@@ -44,7 +46,7 @@ export function renderGateClock(state, now, lost, next) {
   const lasted = `since ${timeOfDay(new Date(since))}, for ${span(now - since)}`;
   const left = gate.open ? Math.max(0, gate.lease_left_ms - (now - state.saidAt)) : 0;
   ring(gate.open ? left / gate.lease_ms : 0);
-  text($('gate-lead'), gate.open ? `Serving apps ${lasted}.${noWrites(state.journal)}` : `Apps get 503 ${lasted}.`);
+  text($('gate-lead'), gate.open ? `Serving apps ${lasted}.${noWrites(state.journal)}${noMajority(state.replication)}` : `Apps get 503 ${lasted}.`);
   text($('gate-lease'), gate.open
     ? `Lease: ${(left / 1000).toFixed(1)} s left of ${gate.lease_ms / 1000} s${gate.reason ? '; the latest tick did not renew it' : ''}`
     : gate.reason === 'drained' ? 'It stays closed until an operator resumes it.'
@@ -56,6 +58,20 @@ function noWrites(journal) {
   return journal.state === 'open' || journal.state === 'off'
     ? ''
     : ` It takes no writes: ${bounded(journal.problem) || 'its journal is not open'}.`;
+}
+
+/** Says that too few members respond, and which records of the registry are to blame. */
+function noMajority({ majority, unreachable_members: silent, membership }) {
+  if (majority.available) return '';
+  if (majority.reachable >= majority.needed) {
+    const awaited = membership.awaited.map(shortWallet).join(', ') || 'members of the former membership';
+    return ` No majority is reachable: a membership change waits for ${awaited}.`;
+  }
+  const records = silent.slice(0, MAX_RECORDS).map(({ wallet, instance_id: id }) =>
+    (id === null ? shortWallet(wallet) : `instance ${id} (${shortWallet(wallet)})`));
+  if (silent.length > MAX_RECORDS) records.push(`${silent.length - MAX_RECORDS} more`);
+  const advice = silent.length === 0 ? '' : ` Start, or remove from the registry: ${records.join(', ')}.`;
+  return ` No majority is reachable: ${majority.reachable} of ${majority.members} members take part, and ${majority.needed} are needed.${advice}`;
 }
 
 function ring(share) {

@@ -31,7 +31,7 @@ public final class MembershipJson {
   private static final String MEMBERS = "members";
   private static final String SECONDS = "block_time";
   private static final String BLOCK = "block";
-  private static final int DIGEST_CHARS = 32;
+  private static final int DIGEST_CHARS = 16;
   private static final int MAX_ROSTERS = 1_024;
   private static final int MAX_MEMBERS = 10_000;
 

@@ -19,6 +19,7 @@ record NodeCollector(NodeObserver observer, Gate gate, KmsConfig config) impleme
     StoreSamples.add(now.store(), config.store().maxAppBytes(), samples);
     JournalSamples.add(now.journal(), samples);
     PeerSamples.add(now.cluster(), samples);
+    MembershipSamples.add(now, samples);
     samples.gauge(
         "create_only_unprotected_by",
         "Members for whose sake values of KMS_CREATE_ONLY_KEYS can be replaced",

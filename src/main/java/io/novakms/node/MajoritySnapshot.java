@@ -19,7 +19,8 @@ import java.util.TreeSet;
  *
  * @param members the number of members, this node included
  * @param reachable how many of them would acknowledge a write, this node included
- * @param isAvailable whether those are a majority of every membership that is in force
+ * @param isAvailable whether those are a majority of every membership that is in force; false while
+ *     this node is not a member
  * @param unreachable the registered members that do not respond, in the order of their wallets
  */
 public record MajoritySnapshot(
@@ -27,7 +28,8 @@ public record MajoritySnapshot(
   private static final Set<String> NO_RESPONSE =
       Set.of(PushFailure.Kind.UNREACHABLE.code(), PushFailure.Kind.TIMED_OUT.code());
 
-  static MajoritySnapshot of(ClusterSnapshot cluster, Optional<Wallet> self, Quorum quorum) {
+  static MajoritySnapshot of(
+      ClusterSnapshot cluster, Optional<Wallet> self, boolean isMember, Quorum quorum) {
     Set<Wallet> unreachable = new TreeSet<>(cluster.members().unknown().keySet());
     self.ifPresent(unreachable::remove);
     int members = 1 + cluster.peers().size() + unreachable.size();
@@ -44,7 +46,7 @@ public record MajoritySnapshot(
     int reachable = acknowledging.size() + 1;
     self.ifPresent(acknowledging::add);
     boolean isAvailable =
-        reachable >= new Majority(members).size() && quorum.isHeldBy(acknowledging);
+        isMember && reachable >= new Majority(members).size() && quorum.isHeldBy(acknowledging);
     return new MajoritySnapshot(members, reachable, isAvailable, unreachable);
   }
 

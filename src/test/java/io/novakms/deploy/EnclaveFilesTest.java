@@ -88,6 +88,12 @@ class EnclaveFilesTest {
   }
 
   @Test
+  void imageAndSampleSettingsLimitTheAgeOfTheNewestBlock() throws Exception {
+    assertThat(variables()).containsEntry("CHAIN_MAX_AGE_SECONDS", "120");
+    assertThat(ServerConfig.settings("node.env")).containsEntry("CHAIN_MAX_AGE_SECONDS", "120");
+  }
+
+  @Test
   void variablesOfTheImageAreSettingsWithoutSecrets() throws Exception {
     Set<String> known = ServerConfig.knownNames();
     known.addAll(Set.of("HTTP_PORT", "JAVA_HOME", "JAVA_MAX_HEAP", "JAVA_QUICK_START"));

@@ -94,6 +94,18 @@ class ConsolePageIT {
   }
 
   @Test
+  void openNodeWithoutAMajorityNamesTheRecordsToRemove() {
+    console.nodes = 2;
+    console.lastNodeIsUnreachable = true;
+
+    visit("Open");
+
+    assertThat(browser.text("#gate-lead"))
+        .contains("No majority is reachable: 1 of 2 members take part, and 2 are needed.")
+        .contains("Start, or remove from the registry: instance 17 (0x");
+  }
+
+  @Test
   void whatWasSignedIsCountedByKind() {
     visit("Open");
 

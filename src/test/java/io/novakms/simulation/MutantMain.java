@@ -38,6 +38,7 @@ public final class MutantMain {
     missed += missed(Mutant.all(), only, Search.class);
     missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
     missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);
+    missed += missed(MembershipMutants.all(), only, MembershipMutants.class);
     System.out.println(missed == 0 ? "every mutant was found" : missed + " mutants were not found");
     System.exit(missed == 0 ? 0 : 1);
   }

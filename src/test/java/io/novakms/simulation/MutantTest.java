@@ -18,7 +18,7 @@ class MutantTest {
   }
 
   private static List<Mutant> allOfThem() {
-    return Stream.of(Mutant.all(), Mutant.ofClaims(), Mutant.ofHandovers())
+    return Stream.of(Mutant.all(), Mutant.ofClaims(), Mutant.ofHandovers(), MembershipMutants.all())
         .flatMap(List::stream)
         .toList();
   }

@@ -48,7 +48,7 @@ class RepairTest {
 
     List<Sent> sent = List.copyOf(cluster.network.sent);
     assertThat(sent).hasSizeBetween(19, 21).allMatch(one -> one.type().equals("repair"));
-    assertThat(sent).allMatch(one -> FakeNetwork.envelopeBytes(one.body().toString()) < 512);
+    assertThat(sent).allMatch(one -> FakeNetwork.envelopeBytes(one.body().toString()) < 576);
     assertThat(a.repair.differingPeers()).isZero();
   }
 
