@@ -621,7 +621,9 @@ paths:
           description: >-
             There is another value than the request starts from, or one that is written once.
             `version` and `updated_at_ms` are those of the value that is there; neither is there
-            where there is none. Nothing has changed.
+            where there is none. Nothing has changed, and no other attempt with the same `id` will
+            change anything. The code is `expired` instead of `conflict` if an earlier attempt wrote
+            a value with a TTL and that value is gone.
           content:
             application/json:
               schema:
@@ -1656,6 +1658,10 @@ components:
           description: In the order of their keys
           type: array
           items: {$ref: "#/components/schemas/KeyClaim"}
+        memory_since_ms:
+          description: Since when the members have kept their claims without a break
+          type: integer
+          format: int64
         more: {description: Whether there are further ones, type: boolean}
         membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
         memberships: {$ref: "#/components/schemas/MembershipLog"}
@@ -1683,6 +1689,7 @@ components:
           description: The ballot to promise
           type: string
           pattern: "^[0-9]{1,19}-[0-9a-f]{16}$"
+        write: {description: The write that the claim is for, $ref: "#/components/schemas/WriteName"}
         ballot:
           description: "The number of the proposal: a time and a number that is used once"
           type: string
@@ -1726,6 +1733,9 @@ components:
           format: int64
           minimum: 0
         record: {description: What it has, $ref: "#/components/schemas/StoredRecord"}
+        trace:
+          $ref: "#/components/schemas/WriteTrace"
+          description: What the node knows of earlier attempts of the write
         accepted:
           $ref: "#/components/schemas/ProposalData"
           description: The latest proposal that it accepted
@@ -2344,10 +2354,14 @@ components:
         id:
           description: >-
             Text of the client's own: for ten minutes a further request of the app for the same key
-            with the same `id`, at any node, is the same one, and takes effect once
+            with the same `id`, at any node, is the same one, and takes effect once. A different
+            request with the same `id` gets 400 `id_reused`
           type: [string, "null"]
           minLength: 1
           maxLength: 64
+        once:
+          description: Makes all attempts of one call take effect at most once
+          anyOf: [{$ref: "#/components/schemas/Once"}, {type: "null"}]
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2593,10 +2607,14 @@ components:
         id:
           description: >-
             Text of the client's own: for ten minutes a further request of the app for the same key
-            with the same `id`, at any node, is the same one, and takes effect once
+            with the same `id`, at any node, is the same one, and takes effect once. A different
+            request with the same `id` gets 400 `id_reused`
           type: [string, "null"]
           minLength: 1
           maxLength: 64
+        once:
+          description: Makes all attempts of one call take effect at most once
+          anyOf: [{$ref: "#/components/schemas/Once"}, {type: "null"}]
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2687,6 +2705,10 @@ components:
           description: The keys for which this node promised that nothing earlier counts
           type: array
           items: {$ref: "#/components/schemas/ClaimedKey"}
+        predecessors:
+          description: The records that the node held under the same keys before the merge
+          type: array
+          items: {$ref: "#/components/schemas/Predecessor"}
         total: {description: How many records it had, type: integer, format: int64, minimum: 0}
         merged:
           description: How many changed what is stored
@@ -2838,6 +2860,14 @@ components:
           format: int64
           minimum: 0
         record: {description: What it has, $ref: "#/components/schemas/StoredRecord"}
+        ids:
+          description: The hash of each request id that claimed the key, and when it first did
+          type: array
+          items: {type: array, items: {type: integer, format: int64}}
+        ids_since_ms:
+          description: Ids that were first claimed up to this time may be missing
+          type: integer
+          format: int64
         accepted:
           $ref: "#/components/schemas/ProposalData"
           description: The latest proposal that it accepted
@@ -3245,6 +3275,26 @@ components:
           type: integer
           format: int64
           minimum: 0
+    Once:
+      description: Identifies one attempt of a write or deletion. Older nodes ignore it.
+      type: object
+      required: [id, sent_at_ms]
+      properties:
+        id:
+          description: Random, and the same in all attempts of the call
+          type: string
+          minLength: 1
+          maxLength: 64
+        sent_at_ms:
+          description: The client's time before the first attempt, in Unix milliseconds
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
+        retry:
+          description: Whether an earlier attempt may have reached a node
+          type: boolean
+          default: false
     OverviewResponse:
       description: "`GET /`: what this is and how to call it."
       type: object
@@ -3278,6 +3328,28 @@ components:
           description: "Who may call it: `anyone`, `app`, `peer`, `custodian` or `operator`"
           type: string
         purpose: {description: What it is for, type: string}
+    Predecessor:
+      description: The record that a node held under a key before it merged a delta.
+      type: object
+      required: [app_id, key, at_ms, mark, shown_ms]
+      properties:
+        app_id:
+          description: The number of the app in decimal
+          type: string
+          pattern: "^(0|[1-9][0-9]{0,77})$"
+        key: {description: "The key, any text", type: string}
+        at_ms:
+          description: The time of the record
+          type: integer
+          format: int64
+        mark:
+          description: A number that identifies the write that made it
+          type: integer
+          format: int64
+        shown_ms:
+          description: The node showed no later record of the key to a claim
+          type: integer
+          format: int64
     ProposalData:
       description: A proposal for a key.
       type: object
@@ -4138,3 +4210,41 @@ components:
       description: A word in lower case.
       type: string
       pattern: "^[a-z0-9_]+$"
+    WriteName:
+      description: Names a write towards other nodes.
+      type: object
+      required: [id, mark]
+      properties:
+        id:
+          description: A hash of the request's id, or 0
+          type: integer
+          format: int64
+        mark:
+          description: Identifies the record that a plain attempt may have stored, or 0
+          type: integer
+          format: int64
+    WriteTrace:
+      description: What a node knows of earlier attempts of a write. Times are Unix milliseconds.
+      type: object
+      required: [ids_since_ms, memory_since_ms, held_since_ms]
+      properties:
+        claimed_ms:
+          description: The earliest ballot that was promised to the write's id
+          type: integer
+          format: int64
+        ids_since_ms:
+          description: Ids that were first claimed up to this time may be missing
+          type: integer
+          format: int64
+        memory_since_ms:
+          description: Outcomes up to this time were lost in a restart of all members
+          type: integer
+          format: int64
+        held_ms:
+          description: The time of a record with the write's mark that the node has stored
+          type: integer
+          format: int64
+        held_since_ms:
+          description: Records up to this time may have been stored without being remembered
+          type: integer
+          format: int64

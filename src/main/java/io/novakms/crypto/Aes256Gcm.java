@@ -66,10 +66,26 @@ public final class Aes256Gcm {
 
   /** Writes ciphertext and tag into {@code output} from {@code offset} on. */
   void seal(SecretKey key, byte[] nonce, byte[] plaintext, byte[] output, int offset) {
+    seal(key, nonce, plaintext, output, offset, false);
+  }
+
+  /** As above, for a nonce that is derived from the plaintext and may therefore come again. */
+  void sealRepeatably(SecretKey key, byte[] nonce, byte[] plaintext, byte[] output, int offset) {
+    seal(key, nonce, plaintext, output, offset, true);
+  }
+
+  private void seal(
+      SecretKey key, byte[] nonce, byte[] plaintext, byte[] output, int offset, boolean repeats) {
     checkNonce(nonce);
     ciphers.with(
         cipher -> {
           try {
+            if (repeats) {
+              // A cipher refuses the nonce that it was last given. This one encrypts nothing.
+              byte[] other = nonce.clone();
+              other[0] ^= 1;
+              cipher.init(Cipher.ENCRYPT_MODE, key, parameters(other));
+            }
             cipher.init(Cipher.ENCRYPT_MODE, key, parameters(nonce));
             return cipher.doFinal(plaintext, 0, plaintext.length, output, offset);
           } catch (GeneralSecurityException e) {

@@ -1,13 +1,26 @@
 package io.novakms.crypto;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import javax.crypto.SecretKey;
 
 /** The key of one app's stored values (protocol, section 3). Never printed. */
 public final class DataKey {
+  private static final byte[] NONCE_LABEL = "nova-kms:value-nonce".getBytes(StandardCharsets.UTF_8);
+
   private final SecretKey key;
+  private final SecretKey nonceKey;
 
   DataKey(byte[] bytes) {
     this.key = Aes256Gcm.key(bytes);
+    byte[] derived = Sha256.of(NONCE_LABEL, bytes);
+    this.nonceKey = Hkdf.hmacKey(derived);
+    Arrays.fill(derived, (byte) 0);
+  }
+
+  /** Returns the key from which synthetic nonces are computed. */
+  SecretKey nonceKey() {
+    return nonceKey;
   }
 
   SecretKey secret() {

@@ -12,11 +12,13 @@ public final class StoredValues {
   public static final int OVERHEAD_BYTES = Aes256Gcm.NONCE_BYTES + Aes256Gcm.TAG_BYTES;
 
   private final Aes256Gcm aes;
+  private final HmacSha256 hmac;
   private final SecureRandom random;
 
   /** Stored values by the library in {@code providers}. */
   public StoredValues(CryptoProviders providers) {
     this.aes = new Aes256Gcm(providers);
+    this.hmac = new HmacSha256(providers);
     this.random = providers.random();
   }
 
@@ -26,6 +28,21 @@ public final class StoredValues {
     random.nextBytes(nonce);
     byte[] stored = Arrays.copyOf(nonce, plaintext.length + OVERHEAD_BYTES);
     aes.seal(key.secret(), nonce, plaintext, stored, Aes256Gcm.NONCE_BYTES);
+    return stored;
+  }
+
+  /**
+   * Returns a stored value that is the same at every node for the same {@code plaintext} and {@code
+   * request}. The nonce is a keyed hash of both (a synthetic nonce, as in RFC 5297), so it repeats
+   * only together with the plaintext.
+   *
+   * @param request identifies the write
+   */
+  public byte[] seal(DataKey key, byte[] plaintext, byte[] request) {
+    byte[] mac = hmac.mac(key.nonceKey(), Sha256.of(request), plaintext);
+    byte[] nonce = Arrays.copyOf(mac, Aes256Gcm.NONCE_BYTES);
+    byte[] stored = Arrays.copyOf(nonce, plaintext.length + OVERHEAD_BYTES);
+    aes.sealRepeatably(key.secret(), nonce, plaintext, stored, Aes256Gcm.NONCE_BYTES);
     return stored;
   }
 

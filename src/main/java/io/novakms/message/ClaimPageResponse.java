@@ -14,9 +14,12 @@ import java.util.Optional;
  * @param memory the memory that it is from; it has caught up where it forgot no claim
  * @param claims in the order of their keys
  * @param more whether there are further ones
+ * @param sinceMs since when the members have kept their claims without a break
  */
-public record ClaimPageResponse(MemoryState memory, List<KeyClaim> claims, boolean more) {
+public record ClaimPageResponse(
+    MemoryState memory, List<KeyClaim> claims, boolean more, long sinceMs) {
   private static final String CLAIMS = "claims";
+  private static final String SINCE = "memory_since_ms";
   private static final String MORE = "more";
   private static final String PROMISED = "promised_ms";
   private static final String RECORD = "record";
@@ -28,12 +31,14 @@ public record ClaimPageResponse(MemoryState memory, List<KeyClaim> claims, boole
    * @param promisedMs the time of the latest promise
    * @param record the record in the store
    * @param accepted the latest proposal that was accepted
+   * @param ids the request ids that claimed the key
    */
   public record KeyClaim(
       RecordKey recordKey,
       long promisedMs,
       Optional<JsonNode> record,
-      Optional<ProposalData> accepted) {}
+      Optional<ProposalData> accepted,
+      KeyIds ids) {}
 
   /** Takes a copy. */
   public ClaimPageResponse {
@@ -51,7 +56,8 @@ public record ClaimPageResponse(MemoryState memory, List<KeyClaim> claims, boole
       return new ClaimPageResponse(
           IncarnationViewJson.memory(answer, peer),
           answer.path(CLAIMS).valueStream().map(ClaimPageResponse::claim).toList(),
-          answer.path(MORE).asBoolean());
+          answer.path(MORE).asBoolean(),
+          answer.path(SINCE).asLong());
     } catch (IllegalArgumentException | KmsException e) {
       throw new NotAcknowledgedException("its claims are malformed");
     }
@@ -62,20 +68,22 @@ public record ClaimPageResponse(MemoryState memory, List<KeyClaim> claims, boole
         RecordKey.of(json),
         json.path(PROMISED).asLong(),
         Optional.of(json.path(RECORD)).filter(JsonNode::isObject),
-        Optional.of(json.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of));
+        Optional.of(json.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
+        KeyIds.of(json));
   }
 
   /** The answer as it goes into the envelope. */
   public ObjectNode toJson() {
     ObjectNode json = SyncJson.ok();
     IncarnationViewJson.write(json, memory);
-    json.put(MORE, more);
+    json.put(MORE, more).put(SINCE, sinceMs);
     for (KeyClaim claim : claims) {
       ObjectNode one = json.withArrayProperty(CLAIMS).addObject();
       claim.recordKey().writeTo(one);
       one.put(PROMISED, claim.promisedMs());
       claim.record().ifPresent(record -> one.set(RECORD, record));
       claim.accepted().ifPresent(proposal -> proposal.writeTo(one.putObject(ACCEPTED)));
+      claim.ids().writeTo(one);
     }
     return json;
   }

@@ -17,12 +17,14 @@ import java.util.Optional;
  * @param recordKey which key
  * @param ballot the ballot to promise; empty where nothing is to be promised, or to be accepted
  * @param proposal what to accept; empty where nothing is
+ * @param write which write the claim is for
  */
 public record ClaimRequest(
     IncarnationView view,
     RecordKey recordKey,
     Optional<Ballot> ballot,
-    Optional<ProposalData> proposal) {
+    Optional<ProposalData> proposal,
+    WriteName write) {
   /** The extension that names both types. */
   public static final String EXTENSION = "claims";
 
@@ -48,7 +50,8 @@ public record ClaimRequest(
           Optional.ofNullable(body.path(PROMISE).textValue()).map(Ballot::parse),
           SyncJson.type(body).equals(ACCEPT)
               ? Optional.of(ProposalData.of(body))
-              : Optional.empty());
+              : Optional.empty(),
+          WriteName.of(body));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.BAD_REQUEST, "the claim is malformed", e);
     }
@@ -66,6 +69,7 @@ public record ClaimRequest(
     recordKey.writeTo(body);
     ballot.ifPresent(one -> body.put(PROMISE, one.toString()));
     proposal.ifPresent(one -> one.writeTo(body));
+    write.writeTo(body);
     return body;
   }
 }

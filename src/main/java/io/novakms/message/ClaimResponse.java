@@ -15,13 +15,15 @@ import java.util.Optional;
  * @param record its record; empty where it has none, or was asked to accept something
  * @param accepted the latest proposal that it accepted; empty where there is none, or it was asked
  *     to accept something
+ * @param trace what it knows of earlier attempts of the write that the claim names
  */
 public record ClaimResponse(
     IncarnationView view,
     Verdict verdict,
     long latestMs,
     Optional<JsonNode> record,
-    Optional<ProposalData> accepted) {
+    Optional<ProposalData> accepted,
+    WriteTrace trace) {
   private static final String VERDICT = "verdict";
   private static final String LATEST = "latest_ms";
   private static final String RECORD = "record";
@@ -39,6 +41,11 @@ public record ClaimResponse(
     FULL
   }
 
+  /** Creates a response that shows nothing: a refusal, or the acceptance of a proposal. */
+  public ClaimResponse(IncarnationView view, Verdict verdict, long latestMs) {
+    this(view, verdict, latestMs, Optional.empty(), Optional.empty(), WriteTrace.NONE);
+  }
+
   /**
    * Reads the answer of {@code peer}.
    *
@@ -52,7 +59,8 @@ public record ClaimResponse(
           Verdict.valueOf(answer.path(VERDICT).asText()),
           answer.path(LATEST).asLong(),
           Optional.of(answer.path(RECORD)).filter(JsonNode::isObject),
-          Optional.of(answer.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of));
+          Optional.of(answer.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
+          WriteTrace.of(answer));
     } catch (IllegalArgumentException e) {
       throw new NotAcknowledgedException("its answer to a claim is malformed");
     }
@@ -65,6 +73,7 @@ public record ClaimResponse(
     json.put(VERDICT, verdict.name()).put(LATEST, latestMs);
     record.ifPresent(one -> json.set(RECORD, one));
     accepted.ifPresent(one -> one.writeTo(json.putObject(ACCEPTED)));
+    trace.writeTo(json);
     return json;
   }
 }

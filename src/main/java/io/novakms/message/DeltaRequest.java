@@ -23,7 +23,8 @@ public record DeltaRequest(
   /** The value of {@code type}. */
   public static final String TYPE = "delta";
 
-  private static final String TELL_EPOCH = "tell_epoch";
+  /** The field by which a sender asks for more than the counts; native nodes never send it. */
+  public static final String TELL_EPOCH = "tell_epoch";
 
   /**
    * Reads a request.

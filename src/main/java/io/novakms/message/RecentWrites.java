@@ -27,6 +27,9 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
   /** How many are kept; of more, the first ones go. */
   public static final int MOST = 128;
 
+  /** The name of an entry that marks a gap, and therefore is not displaced by newer ones. */
+  public static final String LOST = "lost outcomes";
+
   private static final String SINCE = "since";
   private static final String WRITES = "writes";
 
@@ -35,8 +38,14 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
    *
    * @param atMs the time of the record
    * @param version the version of its value; empty for a deletion
+   * @param request the fingerprint of the request; empty if it is not known
    */
-  public record Effect(long atMs, String version) {}
+  public record Effect(long atMs, String version, String request) {
+    /** Creates the effect of a request without a fingerprint. */
+    public Effect(long atMs, String version) {
+      this(atMs, version, "");
+    }
+  }
 
   /** Takes a copy, in the same order. */
   public RecentWrites {
@@ -62,6 +71,7 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
     while (all.size() > MOST) {
       Map.Entry<String, Effect> first =
           all.entrySet().stream()
+              .filter(one -> !one.getKey().equals(LOST))
               .min(Comparator.comparingLong(one -> one.getValue().atMs()))
               .orElseThrow();
       since = Math.max(since, first.getValue().atMs());
@@ -82,7 +92,10 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
     Map<String, Effect> writes = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> write : json.path(WRITES).properties()) {
       JsonNode effect = write.getValue();
-      writes.put(write.getKey(), new Effect(effect.path(0).asLong(), effect.path(1).asText("")));
+      writes.put(
+          write.getKey(),
+          new Effect(
+              effect.path(0).asLong(), effect.path(1).asText(""), effect.path(2).asText("")));
     }
     return new RecentWrites(json.path(SINCE).asLong(), writes);
   }
@@ -90,6 +103,8 @@ public record RecentWrites(long sinceMs, Map<String, Effect> writes) {
   void writeTo(ObjectNode json) {
     json.put(SINCE, sinceMs);
     ObjectNode all = json.putObject(WRITES);
-    writes.forEach((id, effect) -> all.putArray(id).add(effect.atMs()).add(effect.version()));
+    writes.forEach(
+        (id, effect) ->
+            all.putArray(id).add(effect.atMs()).add(effect.version()).add(effect.request()));
   }
 }

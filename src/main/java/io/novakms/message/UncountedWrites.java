@@ -13,8 +13,10 @@ import java.util.stream.Collectors;
  *
  * @param untilMs none counts that was written at this time, or earlier
  * @param promises under which keys of others the same holds, until which time
+ * @param predecessors the records that the member held before; an earlier write does not count
  */
-public record UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
+public record UncountedWrites(
+    long untilMs, Map<RecordKey, Long> promises, Map<RecordKey, Predecessor> predecessors) {
   /** All count. */
   public static final UncountedWrites NONE = new UncountedWrites(-1, Map.of());
 
@@ -25,12 +27,15 @@ public record UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
   /** Takes a copy. */
   public UncountedWrites {
     promises = Map.copyOf(promises);
+    predecessors = Map.copyOf(predecessors);
+  }
+
+  /** Creates the statement of a member that reports no predecessors. */
+  public UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
+    this(untilMs, promises, Map.of());
   }
 
   static UncountedWrites of(JsonNode answer) {
-    if (!answer.has(UNTIL) && !answer.has(CLAIMED)) {
-      return NONE;
-    }
     try {
       return new UncountedWrites(
           answer.path(UNTIL).asLong(-1),
@@ -38,7 +43,8 @@ public record UncountedWrites(long untilMs, Map<RecordKey, Long> promises) {
               .path(CLAIMED)
               .valueStream()
               .collect(
-                  Collectors.toMap(RecordKey::of, one -> one.path(PROMISED).asLong(), Math::max)));
+                  Collectors.toMap(RecordKey::of, one -> one.path(PROMISED).asLong(), Math::max)),
+          Predecessor.allOf(answer));
     } catch (IllegalArgumentException e) {
       throw new NotAcknowledgedException("it does not say which records it counts");
     }

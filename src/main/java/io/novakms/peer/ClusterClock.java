@@ -32,7 +32,7 @@ public final class ClusterClock extends Clock {
   private static final long NANOS_PER_MS = 1_000_000;
 
   private final Clock wall;
-  private final Ticker ticker;
+  private final Ticker monotonic;
   private final long maxSkewMs;
   private final Predicate<Wallet> isPeer;
 
@@ -61,7 +61,7 @@ public final class ClusterClock extends Clock {
    */
   public ClusterClock(Clock wall, Ticker ticker, Duration maxSkew, Predicate<Wallet> isPeer) {
     this.wall = wall;
-    this.ticker = ticker;
+    this.monotonic = ticker;
     this.maxSkewMs = maxSkew.toMillis();
     this.isPeer = isPeer;
   }
@@ -122,6 +122,6 @@ public final class ClusterClock extends Clock {
   }
 
   private long monotonicMs() {
-    return Math.floorDiv(ticker.nanos(), NANOS_PER_MS);
+    return Math.floorDiv(monotonic.nanos(), NANOS_PER_MS);
   }
 }

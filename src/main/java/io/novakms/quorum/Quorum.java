@@ -2,6 +2,7 @@ package io.novakms.quorum;
 
 import io.novakms.model.Wallet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The members whose responses one operation needs: a majority of each membership that was in force
@@ -31,6 +32,16 @@ public final class Quorum {
   public boolean isReached(Set<Wallet> responders) {
     MembershipLog now = memberships.log();
     return hasMajorities(now, responders) && isContinuous(now) || !memberships.isCoordinated();
+  }
+
+  /** Returns whether every majority of each membership includes one of {@code wallets}. */
+  public boolean isMetBy(Set<Wallet> wallets) {
+    return !memberships.isCoordinated()
+        || Stream.concat(atStart.active().stream(), memberships.log().active().stream())
+            .allMatch(
+                roster ->
+                    roster.members().stream().filter(wallets::contains).count()
+                        >= new Majority(roster.members().size()).recovery());
   }
 
   private boolean hasMajorities(MembershipLog now, Set<Wallet> wallets) {

@@ -121,6 +121,19 @@ public final class DataRecord {
   }
 
   /**
+   * Returns a number that identifies the write, whatever time and clock its record gets: the end of
+   * a value's authentication tag. A tombstone has no use for a TTL, so that field carries its mark,
+   * which is 0 unless the client named the deletion. Every release stores and forwards the field.
+   */
+  public long mark() {
+    if (isTombstone()) {
+      return ttlMs;
+    }
+    byte[] end = ValuePieces.end(ciphertext, Long.BYTES);
+    return end.length < Long.BYTES ? 0 : ByteBuffer.wrap(end).getLong();
+  }
+
+  /**
    * Whether this wins over {@code other}, which has the same key, where neither has seen the other.
    */
   public boolean isLaterThan(DataRecord other) {

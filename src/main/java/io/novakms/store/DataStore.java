@@ -47,6 +47,7 @@ public final class DataStore {
   private final ChangeFeed feed;
   private final RecordLog log;
   private final WalletPool pool = new WalletPool();
+  private final ReplacedRecords replaced = new ReplacedRecords();
   private final FormerStores former = new FormerStores();
   private final StoreBudget budget;
   private final StoreTotals totals;
@@ -223,6 +224,11 @@ public final class DataStore {
     return totals;
   }
 
+  /** Returns the marks of the records that were replaced most recently. */
+  public ReplacedRecords replaced() {
+    return replaced;
+  }
+
   /** What changed, in order. */
   public ChangeFeed feed() {
     return feed;
@@ -248,6 +254,7 @@ public final class DataStore {
                 feed,
                 log,
                 pool,
+                replaced,
                 new AppUsage(app, limits, budget, totals),
                 digest,
                 closed));

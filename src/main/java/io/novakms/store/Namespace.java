@@ -26,6 +26,7 @@ final class Namespace {
   private final ChangeFeed feed;
   private final RecordLog log;
   private final WalletPool pool;
+  private final ReplacedRecords replaced;
   private final StoreDigest digest;
   private final BooleanSupplier closed;
   private final LocalWriteClock own;
@@ -52,6 +53,7 @@ final class Namespace {
       ChangeFeed feed,
       RecordLog log,
       WalletPool pool,
+      ReplacedRecords replaced,
       AppUsage usage,
       StoreDigest digest,
       BooleanSupplier closed) {
@@ -59,6 +61,7 @@ final class Namespace {
     this.feed = feed;
     this.log = log;
     this.pool = pool;
+    this.replaced = replaced;
     this.own = new LocalWriteClock(self);
     this.expiry = new Expiry(limits);
     this.usage = usage;
@@ -95,13 +98,31 @@ final class Namespace {
     return listed.page(prefix, after, limit);
   }
 
-  synchronized DataRecord put(
-      String key, byte[] ciphertext, long ttlMs, long nowMs, long forgetMs) {
+  /** Returns the time that a write of {@code key} would get at {@code nowMs}. */
+  synchronized long nextStamp(String key, long nowMs) {
+    return own.stamp(nowMs, record(key).orElse(null));
+  }
+
+  /** See {@link RecordsUnderSecret#restamp}. */
+  synchronized DataRecord restamp(DataRecord write, long timeMs, long nowMs, long forgetMs) {
     requireOpen();
-    DataRecord record = draft(key, ciphertext, ttlMs, nowMs);
+    Entry previous = entries.get(write.key());
+    DataRecord held = previous == null ? write : previous.record;
+    VectorClock version = own.version(nowMs, held);
+    DataRecord later =
+        new DataRecord(write.key(), write.ciphertext(), version, timeMs, write.ttlMs());
+    DataRecord winner = sharing(held.isLaterThan(later) ? held.withVersion(version) : later);
+    reserving(winner, log, () -> store(previous, winner, null, forgetMs, log));
+    return later;
+  }
+
+  synchronized DataRecord put(
+      String key, byte[] ciphertext, long ttlMs, Stamping stamping, long nowMs, long forgetMs) {
+    requireOpen();
+    DataRecord record = stamping.checked(draft(key, ciphertext, ttlMs, nowMs));
     while (!usage.tryReserve(growth(record))) {
       makeRoom(record, forgetMs);
-      record = draft(key, ciphertext, ttlMs, nowMs);
+      record = stamping.checked(draft(key, ciphertext, ttlMs, nowMs));
     }
     long reserved = growth(record);
     try {
@@ -123,30 +144,31 @@ final class Namespace {
     usage.release(growth(record));
   }
 
-  Optional<DataRecord> delete(String key, long nowMs, long forgetMs) {
-    return delete(key, nowMs, forgetMs, held -> held.record.isLive(nowMs));
+  Optional<DataRecord> delete(String key, Stamping stamping, long nowMs, long forgetMs) {
+    return delete(key, stamping, nowMs, forgetMs, held -> held.record.isLive(nowMs));
   }
 
   /**
    * Stores the tombstone of {@code key} anew, where this node made it and a majority of the members
    * is not known to have it.
    */
-  Optional<DataRecord> deleteAgain(String key, long nowMs, long forgetMs) {
+  Optional<DataRecord> deleteAgain(String key, Stamping stamping, long nowMs, long forgetMs) {
     return delete(
         key,
+        stamping,
         nowMs,
         forgetMs,
         held -> held.record.isTombstone() && held.origin == null && !feed.isReplicated(held));
   }
 
   private synchronized Optional<DataRecord> delete(
-      String key, long nowMs, long forgetMs, Predicate<Entry> deletable) {
+      String key, Stamping stamping, long nowMs, long forgetMs, Predicate<Entry> deletable) {
     requireOpen();
     Entry held = entries.get(key);
     if (held == null || !deletable.test(held)) {
       return Optional.empty();
     }
-    DataRecord tombstone = draft(key, null, 0, nowMs);
+    DataRecord tombstone = stamping.checked(draft(key, null, stamping.deletionMark(), nowMs));
     store(held, tombstone, null, forgetMs, log);
     return Optional.of(tombstone);
   }
@@ -316,10 +338,10 @@ final class Namespace {
   /** The record of a write of now; it is not stored yet, and nothing has changed. */
   private DataRecord draft(String key, byte[] ciphertext, long ttlMs, long nowMs) {
     Entry previous = entries.get(key);
-    DataRecord replaced = previous == null ? null : previous.record;
-    long stamp = own.stamp(nowMs, replaced);
-    VectorClock version = pool.shared(own.version(nowMs, replaced));
-    String same = replaced == null ? key : replaced.key();
+    DataRecord held = previous == null ? null : previous.record;
+    long stamp = own.stamp(nowMs, held);
+    VectorClock version = pool.shared(own.version(nowMs, held));
+    String same = held == null ? key : held.key();
     return new DataRecord(same, ciphertext, version, stamp, ttlMs);
   }
 
@@ -336,6 +358,9 @@ final class Namespace {
   private void store(
       Entry previous, DataRecord record, Wallet origin, long forgetMs, RecordLog to) {
     to.append(app, record);
+    if (previous != null && previous.record.mark() != record.mark()) {
+      replaced.add(previous.record);
+    }
     boolean over = expiry.isOver(record, forgetMs);
     boolean follows = previous != null && previous.sequence != Entry.NOT_FED;
     long deadlineMs = over && follows ? forgetMs - 1 : Expiry.deadlineMs(record);
@@ -386,6 +411,7 @@ final class Namespace {
 
   private void forget(Entry entry) {
     own.forget(entry.record);
+    replaced.add(entry.record);
     feed.forget(entry);
     entries.remove(entry.record.key());
     unlist(entry);

@@ -66,8 +66,29 @@ public final class RecordsUnderSecret {
    *     this write adds to them. Nothing that can be read has changed then
    */
   public DataRecord put(AppId app, String key, byte[] ciphertext, long ttlMs) {
+    return put(app, key, ciphertext, ttlMs, Stamping.ANY);
+  }
+
+  /** As above, but throws UNAVAILABLE and stores nothing if {@code stamping} forbids the time. */
+  public DataRecord put(AppId app, String key, byte[] ciphertext, long ttlMs, Stamping stamping) {
     requireValid(key, ciphertext, ttlMs);
-    return namespace(app).put(key, ciphertext, ttlMs, clock.millis(), forgetting.millis());
+    return namespace(app)
+        .put(key, ciphertext, ttlMs, stamping, clock.millis(), forgetting.millis());
+  }
+
+  /** Returns the time that a write of {@code key} would get now. */
+  public long nextStamp(AppId app, String key) {
+    return namespace(app).nextStamp(key, clock.millis());
+  }
+
+  /**
+   * Stores a local write again with the later time {@code timeMs}, and passes it on. If the key has
+   * an even later record by now, that record stays and is passed on in its place.
+   *
+   * @return the write with its new time and clock
+   */
+  public DataRecord restamp(AppId app, DataRecord write, long timeMs) {
+    return namespace(app).restamp(write, timeMs, clock.millis(), forgetting.millis());
   }
 
   /** Throws what {@link #put} would throw now, and stores nothing. */
@@ -94,7 +115,12 @@ public final class RecordsUnderSecret {
    * @return the tombstone that was stored; empty where there was no value
    */
   public Optional<DataRecord> delete(AppId app, String key) {
-    return ask(app, known -> known.delete(key, clock.millis(), forgetting.millis()));
+    return delete(app, key, Stamping.ANY);
+  }
+
+  /** As above, but throws UNAVAILABLE and stores nothing if {@code stamping} forbids the time. */
+  public Optional<DataRecord> delete(AppId app, String key, Stamping stamping) {
+    return ask(app, known -> known.delete(key, stamping, clock.millis(), forgetting.millis()));
   }
 
   /**
@@ -104,8 +130,8 @@ public final class RecordsUnderSecret {
    * @return the tombstone that was stored in the place of the former one; empty where there is a
    *     value, or no such deletion
    */
-  public Optional<DataRecord> deleteAgain(AppId app, String key) {
-    return ask(app, known -> known.deleteAgain(key, clock.millis(), forgetting.millis()));
+  public Optional<DataRecord> deleteAgain(AppId app, String key, Stamping stamping) {
+    return ask(app, known -> known.deleteAgain(key, stamping, clock.millis(), forgetting.millis()));
   }
 
   /** The value of {@code key}; empty where there is none, or it was deleted or has expired. */

@@ -1,10 +1,12 @@
 package io.novakms.sync;
 
 import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What plain reads and writes have to know of conditional ones, which build on them ({@code
@@ -22,6 +24,15 @@ public interface ClaimedKeys {
    * not count as one that holds it then.
    */
   boolean isClaimed(AppId app, DataRecord record);
+
+  /**
+   * Gives a plain write that other members object to the later time {@code timeMs}, if no
+   * consistent read or conditional write can have seen it yet.
+   *
+   * @param blind other members that have not shown the write to a claim, and hold a later record
+   * @return the write with its new time; empty if only {@link #settle} can take it further
+   */
+  Optional<DataRecord> restamp(AppId app, DataRecord write, long timeMs, Set<Wallet> blind);
 
   /**
    * Takes a plain write further that too few members count, and waits until it is in as many stores

@@ -41,6 +41,9 @@ public final class SyncExtensions {
    */
   public static final String CLAIMS = ClaimRequest.EXTENSION;
 
+  /** The field {@code once} of apps' writes, and what members tell each other to honour it. */
+  public static final String ONCE = "once";
+
   /**
    * The field {@code attestation} in requests for the master secret, and in their answers; see
    * {@link Handovers}.
@@ -64,7 +67,8 @@ public final class SyncExtensions {
           LOOKUP,
           CLAIMS,
           ATTESTED_SECRET,
-          MembershipJson.EXTENSION);
+          MembershipJson.EXTENSION,
+          ONCE);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

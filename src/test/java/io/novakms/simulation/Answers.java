@@ -32,7 +32,7 @@ final class Answers {
       this.node = node;
       this.memory = memory(node);
       this.before = latest.getOrDefault(place(), -1L);
-      this.clockMs = node.clock().millis();
+      this.clockMs = cluster.earliestMs(node);
     }
 
     private List<Object> place() {

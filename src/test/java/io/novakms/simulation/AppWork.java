@@ -127,7 +127,7 @@ final class AppWork {
     if (key.equals(MixedWork.LARGE)) {
       value += " ".repeat(LARGE);
     }
-    Write write = new Write(value, ttlMs, node, cluster.now());
+    Write write = new Write(value, ttlMs, node, cluster.now(), cluster.earliestMs(node));
     history.key(client.app(), key).writes.add(write);
     write.members = node.membersInView();
     Answers.Asked asked = answers.asking(history.key(client.app(), key), node);
@@ -147,7 +147,7 @@ final class AppWork {
 
   /** Deletes a value; returns the status. */
   private int delete(Machine node, String key) {
-    Write write = new Write(null, 0, node, cluster.now());
+    Write write = new Write(null, 0, node, cluster.now(), cluster.earliestMs(node));
     history.key(client.app(), key).writes.add(write);
     write.members = node.membersInView();
     Answers.Asked asked = answers.asking(history.key(client.app(), key), node);

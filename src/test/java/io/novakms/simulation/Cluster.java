@@ -214,6 +214,16 @@ final class Cluster {
         plan.time());
   }
 
+  /**
+   * Returns the earliest time by which {@code node} may stamp: other clocks can outvote its own.
+   */
+  long earliestMs(Machine node) {
+    long own = node.clock().millis();
+    long lowest = machines.stream().mapToLong(other -> other.clock().millis()).min().orElse(own);
+    // What it last heard of a clock that was set since still counts.
+    return Math.max(own - 30_000, plan.movesClocks() ? 0 : Math.min(lowest, own) - 1_000);
+  }
+
   private Duration offset() {
     long spread = plan.clockSpread().toMillis();
     return Duration.ofMillis(chance.below((int) (2 * spread + 1)) - spread);

@@ -266,8 +266,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a plain write that met a promise is written anew, whatever became of it",
             CLAIM + "ChangeFunction.java",
-            "      if (isReplaced || past.sinceMs() >= Math.min(sentMs, record.updatedAtMs())) {",
-            "      if (isReplaced && timeMs < 0) {"),
+            ".ofPlainWrite(record.updatedAtMs(), true);",
+            ".ofPlainWrite(Long.MAX_VALUE, false);"),
         new Mutant(
             "one clock decides that a value has expired",
             CLAIM + "Found.java",

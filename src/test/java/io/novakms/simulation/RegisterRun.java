@@ -393,6 +393,10 @@ final class RegisterRun {
                     value,
                     Optional.of("request " + call.uid),
                     WriteConcern.MAJORITY));
+    if (outcome instanceof Outcome.Refused) {
+      // It describes the key at the time of an earlier attempt, which is a call of its own here.
+      return RegisterHistory.UNKNOWN;
+    }
     return outcome instanceof Outcome.Conflict conflict
         ? uid(conflict.present())
         : RegisterHistory.DONE;

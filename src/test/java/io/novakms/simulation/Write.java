@@ -56,7 +56,7 @@ final class Write {
   /** Whether no running node had it, or a later one, any more at some moment. */
   boolean lost;
 
-  Write(String value, long ttlMs, Machine node, long invoked) {
+  Write(String value, long ttlMs, Machine node, long invoked, long earliestMs) {
     this.value = value;
     this.ttlMs = ttlMs;
     this.node = node;
@@ -64,7 +64,7 @@ final class Write {
     this.journalled = node.keepsJournal();
     this.wallet = node.wallet();
     this.invoked = invoked;
-    this.earliestMs = node.clock().millis();
+    this.earliestMs = earliestMs;
   }
 
   private Write(String value, long ttlMs, long invoked) {

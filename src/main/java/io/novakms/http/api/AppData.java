@@ -10,11 +10,13 @@ import io.novakms.http.message.Json;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
 import io.novakms.registry.AppCaller;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.Stamping;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.UndecidedException;
@@ -143,16 +145,36 @@ public class AppData {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
     DataWriteRequest write = DataWriteRequest.of(fields, maxValueBytes);
-    byte[] sealed = values.seal(request.secret().keys().dataKey(app(request)), write.value());
+    WriteAttempt attempt = WriteAttempt.of(write);
+    byte[] sealed = attempt.seal(values, request.secret().keys().dataKey(app(request)));
     writes.requireTakers(write.key(), write.writeConcern(), sealed.length);
-    boolean isPlain = !write.conditions().areThere() && !conditional.isWrittenOnce(write.key());
-    return isPlain
-        ? put(request, write, sealed)
+    Optional<Stamping> plain = plainStamping(request, attempt, write.writeConcern());
+    return plain.isPresent() && !conditional.isWrittenOnce(write.key())
+        ? put(request, write, sealed, plain.get())
         : new DataStep.Alone(() -> Json.tree(conditional.write(request, write, sealed)));
   }
 
+  /** Returns how to stamp {@code attempt} as a plain write; empty if a claim must decide it. */
+  private Optional<Stamping> plainStamping(
+      AuthenticatedRequest<AppCaller> request, WriteAttempt attempt, WriteConcern asked) {
+    Preconditions conditions = attempt.conditions();
+    if (conditions.areThere()) {
+      return Optional.empty();
+    }
+    if (!conditional.honoursOnce(conditions, asked)) {
+      return Optional.of(Stamping.ANY);
+    }
+    return Optional.of(attempt.stamping())
+        .filter(stamping -> !conditions.once().orElseThrow().isRetry())
+        .filter(
+            stamping -> stamping.allows(stored(request).nextStamp(app(request), attempt.key())));
+  }
+
   private DataStep put(
-      AuthenticatedRequest<AppCaller> request, DataWriteRequest write, byte[] sealed) {
+      AuthenticatedRequest<AppCaller> request,
+      DataWriteRequest write,
+      byte[] sealed,
+      Stamping stamping) {
     RecordsUnderSecret stored = stored(request);
     AppId app = app(request);
     return new DataStep.Write(
@@ -160,7 +182,8 @@ public class AppData {
             app,
             write.key(),
             write.writeConcern(),
-            () -> Optional.of(stored.put(app, write.key(), sealed, write.ttlMs()))),
+            () -> Optional.of(stored.put(app, write.key(), sealed, write.ttlMs(), stamping)),
+            stamping.latestMs()),
         done -> written(app, done.orElseThrow()));
   }
 
@@ -185,7 +208,9 @@ public class AppData {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
     DataDeleteRequest deletion = DataDeleteRequest.of(fields);
-    if (deletion.conditions().areThere()) {
+    Optional<Stamping> plain =
+        plainStamping(request, WriteAttempt.of(deletion), deletion.writeConcern());
+    if (plain.isEmpty()) {
       return new DataStep.Alone(
           () ->
               deleted(
@@ -196,13 +221,17 @@ public class AppData {
     return deleteHere(
         request,
         deletion,
-        () -> new DataStep.Lookup(deletion.key(), found -> deleteFound(request, deletion, found)));
+        plain.get(),
+        () ->
+            new DataStep.Lookup(
+                deletion.key(), found -> deleteFound(request, deletion, plain.get(), found)));
   }
 
   /** What another member had is here now, unless something ended it meanwhile. */
   private DataStep deleteFound(
       AuthenticatedRequest<AppCaller> request,
       DataDeleteRequest deletion,
+      Stamping stamping,
       Optional<DataRecord> found) {
     if (found.isEmpty()) {
       throw noValue();
@@ -210,6 +239,7 @@ public class AppData {
     return deleteHere(
         request,
         deletion,
+        stamping,
         () -> {
           throw new UndecidedException("the value changed meanwhile; ask once more");
         });
@@ -218,6 +248,7 @@ public class AppData {
   private DataStep deleteHere(
       AuthenticatedRequest<AppCaller> request,
       DataDeleteRequest deletion,
+      Stamping stamping,
       Supplier<DataStep> ifAbsent) {
     RecordsUnderSecret stored = stored(request);
     AppId app = app(request);
@@ -227,7 +258,9 @@ public class AppData {
             app,
             key,
             deletion.writeConcern(),
-            () -> stored.delete(app, key).or(() -> stored.deleteAgain(app, key))),
+            () ->
+                stored.delete(app, key, stamping).or(() -> stored.deleteAgain(app, key, stamping)),
+            stamping.latestMs()),
         done ->
             done.isPresent()
                 ? new DataStep.Done(deleted(request, deletion, done.get().replicas()))

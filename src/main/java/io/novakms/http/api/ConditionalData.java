@@ -6,6 +6,7 @@ import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.ConflictException;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
+import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.Majority;
 import io.novakms.quorum.Members;
@@ -48,6 +49,16 @@ final class ConditionalData {
   /** Whether a value under {@code key} is written once: all members heed that, too. */
   boolean isWrittenOnce(String key) {
     return settings.isCreateOnly(key) && writes.unable().isEmpty();
+  }
+
+  /**
+   * Returns whether {@code once} applies to an unconditional write. It needs claims, so it does not
+   * apply beside members that lack them, or to a write that waits for less than a majority.
+   */
+  boolean honoursOnce(Preconditions conditions, WriteConcern asked) {
+    return conditions.once().isPresent()
+        && settings.concern().atLeast(asked).compareTo(WriteConcern.MAJORITY) >= 0
+        && writes.unable().isEmpty();
   }
 
   /** The value under {@code key} that a majority of the members has decided. */
@@ -96,7 +107,8 @@ final class ConditionalData {
                 live -> condition.holds(live) && (live.isPresent() || other.isEmpty()),
                 Optional.of(new SealedValue(sealed, write.ttlMs())),
                 conditions.id(),
-                settings.concern().atLeast(write.writeConcern())));
+                settings.concern().atLeast(write.writeConcern()),
+                WriteAttempt.of(write).identity(creates)));
     if (outcome instanceof Outcome.Written written) {
       return new DataWriteResponse(
           app(request).value(),
@@ -104,6 +116,16 @@ final class ConditionalData {
           written.updatedAtMs(),
           written.replicas(),
           written.version());
+    }
+    if (outcome instanceof Outcome.Expired gone) {
+      throw conflict(gone.present(), false)
+          .as(
+              "expired",
+              "an earlier attempt of this request took effect, but its value has expired or was"
+                  + " replaced; send a new request with a new id");
+    }
+    if (outcome instanceof Outcome.Refused earlier) {
+      throw refused(earlier);
     }
     Optional<DataRecord> there = ((Outcome.Conflict) outcome).present();
     if (creates && there.filter(record -> holds(request, record, write.value())).isPresent()) {
@@ -138,14 +160,26 @@ final class ConditionalData {
                 conditions.condition(),
                 Optional.empty(),
                 conditions.id(),
-                settings.concern().atLeast(deletion.writeConcern())));
+                settings.concern().atLeast(deletion.writeConcern()),
+                WriteAttempt.of(deletion).identity(false)));
     if (outcome instanceof Outcome.Written written) {
       return Optional.of(written.replicas());
     }
     if (!conditions.isConditional()) {
       return Optional.empty();
     }
-    throw conflict(((Outcome.Conflict) outcome).present(), false);
+    throw outcome instanceof Outcome.Refused earlier
+        ? refused(earlier)
+        : conflict(((Outcome.Conflict) outcome).present(), false);
+  }
+
+  private static ConflictException refused(Outcome.Refused earlier) {
+    String why =
+        "an earlier attempt of this request was refused, which is final; send a new request with a"
+            + " new id";
+    return earlier.version().isEmpty()
+        ? new ConflictException(why)
+        : new ConflictException(why, earlier.version(), earlier.atMs());
   }
 
   /** How many members have what is decided, at least. */

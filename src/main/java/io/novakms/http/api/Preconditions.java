@@ -4,6 +4,7 @@ import io.novakms.http.message.Fields;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.sync.claim.Condition;
+import io.novakms.sync.claim.Once;
 import java.util.Optional;
 
 /**
@@ -13,8 +14,10 @@ import java.util.Optional;
  * @param isAbsent whether there has to be no live value
  * @param version the version that the live value has to have
  * @param id the client's own name for the request
+ * @param once which attempt of which call the request is
  */
-record Preconditions(boolean isAbsent, Optional<String> version, Optional<String> id) {
+record Preconditions(
+    boolean isAbsent, Optional<String> version, Optional<String> id, Optional<Once> once) {
   static final String ABSENT = "if_absent";
   private static final String VERSION = "if_version";
   private static final int MAX_TEXT = 64;
@@ -32,7 +35,10 @@ record Preconditions(boolean isAbsent, Optional<String> version, Optional<String
           "'if_absent' and 'if_version' can't both hold: there is a value, or none");
     }
     return new Preconditions(
-        isAbsent, fields.optionalText(VERSION, MAX_TEXT), fields.optionalText("id", MAX_TEXT));
+        isAbsent,
+        fields.optionalText(VERSION, MAX_TEXT),
+        fields.optionalText("id", MAX_TEXT),
+        OnceField.read(fields));
   }
 
   /** Whether the request asks for more than a plain write. */

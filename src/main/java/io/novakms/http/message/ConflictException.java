@@ -23,6 +23,17 @@ public final class ConflictException extends KmsException {
     this.updatedAtMs = updatedAtMs;
   }
 
+  private ConflictException(String code, String why, ConflictException state) {
+    super(Kind.CONFLICT, code, why, null);
+    this.version = state.version;
+    this.updatedAtMs = state.updatedAtMs;
+  }
+
+  /** Returns a conflict about the same present value, with a more exact code and message. */
+  public ConflictException as(String code, String why) {
+    return new ConflictException(code, why, this);
+  }
+
   ErrorBody body() {
     return new ErrorBody(code(), getMessage(), version, updatedAtMs);
   }

@@ -65,6 +65,14 @@ public final class Fields {
     return Optional.of(text);
   }
 
+  /** Returns the fields of the object {@code name}; empty if it is absent or null. */
+  public Optional<Fields> object(String name) {
+    if (body.hasNonNull(name) && !body.path(name).isObject()) {
+      throw refused("'" + name + "' must be an object");
+    }
+    return Optional.of(body.path(name)).filter(JsonNode::isObject).map(Fields::new);
+  }
+
   /** Whether {@code name} is true; false where it is not there. */
   public boolean flag(String name) {
     if (has(name) && !body.path(name).isBoolean()) {

@@ -1,10 +1,14 @@
 package io.novakms.sync.claim;
 
+import io.novakms.crypto.Sha256;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecentWrites.Effect;
+import io.novakms.message.WriteName;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
-import io.novakms.sync.claim.ConditionalWrite.SealedValue;
+import io.novakms.sync.claim.EarlierAttempts.PlainAttempt;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** What an operation wants of a key, and what follows from what a majority has. Immutable. */
@@ -30,6 +34,15 @@ sealed interface ChangeFunction {
   /** It changes nothing; there is {@code live}. */
   record Present(Optional<DataRecord> live) implements Result {}
 
+  /** An earlier attempt was refused as {@code refusal} says, and the key has changed since. */
+  record Refused(Effect refusal) implements Result {}
+
+  /** An earlier attempt wrote a value with a TTL; there is {@code live} instead by now. */
+  record Gone(Optional<DataRecord> live) implements Result {}
+
+  /** Its id belongs to a different request. */
+  record Reused() implements Result {}
+
   /** Whether it took effect can't be told any more. */
   record Unknown() implements Result {}
 
@@ -41,6 +54,32 @@ sealed interface ChangeFunction {
    *     there was none
    */
   Step decide(Found found, long timeMs, VectorClock clock, long sentMs);
+
+  /** Returns the name under which members report what they know of earlier attempts. */
+  default WriteName name() {
+    return WriteName.NONE;
+  }
+
+  /** Returns the time that every ballot of this operation must exceed. */
+  default long afterMs() {
+    return 0;
+  }
+
+  /** Returns whether {@link #answer} can end this operation at all. */
+  default boolean canShareRead() {
+    return true;
+  }
+
+  /** Ends a write whose plain attempt {@code record} was, or may have been, replaced. */
+  private static Step replaced(
+      PlainAttempt plain, Found found, long timeMs, VectorClock clock, DataRecord record) {
+    if (plain == PlainAttempt.UNKNOWN) {
+      return new End(new Unknown());
+    }
+    Effect effect = new Effect(found.trace().heldMs(), record.valueVersion());
+    RecentWrites past = found.whole(timeMs).with(KeyHistory.claimed(record), effect, timeMs);
+    return new Propose(found.at(timeMs, clock), past, new Written(effect));
+  }
 
   /** Proposes what is there once more, so that nobody can be told something else afterwards. */
   private static Propose again(Found found, long timeMs, VectorClock clock, Result result) {
@@ -70,30 +109,127 @@ sealed interface ChangeFunction {
   /** Writes or deletes the value where a condition holds; under the name {@code id}. */
   record Change(String id, ConditionalWrite write) implements ChangeFunction {
     @Override
+    public WriteName name() {
+      WriteIdentity identity = write.identity();
+      boolean isRepeatable = write.id().isPresent() || identity.once().isPresent();
+      byte[] hash = Sha256.of(id.getBytes(StandardCharsets.UTF_8));
+      return new WriteName(
+          isRepeatable ? ByteBuffer.wrap(hash).getLong() : 0,
+          plainCall().isPresent() ? write.record(0, VectorClock.EMPTY).mark() : 0);
+    }
+
+    @Override
+    public long afterMs() {
+      // Later than any record of a delayed first attempt, and than the time that it checks from.
+      return plainCall()
+          .map(Once::latestMs)
+          .or(() -> write.identity().retry().map(Once::sentAtMs))
+          .orElse(0L);
+    }
+
+    @Override
+    public boolean canShareRead() {
+      return !recordsRefusal() && (write.identity().isConditional() || write.value().isEmpty());
+    }
+
+    @Override
     public Optional<Result> answer(Seen seen) {
-      boolean isOver = !fits(seen.live()) && seen.past().of(id).isEmpty();
+      KeyHistory history = new KeyHistory(seen.past());
+      long afterMs = write.identity().version().map(history::lastSeenMs).orElse(-1L);
+      boolean isComplete =
+          write.id().isEmpty()
+              || write.identity().isFirstAttempt()
+              || history.gapMs() <= Math.max(0, afterMs);
+      boolean isNew =
+          isComplete
+              && seen.past().of(id).isEmpty()
+              && seen.past().of(KeyHistory.refusal(id)).isEmpty();
+      boolean isOver = canShareRead() && isNew && !fits(seen.live());
       return isOver ? Optional.of(new Present(seen.live())) : Optional.empty();
     }
 
     @Override
     public Step decide(Found found, long timeMs, VectorClock clock, long sentMs) {
       RecentWrites past = found.whole(timeMs);
-      Optional<Effect> former = past.of(id);
-      if (former.isPresent()) {
-        return again(found, timeMs, clock, new Written(former.get()));
+      KeyHistory history = new KeyHistory(past);
+      Optional<DataRecord> live = found.live(timeMs);
+      DataRecord record = write.record(timeMs, clock);
+      Optional<Result> known = known(history, record, live, sentMs);
+      if (known.isPresent()) {
+        return again(found, timeMs, clock, known.get());
       }
-      if (past.sinceMs() >= sentMs) {
+      EarlierAttempts earlier = new EarlierAttempts(history, found.trace(), timeMs);
+      // A version is never current again, so a write that still finds it has not taken effect.
+      boolean isProvenNew = write.identity().version().isPresent() && fits(live);
+      if (!isProvenNew && earlier.mayBeForgotten(write, sentMs)) {
         return new End(new Unknown());
       }
-      Optional<DataRecord> live = found.live(timeMs);
+      PlainAttempt plain =
+          plainCall()
+              .map(once -> earlier.ofPlainWrite(once.earliestMs(), false))
+              .orElse(PlainAttempt.INEFFECTIVE);
+      if (plain != PlainAttempt.INEFFECTIVE) {
+        return replaced(plain, found, timeMs, clock, record);
+      }
       if (fits(live)) {
-        DataRecord record = record(timeMs, clock);
-        Effect effect = new Effect(timeMs, record.valueVersion());
+        Effect effect = new Effect(timeMs, record.valueVersion(), write.identity().fingerprint());
         return new Propose(Optional.of(record), past.with(id, effect, timeMs), new Written(effect));
+      }
+      if (recordsRefusal()) {
+        Effect refusal = new Effect(timeMs, version(live), write.identity().fingerprint());
+        return new Propose(
+            found.at(timeMs, clock),
+            past.with(KeyHistory.refusal(id), refusal, timeMs),
+            new Present(live));
       }
       return found.isSettled()
           ? new End(new Present(live))
           : again(found, timeMs, clock, new Present(live));
+    }
+
+    /** Returns the outcome that the history has for this request, if it has one. */
+    private Optional<Result> known(
+        KeyHistory history, DataRecord record, Optional<DataRecord> live, long sentMs) {
+      RecentWrites past = history.past();
+      Optional<Effect> former = past.of(id);
+      Optional<Effect> refusal = past.of(KeyHistory.refusal(id));
+      if (former.or(() -> refusal).filter(this::isOfAnotherRequest).isPresent()) {
+        return Optional.of(new Reused());
+      }
+      // With once, every attempt makes a record of the same name.
+      Optional<Effect> effect =
+          former.or(() -> write.identity().once().flatMap(once -> history.of(record)));
+      if (effect.isPresent()) {
+        boolean isLease =
+            write.identity().isConditional() && !record.isTombstone() && record.ttlMs() > 0;
+        boolean isGone =
+            effect.get().atMs() < sentMs && !version(live).equals(effect.get().version());
+        return Optional.of(isLease && isGone ? new Gone(live) : new Written(effect.get()));
+      }
+      return refusal.map(
+          then -> then.version().equals(version(live)) ? new Present(live) : new Refused(then));
+    }
+
+    private boolean isOfAnotherRequest(Effect effect) {
+      return !effect.request().isEmpty()
+          && !effect.request().equals(write.identity().fingerprint());
+    }
+
+    /**
+     * Returns whether a refusal must enter the history, because a delayed attempt could otherwise
+     * succeed later. A first attempt has none before it, and a replaced version does not return.
+     */
+    private boolean recordsRefusal() {
+      WriteIdentity identity = write.identity();
+      return identity.once().isPresent()
+          ? identity.retry().isPresent()
+          : write.id().isPresent() && identity.version().isEmpty();
+    }
+
+    /** Returns the call if its first attempt may have been a plain write. */
+    private Optional<Once> plainCall() {
+      WriteIdentity identity = write.identity();
+      return identity.retry().filter(once -> !identity.isConditional() && write.id().isEmpty());
     }
 
     /** Whether the condition holds for {@code live}; there is nothing to delete where none is. */
@@ -101,15 +237,23 @@ sealed interface ChangeFunction {
       return write.condition().holds(live) && (write.value().isPresent() || live.isPresent());
     }
 
-    private DataRecord record(long timeMs, VectorClock clock) {
-      byte[] value = write.value().map(SealedValue::ciphertext).orElse(null);
-      long ttlMs = write.value().map(SealedValue::ttlMs).orElse(0L);
-      return new DataRecord(write.key(), value, clock, timeMs, ttlMs);
+    private static String version(Optional<DataRecord> live) {
+      return live.map(DataRecord::valueVersion).orElse("");
     }
   }
 
   /** Goes on with the plain write {@code record}, which members did not count. */
   record Replace(DataRecord record) implements ChangeFunction {
+    @Override
+    public WriteName name() {
+      return new WriteName(0, record.mark());
+    }
+
+    @Override
+    public boolean canShareRead() {
+      return false;
+    }
+
     @Override
     public Optional<Result> answer(Seen seen) {
       return Optional.empty();
@@ -118,20 +262,25 @@ sealed interface ChangeFunction {
     @Override
     public Step decide(Found found, long timeMs, VectorClock clock, long sentMs) {
       RecentWrites past = found.whole(timeMs);
-      Optional<Effect> former = past.of(Found.id(record));
+      KeyHistory history = new KeyHistory(past);
+      Optional<Effect> former = history.of(record);
       if (former.isPresent()) {
         return again(found, timeMs, clock, new Written(former.get()));
       }
-      boolean isReplaced =
-          found.record().filter(other -> other.updatedAtMs() > record.updatedAtMs()).isPresent();
-      if (isReplaced || past.sinceMs() >= Math.min(sentMs, record.updatedAtMs())) {
-        return new End(new Unknown());
+      String name = KeyHistory.claimed(record);
+      // A retry of this deletion may have told its client that there was nothing to delete.
+      PlainAttempt plain =
+          past.of(KeyHistory.refusal(name)).isPresent()
+              ? PlainAttempt.UNKNOWN
+              : new EarlierAttempts(history, found.trace(), timeMs)
+                  .ofPlainWrite(record.updatedAtMs(), true);
+      if (plain != PlainAttempt.INEFFECTIVE) {
+        return replaced(plain, found, timeMs, clock, record);
       }
       DataRecord later =
           new DataRecord(record.key(), record.ciphertext(), clock, timeMs, record.ttlMs());
       Effect effect = new Effect(timeMs, record.valueVersion());
-      return new Propose(
-          Optional.of(later), past.with(Found.id(record), effect, timeMs), new Written(effect));
+      return new Propose(Optional.of(later), past.with(name, effect, timeMs), new Written(effect));
     }
   }
 }

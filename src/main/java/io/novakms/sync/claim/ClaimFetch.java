@@ -90,7 +90,7 @@ final class ClaimFetch {
             json -> {
               ClaimPageResponse page = ClaimPageResponse.of(json, peer.wallet());
               incarnations.learn(page.memory().view());
-              Optional<RecordKey> last = merge(secret, peer, page.claims());
+              Optional<RecordKey> last = merge(secret, peer, page);
               return page.more() && last.isPresent()
                   ? copy(secret, peer, last, taken + page.claims().size())
                   : CompletableFuture.completedFuture(null);
@@ -99,11 +99,11 @@ final class ClaimFetch {
   }
 
   /** Merges one page, and returns its last key. */
-  private Optional<RecordKey> merge(VerifiedSecret secret, Peer peer, List<KeyClaim> claims) {
+  private Optional<RecordKey> merge(VerifiedSecret secret, Peer peer, ClaimPageResponse page) {
     Optional<RecordKey> last = Optional.empty();
     // The records first: what was decided is in one of both.
-    member.take(secret, claims, peer.wallet());
-    for (KeyClaim claim : claims) {
+    member.take(secret, page, peer.wallet());
+    for (KeyClaim claim : page.claims()) {
       RecordKey recordKey = claim.recordKey();
       memory.merge(
           recordKey,
@@ -178,7 +178,7 @@ final class ClaimFetch {
       if (taken > 2 * ClaimMemory.MOST_KEYS) {
         throw new NotAcknowledgedException("it keeps more claims than a member may");
       }
-      last = merge(secret, peer, claims).or(() -> last);
+      last = merge(secret, peer, page).or(() -> last);
       if (page.more() && !claims.isEmpty()) {
         next();
       } else {

@@ -10,6 +10,9 @@ import io.novakms.message.ClaimPageResponse.KeyClaim;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.ClaimResponse;
 import io.novakms.message.ClaimResponse.Verdict;
+import io.novakms.message.DeltaRequest;
+import io.novakms.message.KeyIds;
+import io.novakms.message.Predecessor;
 import io.novakms.message.ProposalData;
 import io.novakms.message.RecordData;
 import io.novakms.message.RecordKey;
@@ -35,10 +38,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * One member's part in claims: it promises, accepts, and says what it has. It does so only while it
@@ -51,7 +56,11 @@ final class ClaimMember {
   private static final int PAGE_KEYS = 256;
   private static final int PAGE_BYTES = 1 << 20;
 
+  /** What an id takes in a page. */
+  private static final int ID_BYTES = 40;
+
   private final DataStore store;
+  private final WriteTraces traces;
   private final RecordIntake intake;
   private final CatchUp records;
   private final KnownIncarnations incarnations;
@@ -73,6 +82,7 @@ final class ClaimMember {
       Clock clock,
       Duration ahead) {
     this.store = store;
+    this.traces = new WriteTraces(store.replaced(), clock, memory.ticker());
     this.intake = intake;
     this.records = records;
     this.incarnations = incarnations;
@@ -104,7 +114,7 @@ final class ClaimMember {
     Promise promise = new Promise(Taken.YES, memory.of(recordKey).promised().timeMs());
     if (request.ballot().isPresent()) {
       Ballot ballot = request.ballot().get();
-      if (ballot.timeMs() > clock.millis() + ahead.toMillis()) {
+      if (ballot.timeMs() > latestBallotMs()) {
         return refusal(Verdict.AHEAD, clock.millis());
       }
       long held =
@@ -119,7 +129,7 @@ final class ClaimMember {
     }
     // The proposal before the record: it goes from one place to the other.
     Proposal accepted = memory.of(recordKey).accepted();
-    Optional<DataRecord> record = stored.record(recordKey.app(), recordKey.key());
+    Optional<DataRecord> record = traces.show(stored, recordKey);
     long latest = record.map(DataRecord::updatedAtMs).orElse(0L);
     if (request.ballot().filter(ballot -> ballot.timeMs() <= latest).isPresent()) {
       return refusal(Taken.LATER, latest);
@@ -129,13 +139,14 @@ final class ClaimMember {
         Verdict.DONE,
         promise.formerMs(),
         record.map(StoredRecord::toJson),
-        Optional.of(accepted).filter(one -> one != Proposal.NONE).map(Proposal::toData));
+        Optional.of(accepted).filter(one -> one != Proposal.NONE).map(Proposal::toData),
+        traces.trace(request, record));
   }
 
   private ClaimResponse accept(VerifiedSecret secret, RecordKey recordKey, ProposalData data) {
     Taken taken = memory.accept(recordKey, read(secret, recordKey, data));
     return taken == Taken.YES
-        ? new ClaimResponse(incarnations.own(), Verdict.DONE, 0, Optional.empty(), Optional.empty())
+        ? new ClaimResponse(incarnations.own(), Verdict.DONE, 0)
         : refusal(taken, memory.of(recordKey).promised().timeMs());
   }
 
@@ -144,8 +155,7 @@ final class ClaimMember {
   }
 
   private ClaimResponse refusal(Verdict verdict, long latestMs) {
-    return new ClaimResponse(
-        incarnations.own(), verdict, latestMs, Optional.empty(), Optional.empty());
+    return new ClaimResponse(incarnations.own(), verdict, latestMs);
   }
 
   /**
@@ -167,10 +177,14 @@ final class ClaimMember {
     return record;
   }
 
-  /** Merges the records of keys that another member keeps claims for. */
-  void take(VerifiedSecret secret, List<KeyClaim> claims, Wallet from) {
+  /** Merges the records and request ids of keys that another member keeps claims for. */
+  void take(VerifiedSecret secret, ClaimPageResponse page, Wallet from) {
+    if (page.memory().isCaughtUp()) {
+      traces.inherit(page.sinceMs());
+    }
     ObjectNode data = JsonNodeFactory.instance.objectNode();
-    for (KeyClaim claim : claims) {
+    for (KeyClaim claim : page.claims()) {
+      traces.ids.merge(claim.recordKey(), claim.ids());
       claim
           .record()
           .ifPresent(
@@ -192,25 +206,28 @@ final class ClaimMember {
       RecordKey recordKey = one.getKey();
       Proposal accepted = one.getValue().accepted();
       Optional<DataRecord> record = stored.record(recordKey.app(), recordKey.key());
+      KeyIds ids = traces.ids.of(recordKey);
+      bytes += (long) ID_BYTES * ids.firstClaims().size();
       bytes += record.map(DataRecord::chargedBytes).orElse(0);
       bytes += accepted.record().map(DataRecord::chargedBytes).orElse(0);
       if (bytes > PAGE_BYTES && !page.isEmpty()) {
-        return new ClaimPageResponse(state, page, true);
+        return new ClaimPageResponse(state, page, true, traces.memorySinceMs());
       }
       page.add(
           new KeyClaim(
               recordKey,
               one.getValue().promised().timeMs(),
               record.map(StoredRecord::toJson),
-              Optional.of(accepted).filter(held -> held != Proposal.NONE).map(Proposal::toData)));
+              Optional.of(accepted).filter(held -> held != Proposal.NONE).map(Proposal::toData),
+              ids));
     }
-    return new ClaimPageResponse(state, page, kept.size() == PAGE_KEYS);
+    return new ClaimPageResponse(state, page, kept.size() == PAGE_KEYS, traces.memorySinceMs());
   }
 
   /** Whether this member, which stored a plain write by now, promised something later. */
   boolean isClaimed(RecordKey recordKey, long timeMs) {
     VarHandle.fullFence();
-    return timeMs <= recovery.forgottenMs() || timeMs <= memory.of(recordKey).promised().timeMs();
+    return timeMs <= forgottenMs() || timeMs <= memory.of(recordKey).promised().timeMs();
   }
 
   /**
@@ -220,24 +237,85 @@ final class ClaimMember {
   void judge(VerifiedSecret secret, JsonNode delta, ObjectNode answer) {
     // What was stored is seen by whoever promises something later than this looks.
     VarHandle.fullFence();
-    long forgottenMs = recovery.forgottenMs();
+    long forgottenMs = forgottenMs();
     if (memory.isEmpty() && forgottenMs < 0) {
       return;
     }
     Map<RecordKey, Long> promises = new HashMap<>();
-    for (Map.Entry<String, JsonNode> records : delta.path("data").properties()) {
-      Optional<AppId> app = RecordData.app(records.getKey());
-      for (JsonNode record : app.isEmpty() ? List.<JsonNode>of() : records.getValue()) {
-        RecordKey recordKey = new RecordKey(app.get(), record.path("key").asText());
-        long promisedMs = memory.of(recordKey).promised().timeMs();
-        if (promisedMs > 0) {
-          promises.put(recordKey, promisedMs);
-          // What was proposed may be in the store with it, and takes no more room then.
-          settle(secret, recordKey);
-        }
+    for (RecordKey recordKey : keys(delta)) {
+      long promisedMs = memory.of(recordKey).promised().timeMs();
+      if (promisedMs > 0) {
+        promises.put(recordKey, promisedMs);
+        // What was proposed may be in the store with it, and takes no more room then.
+        settle(secret, recordKey);
       }
     }
     new UncountedWrites(forgottenMs, promises).writeTo(answer);
+  }
+
+  /** Returns the records that a delta is about to meet here; none if its sender has no use. */
+  Map<RecordKey, Predecessor> predecessors(VerifiedSecret secret, JsonNode delta) {
+    Map<RecordKey, Predecessor> held = new LinkedHashMap<>();
+    if (delta.has(DeltaRequest.TELL_EPOCH)) {
+      RecordsUnderSecret stored = store.under(secret.hash());
+      for (RecordKey recordKey : keys(delta)) {
+        traces.predecessor(stored, recordKey).ifPresent(one -> held.put(recordKey, one));
+      }
+    }
+    return held;
+  }
+
+  /**
+   * Gives a plain write of this node the time {@code timeMs}, unless a claim may have seen it with
+   * its present time: it would then take effect twice.
+   *
+   * @param isHiddenEnough tells whether every majority includes a member that has not shown the
+   *     write and never will, given whether this node is such a member
+   * @return the write with its new time
+   */
+  Optional<DataRecord> restamp(
+      VerifiedSecret secret,
+      AppId app,
+      DataRecord write,
+      long timeMs,
+      Predicate<Boolean> isHiddenEnough) {
+    RecordsUnderSecret stored = current(secret);
+    RecordKey recordKey = new RecordKey(app, write.key());
+    return traces.whileHidden(
+        recordKey,
+        shownMs -> {
+          long atMs = write.updatedAtMs();
+          return isHiddenEnough.test(shownMs < atMs && !isClaimed(recordKey, atMs))
+              ? Optional.of(stored.restamp(app, write, timeMs))
+              : Optional.empty();
+        });
+  }
+
+  /** Forgets the request ids that are over. */
+  void sweepIds() {
+    traces.ids.sweep(clock.millis(), recordKey -> memory.of(recordKey) != Kept.NOTHING);
+  }
+
+  /** As {@link ClaimRecovery#forgottenMs}, even if the clock was behind at the start. */
+  private long forgottenMs() {
+    long untilMs = recovery.forgottenMs();
+    return untilMs < 0 ? untilMs : Math.max(untilMs, traces.startMs() + ahead.toMillis());
+  }
+
+  private static List<RecordKey> keys(JsonNode delta) {
+    List<RecordKey> keys = new ArrayList<>();
+    for (Map.Entry<String, JsonNode> records : delta.path("data").properties()) {
+      Optional<AppId> app = RecordData.app(records.getKey());
+      for (JsonNode record : app.isEmpty() ? List.<JsonNode>of() : records.getValue()) {
+        keys.add(new RecordKey(app.get(), record.path("key").asText()));
+      }
+    }
+    return keys;
+  }
+
+  /** Returns the latest time that a ballot may have now. */
+  long latestBallotMs() {
+    return clock.millis() + ahead.toMillis();
   }
 
   /** Whether a proposal waits here that the store does not have. */

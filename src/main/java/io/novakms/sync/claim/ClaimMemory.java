@@ -94,6 +94,10 @@ final class ClaimMemory {
     return claims.getOrDefault(recordKey, Kept.NOTHING);
   }
 
+  Ticker ticker() {
+    return ticker;
+  }
+
   boolean isEmpty() {
     return claims.isEmpty();
   }

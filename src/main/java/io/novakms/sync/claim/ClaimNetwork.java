@@ -141,7 +141,11 @@ final class ClaimNetwork implements Operation.Network {
     rounds.increment();
     ClaimRequest request =
         new ClaimRequest(
-            incarnations.own(), operation.recordKey(), ballot, proposal.map(Proposal::toData));
+            incarnations.own(),
+            operation.recordKey(),
+            ballot,
+            proposal.map(Proposal::toData),
+            operation.name());
     PeerSet now = peers.get();
     lanes.keySet().removeIf(wallet -> now.peer(wallet).isEmpty());
     if (!now.isAlone()) {
@@ -169,7 +173,7 @@ final class ClaimNetwork implements Operation.Network {
         new ClaimLane.Request(
             operation.recordKey().app(),
             round,
-            operation.result()::isDone,
+            () -> operation.isOver(round),
             () ->
                 send(operation, round, peer, body).whenComplete((done, failure) -> lane.ended())));
   }
@@ -214,6 +218,7 @@ final class ClaimNetwork implements Operation.Network {
     return new Answer(
         answer.record().map(json -> member.read(secret, recordKey, json)),
         answer.accepted().map(data -> member.read(secret, recordKey, data)).orElse(Proposal.NONE),
-        answer.latestMs());
+        answer.latestMs(),
+        answer.trace());
   }
 }

@@ -4,11 +4,14 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Sha256;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.quorum.Majority;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.VectorClock;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
@@ -21,12 +24,14 @@ import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.push.ReplicatedWrites;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /**
  * Conditional writes and strong reads of this node's apps. Those of one key wait for each other
@@ -81,7 +86,11 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
             value ->
                 stored.requireRoom(write.app(), write.key(), value.ciphertext(), value.ttlMs()));
     RecordKey recordKey = new RecordKey(write.app(), write.key());
-    Decided decided = decide(secret, recordKey, new ChangeFunction.Change(id(write), write));
+    ChangeFunction change = new ChangeFunction.Change(id(write), write);
+    if (change.afterMs() >= claims.member.latestBallotMs()) {
+      throw lost("'once.sent_at_ms' is too far in the future; correct the client's clock");
+    }
+    Decided decided = decide(secret, recordKey, change);
     if (decided.result() instanceof Written done) {
       Optional<WriteConcern> awaited =
           Optional.of(concern.atLeast(write.concern()))
@@ -89,12 +98,32 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
       int replicas = store(secret, recordKey, decided, awaited);
       return new Outcome.Written(done.effect().version(), done.effect().atMs(), replicas);
     }
-    if (decided.result() instanceof Present there) {
-      store(secret, recordKey, decided, Optional.empty());
-      conflicts.increment();
-      return new Outcome.Conflict(there.live());
+    if (decided.result() instanceof ChangeFunction.Unknown) {
+      undecided.increment();
+      throw new UndecidedException(
+          "the members no longer know whether an earlier attempt of this request took effect; this"
+              + " attempt changed nothing. Read the key with consistent=true");
     }
-    throw lost("others wrote so much meanwhile that it can't be told whether this took effect");
+    store(secret, recordKey, decided, Optional.empty());
+    return refusal(decided.result());
+  }
+
+  private Outcome refusal(Result result) {
+    if (result instanceof ChangeFunction.Reused) {
+      throw new KmsException(
+          KmsException.Kind.BAD_REQUEST,
+          "id_reused",
+          "this 'id' named a different request for this key; use a new id for each request",
+          null);
+    }
+    conflicts.increment();
+    if (result instanceof ChangeFunction.Gone gone) {
+      return new Outcome.Expired(gone.live());
+    }
+    if (result instanceof ChangeFunction.Refused earlier) {
+      return new Outcome.Refused(earlier.refusal().version(), earlier.refusal().atMs());
+    }
+    return new Outcome.Conflict(((Present) result).live());
   }
 
   @Override
@@ -119,6 +148,22 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   @Override
   public boolean isOpen(VerifiedSecret secret, AppId app, String key) {
     return claims.member.hides(secret, new RecordKey(app, key));
+  }
+
+  @Override
+  public Optional<DataRecord> restamp(AppId app, DataRecord write, long timeMs, Set<Wallet> blind) {
+    Predicate<Boolean> isHiddenEnough =
+        isBlindHere -> {
+          Set<Wallet> all = new HashSet<>(blind);
+          if (isBlindHere) {
+            all.add(claims.context.self().get());
+          }
+          return all.size() >= new Majority(claims.network.members().size()).recovery()
+              && claims.network.quorum().isMetBy(all);
+        };
+    return claims
+        .secret()
+        .flatMap(secret -> claims.member.restamp(secret, app, write, timeMs, isHiddenEnough));
   }
 
   @Override
@@ -177,6 +222,13 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     try {
       CompletableFuture<Void> before = lanes.putIfAbsent(recordKey, over);
       while (before != null) {
+        if (!change.canShareRead()) {
+          waiting
+              .await(before.thenApply(ended -> true), left(begun))
+              .orElseThrow(() -> lost("too many requests wait for this key"));
+          before = lanes.putIfAbsent(recordKey, over);
+          continue;
+        }
         // Most of those that start together lose, and can be told so together.
         Operation look = look(secret, recordKey, before);
         Decided seen = waiting.await(look.result(), left(begun)).orElseThrow(() -> lost(why(look)));
@@ -266,6 +318,9 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
 
   /** The name of a write; none that a client gives is another write's. */
   private String id(ConditionalWrite write) {
+    if (write.id().isEmpty() && write.identity().once().isPresent()) {
+      return KeyHistory.claimed(write.record(0, VectorClock.EMPTY));
+    }
     return write
         .id()
         .map(id -> "id " + Sha256.hexOf(id.getBytes(StandardCharsets.UTF_8)))

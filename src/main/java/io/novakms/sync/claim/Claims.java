@@ -7,6 +7,7 @@ import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
+import io.novakms.message.Predecessor;
 import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -149,8 +150,10 @@ public final class Claims {
   /** Answers deltas, and says which records don't count as held here. */
   public SyncHandler deltas(SyncHandler plain) {
     return request -> {
+      Map<RecordKey, Predecessor> before = member.predecessors(request.secret(), request.inner());
       ObjectNode answer = plain.answer(request);
       member.judge(request.secret(), request.inner(), answer);
+      before.forEach((recordKey, held) -> held.writeTo(answer, recordKey));
       return answer;
     };
   }
@@ -182,6 +185,7 @@ public final class Claims {
     try {
       RecordsUnderSecret stored = member.current(secret);
       fetch.begin(secret, members);
+      member.sweepIds();
       memory
           .sweep(recordKey -> stored.record(recordKey.app(), recordKey.key()), STALE.toNanos())
           .stream()

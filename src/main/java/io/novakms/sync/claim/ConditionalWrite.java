@@ -2,6 +2,8 @@ package io.novakms.sync.claim;
 
 import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
+import io.novakms.store.DataRecord;
+import io.novakms.store.VectorClock;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -16,6 +18,7 @@ import java.util.Optional;
  * @param id the client's own name for the request: another one of the app under the same key and id
  *     is the same request, for ten minutes. Empty where a repetition is another one
  * @param concern how many members have to hold it before it is answered; a majority at least
+ * @param identity how other attempts of the same request are recognized
  */
 public record ConditionalWrite(
     AppId app,
@@ -23,7 +26,8 @@ public record ConditionalWrite(
     Condition condition,
     Optional<SealedValue> value,
     Optional<String> id,
-    WriteConcern concern) {
+    WriteConcern concern,
+    WriteIdentity identity) {
   /** Checks that nothing is missing. */
   public ConditionalWrite {
     Objects.requireNonNull(app, "app");
@@ -32,6 +36,25 @@ public record ConditionalWrite(
     Objects.requireNonNull(value, "value");
     Objects.requireNonNull(id, "id");
     Objects.requireNonNull(concern, "concern");
+    Objects.requireNonNull(identity, "identity");
+  }
+
+  /** Creates a conditional write that is recognized by its id alone. */
+  public ConditionalWrite(
+      AppId app,
+      String key,
+      Condition condition,
+      Optional<SealedValue> value,
+      Optional<String> id,
+      WriteConcern concern) {
+    this(app, key, condition, value, id, concern, WriteIdentity.UNKNOWN);
+  }
+
+  /** Returns the record that this writes at {@code timeMs}. */
+  DataRecord record(long timeMs, VectorClock clock) {
+    byte[] sealed = value.map(SealedValue::ciphertext).orElse(null);
+    long ttlMs = value.map(SealedValue::ttlMs).orElse(identity.deletionMark());
+    return new DataRecord(key, sealed, clock, timeMs, ttlMs);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.novakms.sync.claim;
 
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecentWrites.Effect;
+import io.novakms.message.WriteTrace;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import java.util.Collection;
@@ -17,14 +18,28 @@ import java.util.Optional;
  * @param clock above all records that were answered
  * @param isSettled whether all have the same, and none promised anything later: then it was decided
  *     before, and needs no proposal
+ * @param proposedMs the time of the last accepted proposal; 0 if there is none
+ * @param trace what the members know of earlier attempts of the write that asked
+ * @param clockMs values expire by this time if the ballot is later: a ballot may be in the future
  */
-record Found(Optional<DataRecord> record, RecentWrites past, VectorClock clock, boolean isSettled) {
+record Found(
+    Optional<DataRecord> record,
+    RecentWrites past,
+    VectorClock clock,
+    boolean isSettled,
+    long proposedMs,
+    WriteTrace trace,
+    long clockMs) {
   /**
    * What a member has.
    *
    * @param promisedMs the time of its latest promise before it was asked
    */
-  record Answer(Optional<DataRecord> record, Proposal accepted, long promisedMs) {}
+  record Answer(Optional<DataRecord> record, Proposal accepted, long promisedMs, WriteTrace trace) {
+    Answer(Optional<DataRecord> record, Proposal accepted, long promisedMs) {
+      this(record, accepted, promisedMs, WriteTrace.NONE);
+    }
+  }
 
   /**
    * What follows from the answers of a majority.
@@ -47,7 +62,10 @@ record Found(Optional<DataRecord> record, RecentWrites past, VectorClock clock, 
         isDecided(answers, last, found)
             ? last.ballot().timeMs() > sentMs
             : sentMs == 0 && isSame(answers, found);
-    return new Found(found, last.past(), clock, isSettled);
+    WriteTrace trace =
+        answers.stream().map(Answer::trace).reduce(WriteTrace::and).orElse(WriteTrace.NONE);
+    return new Found(
+        found, last.past(), clock, isSettled, last.ballot().timeMs(), trace, Long.MAX_VALUE);
   }
 
   /**
@@ -89,33 +107,37 @@ record Found(Optional<DataRecord> record, RecentWrites past, VectorClock clock, 
    */
   Found asOf(long nowMs) {
     boolean hasExpired = record.filter(found -> found.isExpired(nowMs)).isPresent();
-    return new Found(record, past, clock, isSettled && !hasExpired);
+    return new Found(record, past, clock, isSettled && !hasExpired, proposedMs, trace, nowMs);
   }
 
   /** The value that is valid at {@code nowMs}. */
   Optional<DataRecord> live(long nowMs) {
-    return record.filter(found -> found.isLive(nowMs));
+    return record.filter(found -> found.isLive(Math.min(nowMs, clockMs)));
   }
 
   /** The writes until then, the one that made the record included. */
   RecentWrites whole(long nowMs) {
-    return record
-        .map(
-            found ->
-                past.with(id(found), new Effect(found.updatedAtMs(), found.valueVersion()), nowMs))
-        .orElse(past);
-  }
-
-  /** The name of the plain write that made {@code record}. */
-  static String id(DataRecord record) {
-    return record.isTombstone() ? "deleted " + record.updatedAtMs() : record.valueVersion();
+    if (record.isEmpty()) {
+      return past;
+    }
+    DataRecord found = record.get();
+    Effect effect = new Effect(found.updatedAtMs(), found.valueVersion());
+    if (found.updatedAtMs() == proposedMs) {
+      boolean isNamed =
+          past.names(found.valueVersion()) && (!found.isTombstone() || found.mark() == 0);
+      return isNamed ? past : past.with(KeyHistory.claimed(found), effect, nowMs);
+    }
+    RecentWrites whole = past.with(KeyHistory.name(found), effect, nowMs);
+    return found.updatedAtMs() < trace.memorySinceMs()
+        ? whole.with(RecentWrites.LOST, effect, nowMs)
+        : whole;
   }
 
   /** The same as a record of {@code timeMs}, valid until the same moment. */
   Optional<DataRecord> at(long timeMs, VectorClock version) {
     return record.map(
         found ->
-            found.isLive(timeMs)
+            live(timeMs).isPresent()
                 ? new DataRecord(
                     found.key(), found.ciphertext(), version, timeMs, rest(found, timeMs))
                 : new DataRecord(found.key(), null, version, timeMs, 0));

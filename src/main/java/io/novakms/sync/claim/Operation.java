@@ -3,6 +3,7 @@ package io.novakms.sync.claim;
 import io.novakms.message.Ballot;
 import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.RecordKey;
+import io.novakms.message.WriteName;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
@@ -35,10 +36,11 @@ final class Operation {
   private final RecordKey recordKey;
   private final ChangeFunction change;
   private final Network network;
+  private final WriteName name;
   private final CompletableFuture<Decided> result = new CompletableFuture<>();
 
   // Guarded by the lock of this object.
-  private Round round;
+  private volatile Round round;
   private long latestMs;
   private long mostMs = Long.MAX_VALUE;
   private long firstSentMs = Long.MAX_VALUE;
@@ -105,6 +107,7 @@ final class Operation {
     private final Map<Wallet, Reply> done = new HashMap<>();
     private final Set<Wallet> against = new HashSet<>();
     private boolean isOvertaken;
+    private boolean isRefused;
 
     private Round(
         Network network, Optional<Ballot> ballot, Optional<Proposal> proposal, Result ifAccepted) {
@@ -148,6 +151,13 @@ final class Operation {
     this.recordKey = recordKey;
     this.change = change;
     this.network = network;
+    this.name = change.name();
+    this.latestMs = change.afterMs();
+  }
+
+  /** Returns the name of the write that this operation is for. */
+  WriteName name() {
+    return name;
   }
 
   VerifiedSecret secret() {
@@ -219,6 +229,7 @@ final class Operation {
         asked.against.remove(member);
       } else {
         asked.refused(member);
+        asked.isRefused = true;
         if (reply.verdict() == Verdict.AHEAD) {
           mostMs = Math.min(mostMs, reply.latestMs());
         } else {
@@ -252,8 +263,9 @@ final class Operation {
       if (asked != round || result.isDone()) {
         return;
       }
-      if (asked.against.isEmpty()) {
-        // A message may be lost; or they are slow, and what they answer late counts, too.
+      if (!asked.isRefused) {
+        // A message may be lost; or they are slow, and what they answer late counts, too. A member
+        // that is down is no reason to start over: the next round would be just as slow.
         Set<Wallet> silent = asked.missing();
         next = () -> network.ask(this, asked, silent, asked.ballot, asked.proposal);
       } else {
@@ -261,6 +273,11 @@ final class Operation {
       }
     }
     next.run();
+  }
+
+  /** Returns whether answers to {@code asked} are of no more use. Takes no lock. */
+  boolean isOver(Round asked) {
+    return asked != round || result.isDone();
   }
 
   /** Asks nothing more; what was proposed may still be decided by others. */
@@ -300,7 +317,7 @@ final class Operation {
 
   private void decide(Found answered, Optional<Ballot> ballot, long sent) {
     long timeMs = ballot.map(Ballot::timeMs).orElseGet(network::nowMs);
-    Found found = answered.asOf(timeMs);
+    Found found = answered.asOf(Math.min(timeMs, network.nowMs()));
     boolean mayEnd = ballot.isPresent() || found.isSettled();
     Step step = change.decide(found, timeMs, network.clock(found.clock(), timeMs), sent);
     if (step instanceof End end && mayEnd) {

@@ -21,4 +21,19 @@ public sealed interface Outcome {
    * @param present the value that is there; empty where there is none
    */
   record Conflict(Optional<DataRecord> present) implements Outcome {}
+
+  /**
+   * An earlier attempt was refused, which is final, and the key has changed since.
+   *
+   * @param version of the value that was there; empty if there was none
+   * @param atMs when it was refused
+   */
+  record Refused(String version, long atMs) implements Outcome {}
+
+  /**
+   * An earlier attempt wrote a value with a TTL, and that value is gone.
+   *
+   * @param present the value that is there instead, if any
+   */
+  record Expired(Optional<DataRecord> present) implements Outcome {}
 }

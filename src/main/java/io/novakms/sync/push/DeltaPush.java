@@ -239,6 +239,11 @@ public final class DeltaPush {
         });
   }
 
+  /** Returns the objections to the time of {@code write} so far. */
+  synchronized Objections objections(PendingWrite write) {
+    return write.objections();
+  }
+
   /** {@code write} was answered. */
   synchronized void forget(PendingWrite write) {
     writes.remove(write);

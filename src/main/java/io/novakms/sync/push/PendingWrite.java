@@ -1,5 +1,6 @@
 package io.novakms.sync.push;
 
+import io.novakms.message.Predecessor;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CrashConsistentQuorum;
@@ -9,11 +10,14 @@ import io.novakms.quorum.Majority;
 import io.novakms.quorum.Quorum;
 import io.novakms.store.DataRecord;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 
 /**
  * A write of an app that is answered once enough members hold it. It begins before the record is
@@ -29,7 +33,7 @@ final class PendingWrite {
   /** What the result is where the write is not waited for to the end. */
   static final int ENDED = 0;
 
-  /** What the result is where members promised something later to a conditional write. */
+  /** The result if members promised something later, or object to the write's time. */
   static final int CLAIMED = -1;
 
   private final Wallet self;
@@ -39,6 +43,10 @@ final class PendingWrite {
   private final Quorum quorum;
   private final Map<Wallet, Ack> acks = new HashMap<>();
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
+  private final WriteOrder order = new WriteOrder();
+  private volatile boolean ignoresObjections;
+  private DataRecord written;
+  private boolean mayRestamp;
   private boolean isStored;
   private long counter;
   private long atMs;
@@ -67,6 +75,7 @@ final class PendingWrite {
   void stored(DataRecord record) {
     counter = record.version().counter(self);
     atMs = record.updatedAtMs();
+    written = record;
     isStored = true;
     if (concern == WriteConcern.LOCAL) {
       result.complete(1);
@@ -75,7 +84,7 @@ final class PendingWrite {
 
   /** Completes {@link #result} with {@link #CLAIMED} where a member that has it does not count. */
   void endClaimed() {
-    if (isStored && acks.values().stream().anyMatch(this::isClaimed)) {
+    if (isStored && (mayRestamp || acks.values().stream().anyMatch(this::isClaimed))) {
       result.complete(CLAIMED);
     }
   }
@@ -97,6 +106,49 @@ final class PendingWrite {
             former.memory() == latest.memory() && former.counter() > latest.counter()
                 ? former
                 : latest);
+  }
+
+  /** {@code member} held {@code predecessor} before it merged {@code record}. */
+  void met(DataRecord record, Wallet member, Optional<Predecessor> predecessor) {
+    order.add(member, record.version().counter(self), predecessor);
+  }
+
+  /** Declares that the write's time is later than that of all writes acknowledged before it. */
+  void ignoreObjections() {
+    ignoresObjections = true;
+  }
+
+  Objections objections() {
+    Map<Wallet, Predecessor> all = objectors();
+    return new Objections(
+        all.values().stream().mapToLong(held -> held.atMs() + 1).max().orElse(0),
+        all.keySet().stream()
+            .filter(member -> all.get(member).shownMs() < atMs && !isClaimed(acks.get(member)))
+            .collect(Collectors.toSet()));
+  }
+
+  private Map<Wallet, Predecessor> objectors() {
+    return heeds && !ignoresObjections ? order.objections(written, counter) : Map.of();
+  }
+
+  /**
+   * Returns whether the write's time is in doubt. It is not once every majority includes a holder
+   * that had no later record, since an earlier acknowledged write is at a majority.
+   */
+  private boolean isDisputed(Set<Wallet> holding, Majority members) {
+    Set<Wallet> objectors = objectors().keySet();
+    Set<Wallet> witnesses = new HashSet<>(holding);
+    witnesses.removeAll(objectors);
+    if (objectors.isEmpty()
+        || witnesses.size() >= members.recovery() && quorum.isMetBy(witnesses)) {
+      mayRestamp = false;
+      return false;
+    }
+    mayRestamp = 1 + objectors.size() >= members.recovery();
+    if (objectors.size() >= members.size()) {
+      result.complete(CLAIMED);
+    }
+    return true;
   }
 
   /**
@@ -123,7 +175,7 @@ final class PendingWrite {
     Set<Wallet> holding =
         CrashConsistentQuorum.holders(new IncarnationView(self, incarnation, known), held);
     holders = holding.size();
-    if (holders < needed) {
+    if (isDisputed(holding, members) || holders < needed) {
       return;
     }
     int all = holders;

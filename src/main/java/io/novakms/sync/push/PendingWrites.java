@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 
@@ -59,8 +60,13 @@ final class PendingWrites {
       byKey
           .getOrDefault(recordKey, Set.of())
           .forEach(
-              write ->
-                  write.acknowledged(change.record(), memory, view, uncounted.untilMs(recordKey)));
+              write -> {
+                write.acknowledged(change.record(), memory, view, uncounted.untilMs(recordKey));
+                write.met(
+                    change.record(),
+                    view.member(),
+                    Optional.ofNullable(uncounted.predecessors().get(recordKey)));
+              });
     }
   }
 

@@ -60,9 +60,19 @@ public final class ReplicatedWrites {
    * @param asked the concern of the request; the configured one applies if that is stronger
    * @param store stores a record of {@code app} under {@code key} without waiting, and returns it;
    *     empty if it stored none
+   * @param latestMs the latest time that the record may be given if members object to its own
    */
   public record Write(
-      AppId app, String key, WriteConcern asked, Supplier<Optional<DataRecord>> store) {}
+      AppId app,
+      String key,
+      WriteConcern asked,
+      Supplier<Optional<DataRecord>> store,
+      long latestMs) {
+    /** Creates a write whose record may get any time. */
+    public Write(AppId app, String key, WriteConcern asked, Supplier<Optional<DataRecord>> store) {
+      this(app, key, asked, store, Long.MAX_VALUE);
+    }
+  }
 
   /**
    * Writes that go out by {@code push}.
@@ -228,7 +238,8 @@ public final class ReplicatedWrites {
       // Each claimed key needs quorum rounds of its own, so their total time needs a bound.
       boolean isLate = waited.compareTo(settings.timeout().multipliedBy(2)) > 0;
       if (replicas == PendingWrite.CLAIMED && !isLate) {
-        return Optional.of(settled(write.app(), record.get(), concern, begun));
+        return restamped(record.get())
+            .or(() -> Optional.of(settled(write.app(), record.get(), concern, begun)));
       }
       if (replicas == PendingWrite.ENDED || replicas == PendingWrite.CLAIMED) {
         count(waited);
@@ -238,6 +249,35 @@ public final class ReplicatedWrites {
       waiting.answered();
       listener.replicated(waited);
       return Optional.of(new Replicated(record.get(), replicas));
+    }
+
+    /**
+     * Pushes the write once more, with a time later than every record that members held before it.
+     * The first push has then served as the query of a two-round write (Attiya, Bar-Noy, Dolev), so
+     * the second one meets no objection that counts.
+     *
+     * @return empty if the write cannot be given another time this way
+     */
+    private Optional<Replicated> restamped(DataRecord record) {
+      Objections objections = push.objections(pending);
+      if (objections.isEmpty() || objections.timeMs() > write.latestMs()) {
+        return Optional.empty();
+      }
+      ClaimedKeys keys = claimed.orElseThrow();
+      Supplier<Optional<DataRecord>> store =
+          () -> keys.restamp(write.app(), record, objections.timeMs(), objections.blind());
+      Started again =
+          new Started(new Write(write.app(), write.key(), concern, store), false, begun);
+      try {
+        again.pending.ignoreObjections();
+        Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
+        again.store(records);
+        JournalSync sync = new JournalSync(log.durable());
+        push.stored(records);
+        return again.finish(sync);
+      } finally {
+        push.forget(again.pending);
+      }
     }
 
     private Duration elapsed() {

@@ -96,6 +96,7 @@ public final class RegisterExploration {
   private final int crashes;
   private final boolean moves;
   private final int patience;
+  private boolean sendsIds;
   private int latency;
   private long time = 1_000_000;
   private int made;
@@ -134,6 +135,7 @@ public final class RegisterExploration {
   public static String search(long first, int histories) {
     for (long seed = first; seed < first + histories; seed++) {
       RegisterExploration one = new RegisterExploration(seed, seed % 4 == 0 ? 4 : 3, PATIENCE);
+      one.sendsIds = seed % 2 == 0;
       if (!one.isExplained()) {
         return "history " + seed + ", no order explains " + one.history;
       }
@@ -564,7 +566,7 @@ public final class RegisterExploration {
                       RECORD_KEY.key(),
                       condition,
                       call.kind == Kind.SWAP ? Optional.of(VALUES.get(call.uid)) : Optional.empty(),
-                      Optional.empty(),
+                      Optional.of("request " + call.uid).filter(id -> sendsIds),
                       WriteConcern.MAJORITY)));
     }
 
@@ -626,7 +628,7 @@ public final class RegisterExploration {
 
     private void take(ClaimPageResponse page, Wallet from, long begun) {
       incarnations.learn(page.memory().view());
-      part.take(SECRET, page.claims(), from);
+      part.take(SECRET, page, from);
       for (KeyClaim claim : page.claims()) {
         memory.merge(
             claim.recordKey(),

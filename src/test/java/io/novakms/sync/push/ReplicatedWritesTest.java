@@ -13,6 +13,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.Stamping;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
@@ -197,7 +198,7 @@ class ReplicatedWritesTest {
             APP,
             "k",
             WriteConcern.MAJORITY,
-            () -> stored.delete(APP, "k").or(() -> stored.deleteAgain(APP, "k")))
+            () -> stored.delete(APP, "k").or(() -> stored.deleteAgain(APP, "k", Stamping.ANY)))
         .map(ReplicatedWrites.Replicated::replicas);
   }
 

@@ -234,7 +234,8 @@ class SnapshotHandlersTest {
             "lookup",
             "claims",
             "attested_secret",
-            "memberships");
+            "memberships",
+            "once");
   }
 
   private void assertBadRequest(ObjectNode fields) {

@@ -1,0 +1,72 @@
+package io.novakms.message;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * What members know of earlier attempts of the write that a claim {@linkplain WriteName names}. All
+ * times are Unix milliseconds.
+ *
+ * @param claimedMs the earliest ballot that was promised to the write's id, or {@link #NEVER}
+ * @param idsSinceMs ids that were first claimed up to this time may be missing
+ * @param memorySinceMs the outcome of every write up to this time was lost in a restart
+ * @param heldMs the latest time of a stored record with the write's mark; 0 if there was none
+ * @param isHeldByAll whether every member that is described here has stored that record
+ * @param heldSinceMs records up to this time may have been stored without being remembered
+ */
+public record WriteTrace(
+    long claimedMs,
+    long idsSinceMs,
+    long memorySinceMs,
+    long heldMs,
+    boolean isHeldByAll,
+    long heldSinceMs) {
+  /** The time of something that did not happen. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /** The trace of a member that reports nothing, as nodes of release 1.0.0 do. */
+  public static final WriteTrace NONE = new WriteTrace(NEVER, 0, 0, 0, false, 0);
+
+  private static final String FIELD = "trace";
+  private static final String CLAIMED = "claimed_ms";
+  private static final String IDS_SINCE = "ids_since_ms";
+  private static final String MEMORY_SINCE = "memory_since_ms";
+  private static final String HELD = "held_ms";
+  private static final String HELD_SINCE = "held_since_ms";
+
+  /** Returns what the members of both traces know together. */
+  public WriteTrace and(WriteTrace other) {
+    return new WriteTrace(
+        Math.min(claimedMs, other.claimedMs),
+        Math.max(idsSinceMs, other.idsSinceMs),
+        Math.min(memorySinceMs, other.memorySinceMs),
+        Math.max(heldMs, other.heldMs),
+        isHeldByAll && other.isHeldByAll,
+        Math.max(heldSinceMs, other.heldSinceMs));
+  }
+
+  static WriteTrace of(JsonNode response) {
+    JsonNode json = response.path(FIELD);
+    return new WriteTrace(
+        json.path(CLAIMED).asLong(NEVER),
+        json.path(IDS_SINCE).asLong(),
+        json.path(MEMORY_SINCE).asLong(),
+        json.path(HELD).asLong(),
+        json.has(HELD),
+        json.path(HELD_SINCE).asLong());
+  }
+
+  void writeTo(ObjectNode response) {
+    if (equals(NONE)) {
+      return;
+    }
+    ObjectNode json = response.putObject(FIELD);
+    json.put(IDS_SINCE, idsSinceMs).put(MEMORY_SINCE, memorySinceMs).put(HELD_SINCE, heldSinceMs);
+    if (claimedMs != NEVER) {
+      json.put(CLAIMED, claimedMs);
+    }
+    if (isHeldByAll) {
+      json.put(HELD, heldMs);
+    }
+  }
+}

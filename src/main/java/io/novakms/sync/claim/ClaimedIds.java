@@ -1,0 +1,84 @@
+package io.novakms.sync.claim;
+
+import io.novakms.message.KeyIds;
+import io.novakms.message.RecentWrites;
+import io.novakms.message.RecordKey;
+import io.novakms.message.WriteTrace;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The request ids for which this member has made a promise within {@link RecentWrites#KEPT}. A
+ * key's history holds only its latest outcomes; this table tells a new id from one whose outcome
+ * has dropped out. Safe for use by many threads.
+ */
+final class ClaimedIds {
+  /** Maximum number of ids per key. */
+  static final int MAX_PER_KEY = 8_192;
+
+  /** Number of ids in all, about 16 MiB, from which a key's new id displaces its oldest one. */
+  private static final int MAX_IDS = 200_000;
+
+  // Guarded by the lock of this object.
+  private final Map<RecordKey, OfKey> keys = new HashMap<>();
+  private int count;
+
+  private static final class OfKey {
+    private final Map<Long, Long> firstClaims = new LinkedHashMap<>(2);
+    private long sinceMs;
+  }
+
+  /** Returns the time of the first promise to {@code id}, or {@link WriteTrace#NEVER}. */
+  synchronized long firstClaimMs(RecordKey recordKey, long id) {
+    OfKey ids = keys.get(recordKey);
+    return ids == null ? WriteTrace.NEVER : ids.firstClaims.getOrDefault(id, WriteTrace.NEVER);
+  }
+
+  /** Returns the time up to which ids of the key were dropped early; 0 if none was. */
+  synchronized long sinceMs(RecordKey recordKey) {
+    OfKey ids = keys.get(recordKey);
+    return ids == null ? 0 : ids.sinceMs;
+  }
+
+  /** Records a promise to {@code id} for a ballot of {@code timeMs}. */
+  synchronized void add(RecordKey recordKey, long id, long timeMs) {
+    OfKey ids = keys.computeIfAbsent(recordKey, none -> new OfKey());
+    count -= ids.firstClaims.size();
+    ids.firstClaims.merge(id, timeMs, Math::min);
+    int size = ids.firstClaims.size();
+    if (size > MAX_PER_KEY || size > 1 && count + size > MAX_IDS) {
+      Iterator<Long> oldest = ids.firstClaims.values().iterator();
+      ids.sinceMs = Math.max(ids.sinceMs, oldest.next());
+      oldest.remove();
+    }
+    count += ids.firstClaims.size();
+  }
+
+  /** Returns a copy of the ids of a key. */
+  synchronized KeyIds of(RecordKey recordKey) {
+    OfKey ids = keys.get(recordKey);
+    return ids == null ? KeyIds.NONE : new KeyIds(ids.sinceMs, ids.firstClaims);
+  }
+
+  /** Takes over the ids that another member keeps. */
+  synchronized void merge(RecordKey recordKey, KeyIds theirs) {
+    theirs.firstClaims().forEach((id, timeMs) -> add(recordKey, id, timeMs));
+    if (theirs.sinceMs() > 0) {
+      OfKey ids = keys.computeIfAbsent(recordKey, none -> new OfKey());
+      ids.sinceMs = Math.max(ids.sinceMs, theirs.sinceMs());
+    }
+  }
+
+  /** Forgets ids that are over at {@code nowMs}, and those of keys that are no longer claimed. */
+  synchronized void sweep(long nowMs, Predicate<RecordKey> isClaimed) {
+    keys.keySet().removeIf(isClaimed.negate());
+    count = 0;
+    for (OfKey ids : keys.values()) {
+      ids.firstClaims.values().removeIf(atMs -> atMs < nowMs - RecentWrites.KEPT.toMillis());
+      count += ids.firstClaims.size();
+    }
+  }
+}

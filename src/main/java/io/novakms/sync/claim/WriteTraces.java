@@ -1,0 +1,133 @@
+package io.novakms.sync.claim;
+
+import io.novakms.message.ClaimRequest;
+import io.novakms.message.Predecessor;
+import io.novakms.message.RecordKey;
+import io.novakms.message.WriteName;
+import io.novakms.message.WriteTrace;
+import io.novakms.model.Ticker;
+import io.novakms.store.DataRecord;
+import io.novakms.store.RecordsUnderSecret;
+import io.novakms.store.ReplacedRecords;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+
+/**
+ * What a member remembers of writes beside promises and proposals: which ids claimed a key, which
+ * records it held, and which of them it showed to a claim. Safe for use by many threads.
+ */
+final class WriteTraces {
+  /** Keys share slots, which can only make a record look shown that was not. */
+  private static final int SLOTS = 1_024;
+
+  final ClaimedIds ids = new ClaimedIds();
+
+  private final ReplacedRecords replaced;
+  private final Clock clock;
+  private final Ticker ticker;
+  private final long startNanos;
+  private final Slot[] shown = Stream.generate(Slot::new).limit(SLOTS).toArray(Slot[]::new);
+
+  // Guarded by the lock of this object; negative until it is first needed.
+  private long memorySinceMs = -1;
+
+  /** The latest time of a record that was shown to a claim. Guarded by its own lock. */
+  private static final class Slot {
+    private long latestMs;
+  }
+
+  WriteTraces(ReplacedRecords replaced, Clock clock, Ticker ticker) {
+    this.replaced = replaced;
+    this.clock = clock;
+    this.ticker = ticker;
+    this.startNanos = ticker.nanos();
+  }
+
+  /** Returns when this process started, by today's clock, which may have been corrected since. */
+  long startMs() {
+    return clock.millis() - Duration.ofNanos(ticker.nanos() - startNanos).toMillis();
+  }
+
+  /** Returns the time since which the members have kept their claims without a break. */
+  synchronized long memorySinceMs() {
+    if (memorySinceMs < 0) {
+      memorySinceMs = startMs();
+    }
+    return memorySinceMs;
+  }
+
+  /** Notes that this member has taken over claims that were kept since {@code sinceMs}. */
+  synchronized void inherit(long sinceMs) {
+    memorySinceMs = Math.max(0, Math.min(memorySinceMs(), sinceMs));
+  }
+
+  /** Returns the record of a key for a claim, and remembers that it was shown. */
+  Optional<DataRecord> show(RecordsUnderSecret stored, RecordKey recordKey) {
+    Slot slot = slot(recordKey);
+    synchronized (slot) {
+      Optional<DataRecord> record = stored.record(recordKey.app(), recordKey.key());
+      record.ifPresent(held -> slot.latestMs = Math.max(slot.latestMs, held.updatedAtMs()));
+      return record;
+    }
+  }
+
+  /** Describes the record of a key before a delta is merged. */
+  Optional<Predecessor> predecessor(RecordsUnderSecret stored, RecordKey recordKey) {
+    return whileHidden(
+        recordKey,
+        shownMs ->
+            stored
+                .record(recordKey.app(), recordKey.key())
+                .map(held -> new Predecessor(held.updatedAtMs(), held.mark(), shownMs)));
+  }
+
+  /**
+   * Runs {@code action} while no claim reads the key's record.
+   *
+   * @param action receives the latest time of a record that may have been shown
+   */
+  <T> T whileHidden(RecordKey recordKey, LongFunction<T> action) {
+    long beforeStartMs = startMs() - 1;
+    Slot slot = slot(recordKey);
+    synchronized (slot) {
+      return action.apply(Math.max(slot.latestMs, beforeStartMs));
+    }
+  }
+
+  /**
+   * Returns what is known of the write that a granted claim names, and records the claim.
+   *
+   * @param record the record that the claim is shown
+   */
+  WriteTrace trace(ClaimRequest request, Optional<DataRecord> record) {
+    RecordKey recordKey = request.recordKey();
+    WriteName name = request.write();
+    long claimedMs = WriteTrace.NEVER;
+    if (name.id() != 0) {
+      claimedMs = ids.firstClaimMs(recordKey, name.id());
+      request.ballot().ifPresent(ballot -> ids.add(recordKey, name.id(), ballot.timeMs()));
+    }
+    long heldMs = name.mark() == 0 ? 0 : heldMs(name.mark(), record);
+    return new WriteTrace(
+        claimedMs,
+        ids.sinceMs(recordKey),
+        memorySinceMs(),
+        heldMs,
+        heldMs > 0,
+        Math.max(replaced.sinceMs(), startMs()));
+  }
+
+  private long heldMs(long mark, Optional<DataRecord> record) {
+    return record
+        .filter(held -> held.mark() == mark)
+        .map(DataRecord::updatedAtMs)
+        .orElseGet(() -> replaced.timeOf(mark).orElse(0));
+  }
+
+  private Slot slot(RecordKey recordKey) {
+    return shown[Math.floorMod(recordKey.key().hashCode(), SLOTS)];
+  }
+}
