@@ -53,6 +53,8 @@ public final class MeasuredServer implements AutoCloseable {
   public enum Kind {
     /** Payara Micro. */
     PAYARA_MICRO("Payara Micro", PayaraMicro::prepared),
+    /** Payara Micro 6, whichever version the build has chosen. */
+    PAYARA_MICRO_6("Payara Micro 6", PayaraMicro::version6),
     /** WildFly. */
     WILDFLY("WildFly", WildFly::prepared);
 
@@ -62,6 +64,11 @@ public final class MeasuredServer implements AutoCloseable {
     Kind(String title, Function<ServerPlan, ServerUnderTest> driver) {
       this.title = title;
       this.driver = driver;
+    }
+
+    /** Returns the servers that the build ships with. */
+    public static List<Kind> current() {
+      return List.of(PAYARA_MICRO, WILDFLY);
     }
 
     /** Its name. */
@@ -88,11 +95,16 @@ public final class MeasuredServer implements AutoCloseable {
   /** As above, with further {@code variables} in the environment of its process. */
   public static MeasuredServer start(
       Kind kind, String name, Path war, Map<String, String> variables) {
+    return start(kind, Jdks.ofThisTest(), name, war, variables);
+  }
+
+  /** As above, on the JDK at {@code javaHome}. */
+  public static MeasuredServer start(
+      Kind kind, Path javaHome, String name, Path war, Map<String, String> variables) {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     variables.forEach((key, value) -> settings.merge(key, value, (one, more) -> one + " " + more));
     SingleNode node =
-        SingleNode.prepare(
-            name, Jdks.ofThisTest(), plan -> kind.driver.apply(with(war, plan)), settings);
+        SingleNode.prepare(name, javaHome, plan -> kind.driver.apply(with(war, plan)), settings);
     try {
       node.server().start();
       BigInteger instance = node.register();

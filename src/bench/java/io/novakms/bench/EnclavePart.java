@@ -79,7 +79,7 @@ final class EnclavePart implements Part {
     Path present = Path.of(System.getProperty("kms.war", "target/nova-kms.war"));
     List<FrontedNode> nodes = new ArrayList<>();
     try {
-      for (Kind kind : Kind.values()) {
+      for (Kind kind : Kind.current()) {
         if (kind.title().matches(settings.servers())) {
           nodes.add(start(kind, "", present, "", settings));
           if (kind == Kind.PAYARA_MICRO && (kind.title() + QUICK).matches(settings.servers())) {

@@ -33,7 +33,7 @@ final class ExchangePart implements Part {
   public void measure(Settings settings, Report report) {
     Path war = Path.of(System.getProperty("kms.war", "target/nova-kms.war"));
     Path direct = withoutExchange(war, settings.directory().resolve("direct.war"));
-    for (Kind kind : Kind.values()) {
+    for (Kind kind : Kind.current()) {
       try (MeasuredServer with = MeasuredServer.start(kind, "bench-exchange", war);
           MeasuredServer without = MeasuredServer.start(kind, "bench-direct", direct)) {
         compare(kind.title(), List.of(with, without), settings, report);

@@ -34,7 +34,7 @@ final class ServersPart implements Part {
   public void measure(Settings settings, Report report) {
     Path war = Path.of(System.getProperty("kms.war", "target/nova-kms.war"));
     if (START.matches(settings.only())) {
-      Stream.of(Kind.values()).forEach(kind -> start(kind, war, settings, report));
+      Kind.current().forEach(kind -> start(kind, war, settings, report));
     }
     if (requests(settings).isEmpty()) {
       return;
@@ -60,7 +60,7 @@ final class ServersPart implements Part {
     }
   }
 
-  private static Map<String, Request> requests(Settings settings) {
+  static Map<String, Request> requests(Settings settings) {
     Map<String, Request> requests = new LinkedHashMap<>();
     requests.put("PUT /kms/data", (client, thread, number) -> client.put("k" + thread, VALUE, 0));
     requests.put(

@@ -35,11 +35,10 @@ public record ServerPlan(
    * A plan for a server that is set up and not started: it has a key store, and neither settings
    * nor an application.
    *
-   * @param directory made anew
+   * @param wanted its directory, which is made anew
    */
-  static ServerPlan withoutNode(Path directory) {
-    Directories.delete(directory);
-    Directories.make(directory);
+  static ServerPlan withoutNode(Path wanted) {
+    Path directory = ServerDirectories.fresh(wanted);
     Path keyStore = directory.resolve("tls.p12");
     CertificateAuthority.create(directory.resolve("ca.pem")).issue(keyStore);
     return new ServerPlan(

@@ -124,9 +124,7 @@ public final class SingleNode implements AutoCloseable {
       Path javaHome,
       Function<ServerPlan, ServerUnderTest> driver,
       Map<String, String> others) {
-    Path directory = Path.of("target", "acceptance", name).toAbsolutePath();
-    Directories.delete(directory);
-    Directories.make(directory);
+    Path directory = ServerDirectories.fresh(Path.of("target", "acceptance", name));
     CertificateAuthority authority = CertificateAuthority.create(directory.resolve("ca.pem"));
     Path keyStore = directory.resolve("tls.p12");
     authority.issue(keyStore);

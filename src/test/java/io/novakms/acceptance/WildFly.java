@@ -168,7 +168,7 @@ final class WildFly implements ServerUnderTest {
 
   @Override
   public void redeploy() {
-    manage("deploy --force " + plan.war());
+    manage("deploy --force " + plan.war().toString().replaceAll("[ '\"]", "\\\\$0"));
     deployed = true;
   }
 
