@@ -870,3 +870,23 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="KmsCertificateNotLoaded",alertstate="firing",severity="warning",cluster="main",instance="soon"}'
             value: 1
+
+  - name: a log that is blocked, and one that has lost lines
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_log_failing{cluster="main",instance="blocked",log="general"}'
+        values: '1x10'
+      - series: 'nova_kms_log_failing{cluster="main",instance="good",log="audit"}'
+        values: '0x10'
+      - series: 'nova_kms_log_lines_lost_total{cluster="main",instance="good",log="audit"}'
+        values: '0x10'
+      - series: 'nova_kms_log_lines_lost_total{cluster="main",instance="full",log="audit"}'
+        values: '0x3 7x7'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsLogNotWritten",alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsLogNotWritten",alertstate="firing",severity="warning",cluster="main",instance="blocked",log="general"}'
+            value: 1
+          - labels: 'ALERTS{alertname="KmsLogNotWritten",alertstate="firing",severity="warning",cluster="main",instance="full",log="audit"}'
+            value: 1

@@ -710,3 +710,17 @@ groups:
             libraries for Linux on x86-64 with glibc: see the log at the start for why they did not
             load.
           runbook: docs/benchmarks.md
+
+  - name: nova-kms-logs
+    rules:
+      - alert: KmsLogNotWritten
+        expr: nova_kms_log_failing == 1 or increase(nova_kms_log_lines_lost_total[15m]) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: The {{ $labels.log }} log of {{ $labels.instance }} is blocked or loses lines.
+          description: >-
+            Check that the process's output is being read, and that the disk of the log has space.
+            With KMS_AUDIT_REQUIRED=true, the node refuses apps until it can write its audit log.
+          runbook: docs/audit.md#if-the-log-cannot-be-written

@@ -3873,6 +3873,13 @@ components:
       type: object
       required: [node, cluster, chain, last_tick, data_store]
       properties:
+        log:
+          description: Whether this node's logs are being written
+          type: object
+          required: [audit, general]
+          properties:
+            audit: {$ref: "#/components/schemas/StatusResponse.LogView", description: Audit events}
+            general: {$ref: "#/components/schemas/StatusResponse.LogView", description: Other lines}
         node:
           $ref: "#/components/schemas/StatusResponse.NodeView"
           description: This node
@@ -4017,6 +4024,17 @@ components:
           minimum: 0
         total_bytes:
           description: The bytes of keys and stored values
+          type: integer
+          format: int64
+          minimum: 0
+    StatusResponse.LogView:
+      description: The output of one log.
+      type: object
+      required: [failing, lost_lines]
+      properties:
+        failing: {description: "Whether it is blocked, or its latest write failed", type: boolean}
+        lost_lines:
+          description: Lines that were dropped or could not be written since the start
           type: integer
           format: int64
           minimum: 0

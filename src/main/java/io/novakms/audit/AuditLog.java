@@ -1,5 +1,9 @@
 package io.novakms.audit;
 
+import java.util.ArrayList;
+import java.util.List;
+import io.novakms.config.KmsConfig;
+import io.novakms.diagnostics.LogOutput;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -51,6 +55,8 @@ public final class AuditLog {
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build().writer();
 
   private final Logger logger;
+  private final LogOutput output;
+  private final boolean isRequired;
   private final boolean plainNames;
   private final Clock clock;
   private final Bucket unregistered;
@@ -65,7 +71,12 @@ public final class AuditLog {
    * @param ticker measures how many there are
    */
   public AuditLog(boolean plainNames, Clock clock, Ticker ticker) {
-    this(LOG, plainNames, clock, ticker);
+    this(LOG, LogOutput.DIRECT, false, plainNames, clock, ticker);
+  }
+
+  /** Creates the log of a node with these {@code settings}, which writes through {@code output}. */
+  public AuditLog(KmsConfig.Auth settings, LogOutput output, Clock clock, Ticker ticker) {
+    this(LOG, output, settings.auditRequired(), settings.plainAuditNames(), clock, ticker);
   }
 
   /** As above, but its lines are formatted and go nowhere. */
@@ -75,11 +86,13 @@ public final class AuditLog {
     Handler handler = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
     QuickFormatter.install(handler);
     nowhere.addHandler(handler);
-    return new AuditLog(nowhere, plainNames, clock, ticker);
+    return new AuditLog(nowhere, LogOutput.DIRECT, false, plainNames, clock, ticker);
   }
 
-  private AuditLog(Logger logger, boolean plainNames, Clock clock, Ticker ticker) {
+  private AuditLog(Logger logger, LogOutput output, boolean isRequired, boolean plainNames, Clock clock, Ticker ticker) {
     this.logger = logger;
+    this.output = output;
+    this.isRequired = isRequired;
     this.plainNames = plainNames;
     this.clock = clock;
     this.unregistered =
@@ -98,19 +111,39 @@ public final class AuditLog {
     return LOG.isLoggable(Level.INFO);
   }
 
+  /** Returns whether a request must be refused if its event cannot be written. */
+  public boolean isRequired() {
+    return isRequired;
+  }
+
+  /** Returns the state of the log. One that is required and turned off counts as failing. */
+  public LogOutput.Status status() {
+    LogOutput.Status status = output.status();
+    return isRequired && !isOn() ? new LogOutput.Status(true, status.lostLines()) : status;
+  }
+
   /** Writes {@code event}. */
   public void write(AuditEvent event) {
+    writeAll(List.of(event));
+  }
+
+  /** Writes {@code events}, and returns whether they are known to be written. */
+  public boolean writeAll(List<AuditEvent> events) {
     if (!isOn()) {
-      return;
+      return false;
     }
-    if (event.actor().isKnown() || unregistered.tryConsume(1)) {
-      LogRecord line = new LogRecord(Level.INFO, text(line(event)));
-      line.setLoggerName(LOGGER);
-      line.setSourceClassName(LOGGER);
-      logger.log(line);
-    } else {
-      leftOut.incrementAndGet();
+    List<LogRecord> lines = new ArrayList<>();
+    for (AuditEvent event : events) {
+      if (event.actor().isKnown() || unregistered.tryConsume(1)) {
+        LogRecord line = new LogRecord(Level.INFO, text(line(event)));
+        line.setLoggerName(LOGGER);
+        line.setSourceClassName(LOGGER);
+        lines.add(line);
+      } else {
+        leftOut.incrementAndGet();
+      }
     }
+    return !lines.isEmpty() && output.publish(logger, lines);
   }
 
   private ObjectNode line(AuditEvent event) {

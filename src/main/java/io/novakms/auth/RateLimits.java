@@ -1,5 +1,7 @@
 package io.novakms.auth;
 
+import io.novakms.model.Ticker;
+import io.novakms.config.KmsConfig;
 import io.novakms.model.Wallet;
 import java.util.Optional;
 
@@ -9,6 +11,7 @@ import java.util.Optional;
  * @param requests of the routes of apps: {@code RATE_LIMIT_PER_MINUTE}
  * @param nonces of {@code GET /nonce}: {@code NONCE_RATE_LIMIT_PER_MINUTE}
  * @param looks of what anyone may see: {@code PUBLIC_RATE_LIMIT_PER_MINUTE}
+ * @param pace of all unauthenticated requests together; responses beyond it are delayed
  * @param known the callers that are limited each by itself where they share an address
  * @param wallets the limits that replace {@code requests} for registered wallets; empty if the
  *     operator has set {@code RATE_LIMIT_PER_MINUTE}
@@ -17,12 +20,28 @@ public record RateLimits(
     RateLimiter requests,
     RateLimiter nonces,
     RateLimiter looks,
+    RateLimiter pace,
     KnownCallers known,
     Optional<WalletRates> wallets) {
-  /** Creates limits under which registered wallets have no allowance of their own. */
-  public RateLimits(
-      RateLimiter requests, RateLimiter nonces, RateLimiter looks, KnownCallers known) {
-    this(requests, nonces, looks, known, Optional.empty());
+  /** An address is never slowed down below the default of {@code PUBLIC_RATE_LIMIT_PER_MINUTE}. */
+  private static final int MIN_PACE_PER_MINUTE = 600;
+
+  /** Returns the limits of a node with these {@code settings}, with no request counted yet. */
+  public static RateLimits of(KmsConfig.Auth settings, Ticker ticker) {
+    int publicPerMinute = settings.publicRateLimitPerMinute();
+    return new RateLimits(
+        new RateLimiter(settings.rateLimitPerMinute(), ticker),
+        new RateLimiter(settings.nonceRateLimitPerMinute(), ticker),
+        new RateLimiter(publicPerMinute, ticker),
+        new RateLimiter(Math.max(MIN_PACE_PER_MINUTE, publicPerMinute), ticker),
+        new KnownCallers(ticker),
+        settings.limitsPerWallet() ? Optional.of(WalletRates.standard(ticker)) : Optional.empty());
+  }
+
+  /** Returns limits that no caller reaches. */
+  public static RateLimits unlimited(Ticker ticker) {
+    RateLimiter none = new RateLimiter(Integer.MAX_VALUE, ticker);
+    return new RateLimits(none, none, none, none, new KnownCallers(ticker), Optional.empty());
   }
 
   /**

@@ -250,6 +250,9 @@ final class Settings {
       Setting.of("KMS_AUDIT_NAMES", ValueType.PLAIN_OR_SHA256)
           .derived(values -> values.find(IN_ENCLAVE).map(enclave -> enclave ? "sha256" : "plain"));
 
+  static final Setting<Boolean> AUDIT_REQUIRED =
+      Setting.of("KMS_AUDIT_REQUIRED", ValueType.BOOLEAN).orPackagedDefault();
+
   // Requests.
 
   static final Setting<Integer> MAX_BODY =

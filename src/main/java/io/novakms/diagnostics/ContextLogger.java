@@ -1,5 +1,6 @@
 package io.novakms.diagnostics;
 
+import java.util.stream.Stream;
 import java.util.ResourceBundle;
 
 /**
@@ -21,12 +22,26 @@ record ContextLogger(System.Logger target) implements System.Logger {
 
   @Override
   public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
-    target.log(LogContext.level(level, message, thrown), bundle, inContext(message), thrown);
+    Level actual = LogContext.level(level, message, thrown);
+    if (isLoggable(actual)) {
+      String text = inContext(message);
+      LogContext.output().write(() -> target.log(actual, bundle, text, thrown));
+    }
   }
 
   @Override
   public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
-    target.log(LogContext.level(level, format, null), bundle, inContext(format), parameters);
+    Level actual = LogContext.level(level, format, null);
+    if (isLoggable(actual)) {
+      String text = inContext(format);
+      Object[] fixed = parameters == null ? null : Stream.of(parameters).map(ContextLogger::fixed).toArray();
+      LogContext.output().write(() -> target.log(actual, bundle, text, fixed));
+    }
+  }
+
+  /** Another thread formats the line, and must not need a lock that the caller holds. */
+  private static Object fixed(Object parameter) {
+    return parameter instanceof Number ? parameter : String.valueOf(parameter);
   }
 
   private static String inContext(String message) {

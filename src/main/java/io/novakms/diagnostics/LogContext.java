@@ -1,5 +1,6 @@
 package io.novakms.diagnostics;
 
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
@@ -15,6 +16,9 @@ import java.util.regex.Pattern;
 public final class LogContext {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   private static final ThreadLocal<LogContext> CURRENT = new ThreadLocal<>();
+
+  /** Loggers are static and belong to the whole application, so their output is static too. */
+  private static final AtomicReference<LogOutput> OUTPUT = new AtomicReference<>(LogOutput.DIRECT);
 
   private final String text;
   private final Optional<RepeatedLines> repeated;
@@ -59,6 +63,16 @@ public final class LogContext {
   /** A logger like {@link System#getLogger}, whose lines begin with the context of their thread. */
   public static System.Logger logger(String name) {
     return new ContextLogger(System.getLogger(name));
+  }
+
+  /** Sends the lines of every {@link #logger} through {@code output} from now on. */
+  public static void writeThrough(LogOutput output) {
+    OUTPUT.set(output);
+  }
+
+  /** Returns the output of every {@link #logger}. */
+  public static LogOutput output() {
+    return OUTPUT.get();
   }
 
   /** Does what {@code task} does, in the context of the thread that calls this. */

@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.http.message.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.servlet.http.HttpServletResponse;
@@ -19,6 +20,7 @@ import java.io.UncheckedIOException;
 @ApplicationScoped
 @Path("/openapi.json")
 @Produces(MediaType.APPLICATION_JSON)
+@PubliclyLimited
 public class OpenApiResource {
   private final byte[] document = bytes();
   private final EntityTag tag = Etags.of(document);

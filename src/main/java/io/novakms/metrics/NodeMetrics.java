@@ -1,5 +1,6 @@
 package io.novakms.metrics;
 
+import io.novakms.diagnostics.LogOutput;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -200,6 +201,24 @@ public final class NodeMetrics implements AutoCloseable {
     meters.counter(name, help, limits::refusedRequests, "limit", "requests");
     meters.counter(name, help, () -> limits.nonces().refused(), "limit", "nonces");
     meters.counter(name, help, () -> limits.looks().refused(), "limit", "public");
+    meters.counter(name, help, () -> limits.pace().refused(), "limit", "delayed");
+    return this;
+  }
+
+  /** Watches the output of the log called {@code log}. */
+  public NodeMetrics watchLog(String log, Supplier<LogOutput.Status> status) {
+    meters.flag(
+        "log.failing",
+        "1 if the log's output is blocked, or its latest write failed",
+        () -> status.get().failing(),
+        "log",
+        log);
+    meters.counter(
+        "log.lines.lost",
+        "Log lines that were dropped or could not be written",
+        () -> status.get().lostLines(),
+        "log",
+        log);
     return this;
   }
 

@@ -50,17 +50,12 @@ public final class WaitingRequests {
   }
 
   /**
-   * Waits for what other members say.
+   * Waits for what other members say, for {@code time} at most.
    *
    * @return empty where that does not come in time, or was given up, or the thread is interrupted;
    *     it stays so
    * @throws KmsException that {@code answer} failed with
    */
-  public <T> Optional<T> await(CompletableFuture<T> answer) {
-    return await(answer, timeout);
-  }
-
-  /** As {@link #await}, for {@code time} at most. */
   public <T> Optional<T> await(CompletableFuture<T> answer, Duration time) {
     try {
       return Optional.of(scheduler.await(answer, time));

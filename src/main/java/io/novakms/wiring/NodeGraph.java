@@ -109,7 +109,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * answer keeps the gate closed, and never the node from starting.
  */
 @NodeScoped
-public class NodeGraph implements AutoCloseable {
+public final class NodeGraph implements AutoCloseable {
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
   private static final Duration FLUSH = Duration.ofSeconds(5);
   private static final Duration HOLDER_SEARCH = Duration.ofSeconds(4);
@@ -258,15 +258,9 @@ public class NodeGraph implements AutoCloseable {
             new ProofOfPossession(tee::wallet, signatures, nonces, clock, auth.popTimeout()),
             auth.devIdentity());
     this.signer = new ResponseSigner(tee);
-    this.limits =
-        new RateLimits(
-            new RateLimiter(auth.rateLimitPerMinute(), ticker),
-            new RateLimiter(auth.nonceRateLimitPerMinute(), ticker),
-            new RateLimiter(auth.publicRateLimitPerMinute(), ticker),
-            new KnownCallers(ticker),
-            auth.limitsPerWallet() ? Optional.of(WalletRates.standard(ticker)) : Optional.empty());
+    this.limits = RateLimits.of(auth, ticker);
     this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
-    this.audit = new AuditLog(auth.plainAuditNames(), clock, ticker);
+    this.audit = new AuditLog(auth, world.auditOutput(), clock, ticker);
     this.handovers =
         new Handovers(
             config,
@@ -368,6 +362,8 @@ public class NodeGraph implements AutoCloseable {
         .watch(observer, gate, config)
         .watch(clocks)
         .watch(nonces, limits)
+        .watchLog("audit", audit::status)
+        .watchLog("general", () -> LogContext.output().status())
         .watch(apps, secret, tee)
         .watch(custody)
         .watch(backups)

@@ -69,7 +69,6 @@ public record ScratchParts(
     Supplier<Wallet> self = tee::wallet;
     NodeMetrics metrics = new NodeMetrics(world.crypto(), ticker);
     NonceStore nonces = new NonceStore(REMEMBERED, window, ticker, world.random());
-    RateLimiter unlimited = new RateLimiter(Integer.MAX_VALUE, ticker);
     DurableLog log = DurableLog.none(world.scheduler());
     DataStore store =
         new DataStore(self, StoreLimits.of(config.store()), clock, clock, world.random(), log);
@@ -82,7 +81,7 @@ public record ScratchParts(
         nonces,
         new CallerAuthentication(
             new ProofOfPossession(self, new Eip191(world.crypto()), nonces, clock, window), false),
-        new RateLimits(unlimited, unlimited, unlimited, new KnownCallers(ticker)),
+        RateLimits.unlimited(ticker),
         new AppAuthorizer(
             directory, Duration.ofSeconds(1), config.chain().timeout(), ticker, world.scheduler()),
         store,

@@ -1,5 +1,6 @@
 package io.novakms.wiring;
 
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.journal.Disk;
@@ -63,6 +64,11 @@ public interface World {
    */
   default Executor diskExecutor() {
     return scheduler();
+  }
+
+  /** The way of audit events to the logging. A node asks for it once. */
+  default LogOutput auditOutput() {
+    return LogOutput.DIRECT;
   }
 
   /** Whether no other node is in this JVM, so that the node measures it, too. */

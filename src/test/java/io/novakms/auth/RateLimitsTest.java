@@ -1,5 +1,6 @@
 package io.novakms.auth;
 
+import java.util.Optional;
 import static io.novakms.auth.Clients.client;
 import static io.novakms.auth.Clients.passed;
 import static io.novakms.auth.Clients.shared;
@@ -20,7 +21,9 @@ class RateLimitsTest {
           new RateLimiter(5, ticker),
           new RateLimiter(5, ticker),
           new RateLimiter(5, ticker),
-          new KnownCallers(ticker));
+          new RateLimiter(5, ticker),
+          new KnownCallers(ticker),
+          Optional.empty());
 
   @Test
   void addressThatIsSharedHasNoLimitOfItsOwn() {

@@ -113,7 +113,7 @@ class KmsConfigLoaderTest {
                 false,
                 false,
                 true,
-                List.of()));
+                List.of(), false));
     assertThat(config.http())
         .isEqualTo(
             new KmsConfig.Http(
@@ -252,7 +252,7 @@ class KmsConfigLoaderTest {
                     true,
                     false,
                     false,
-                    List.of(Wallet.parse("ab".repeat(20)))),
+                    List.of(Wallet.parse("ab".repeat(20))), false),
                 new KmsConfig.Http(
                     2000,
                     false,

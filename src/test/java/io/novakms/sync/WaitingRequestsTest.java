@@ -17,6 +17,6 @@ class WaitingRequestsTest {
     CompletableFuture<String> answer = new CompletableFuture<>();
     answer.cancel(false);
 
-    assertThat(requests.await(answer)).isEmpty();
+    assertThat(requests.await(answer, Duration.ofSeconds(1))).isEmpty();
   }
 }

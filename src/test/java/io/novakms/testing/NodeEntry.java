@@ -59,7 +59,7 @@ public final class NodeEntry {
             node.nonces(),
             node.audit(),
             node.metrics());
-    this.status = new StatusResource(node.observer(), node.config());
+    this.status = new StatusResource(node.observer(), node.config(), node.audit());
     this.sync = new SyncResource(guard, node.sync());
     this.routes =
         new DirectRoutes(

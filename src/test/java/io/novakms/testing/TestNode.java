@@ -1,5 +1,6 @@
 package io.novakms.testing;
 
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.ClientAddressResolver;
@@ -129,6 +130,14 @@ public final class TestNode {
     TestNode node = new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run, secret);
     node.heart.open();
     return node;
+  }
+
+  /** Returns a closed node whose audit events go through {@code output}. */
+  public static TestNode auditingThrough(LogOutput output, KmsConfig config, ManualTime time) {
+    KmsConfig seeded = seeded(config, TestSecrets.verified(7));
+    TestWorld world = new TestWorld(config, time, time, Runnable::run);
+    world.auditOutput = output;
+    return new TestNode(seeded, world);
   }
 
   private TestNode(KmsConfig config, TestWorld world) {

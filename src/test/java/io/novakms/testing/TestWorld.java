@@ -1,5 +1,6 @@
 package io.novakms.testing;
 
+import io.novakms.diagnostics.LogOutput;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
@@ -70,12 +71,20 @@ public final class TestWorld extends OfflineWorld {
   /** How often the registry was asked. */
   public final AtomicInteger readings = new AtomicInteger();
 
+  /** The way of audit events. A node reads this once, when it is built. */
+  LogOutput auditOutput = LogOutput.DIRECT;
+
   /** A world with new keys, in which ticks close the gate. */
   public TestWorld(KmsConfig config, Clock clock, Ticker ticker, Executor executor) {
     super(clock, ticker, executor);
     CryptoProviders crypto = CryptoProviders.available();
     this.tee = new FailingTee(new KeystoreTee(TeeKeys.generate(crypto), crypto));
     this.heart = new ScriptedHeart(config.tick(), clock, ticker);
+  }
+
+  @Override
+  public LogOutput auditOutput() {
+    return auditOutput;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.http.guard.PubliclyLimited;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
@@ -62,6 +63,7 @@ public class CustodyResource {
 
   /** The custody file of the master secret, which only custodians together can use. */
   @GET
+  @PubliclyLimited
   public Response file(@Context Request request, @Context HttpServletResponse response) {
     byte[] file = custody.requireFile().bytes();
     return Etags.answer(

@@ -1,5 +1,8 @@
 package io.novakms.http.api;
 
+import io.novakms.diagnostics.LogContext;
+import io.novakms.audit.AuditLog;
+import io.novakms.diagnostics.LogOutput;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.guard.PubliclyLimited;
@@ -19,22 +22,32 @@ import jakarta.ws.rs.core.MediaType;
 public class StatusResource {
   private final NodeObserver observer;
   private final KmsConfig config;
+  private final AuditLog audit;
 
   /** For the container's proxy, which calls no method of it. */
   public StatusResource() {
-    this(null, null);
+    this(null, null, null);
   }
 
   /** A resource that shows what {@code observer} sees. */
   @Inject
-  public StatusResource(NodeObserver observer, KmsConfig config) {
+  public StatusResource(NodeObserver observer, KmsConfig config, AuditLog audit) {
     this.observer = observer;
     this.config = config;
+    this.audit = audit;
   }
 
   /** The status now. No peer, chain or TEE is asked for it. */
   @GET
   public JsonNode status() {
-    return StatusResponse.of(observer.snapshot(), config.chain()).json();
+    Facts logs =
+        new Facts()
+            .with("audit", log(audit.status()))
+            .with("general", log(LogContext.output().status()));
+    return StatusResponse.of(observer.snapshot(), config.chain()).with("log", logs).json();
+  }
+
+  private static Facts log(LogOutput.Status status) {
+    return new Facts().with("failing", status.failing()).with("lost_lines", status.lostLines());
   }
 }

@@ -34,6 +34,7 @@ import java.util.Map;
  */
 @ApplicationScoped
 @Path(ConsoleResource.PATH)
+@PubliclyLimited
 public class ConsoleResource {
   /** Where it is. */
   public static final String PATH = "/console";
@@ -92,7 +93,6 @@ public class ConsoleResource {
   /** What the page shows. */
   @GET
   @Path("state")
-  @PubliclyLimited
   @Produces(MediaType.APPLICATION_JSON)
   public JsonNode state() {
     requireOn();

@@ -1,5 +1,7 @@
 package io.novakms.http.exchange;
 
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.ServletOutputStream;
@@ -29,16 +31,28 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
   /**
    * Starts to write what is left of {@code answer}, and returns.
    *
+   * @param isDelayed whether to begin only after {@link Pacing#DELAY}
    * @param time until all has to be taken
    * @param late told where it is not
    */
   static void start(
-      Exchange exchange, AsyncContext async, UnsentAnswer answer, Duration time, Runnable late)
+      Exchange exchange, AsyncContext async, UnsentAnswer answer, boolean isDelayed, Duration time, Runnable late)
       throws IOException {
     AnswerWriter writer = new AnswerWriter(exchange, async, answer, late);
     async.setTimeout(time.toMillis());
     async.addListener(writer);
-    exchange.whenMayComplete(writer::listen);
+    if (isDelayed) {
+      CompletableFuture.delayedExecutor(Pacing.DELAY.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+          .execute(writer::resume);
+    } else {
+      exchange.whenMayComplete(writer::listen);
+    }
+  }
+
+  private void resume() {
+    if (!isOver()) {
+      exchange().whenMayComplete(this::listen);
+    }
   }
 
   private void listen() {

@@ -39,6 +39,7 @@ public class ExchangeFilter extends HttpFilter {
   private static final long serialVersionUID = 1L;
   private static final System.Logger LOG = LogContext.logger("io.novakms.http");
   private static final String PEERS = "/sync";
+  private static final String NONCES = "/nonce";
 
   /**
    * The probes of MicroProfile Health, where the server has them on the application's port, and the
@@ -95,6 +96,7 @@ public class ExchangeFilter extends HttpFilter {
     config = new Lazy<>(config);
     budget = new Lazy<>(budget);
     clients = new Lazy<>(clients);
+    limited = new Lazy<>(limited);
   }
 
   @Override
@@ -280,14 +282,31 @@ public class ExchangeFilter extends HttpFilter {
     boolean ofPayara = Connections.isOfPayara(request);
     boolean yields = ofPayara && answers.incrementAndGet() % IN_A_ROW == 0;
     UnsentAnswer unsent = new UnsentAnswer(answer, yields || exchange.body().isLeftUnread());
-    if (ofPayara && isDoneAtOnce(exchange, request, response, unsent, yields)) {
+    boolean isDelayed = isDelayed(exchange, request, response.getStatus());
+    if (ofPayara && !isDelayed && isDoneAtOnce(exchange, request, response, unsent, yields)) {
       return;
     }
     AsyncContext async =
         request.isAsyncStarted()
             ? request.getAsyncContext()
             : request.startAsync(request, response);
-    AnswerWriter.start(exchange, async, unsent, limits().answerTimeout(), meters()::answerWasLate);
+    AnswerWriter.start(
+        exchange, async, unsent, isDelayed, limits().answerTimeout(), meters()::answerWasLate);
+  }
+
+  /** Decides whether the response has to wait; see {@link Pacing}. */
+  private boolean isDelayed(Exchange exchange, HttpServletRequest request, int status) {
+    // Only the responses to authenticated callers are covered.
+    boolean isDelayed =
+        !exchange.memory().coversAnswer()
+            && (request.isAsyncStarted() || request.isAsyncSupported())
+            && Pacing.delays(
+                limited.get().pace(), RequestClient.of(request), isOf(NONCES, request), status);
+    if (isDelayed && status >= HttpServletResponse.SC_BAD_REQUEST) {
+      // A refusal is short. It must not take the place of an app's request from the same address.
+      exchange.memory().close();
+    }
+    return isDelayed;
   }
 
   /**

@@ -143,9 +143,19 @@ public class PersonGuard {
             Consumer<Wallet> permission = wallet -> requireAdmin.accept(open.secret(), wallet);
             return answer(
                 permit(request, audit, Optional.of(app), permission),
-                (permitted, body) -> handler.answer(asApp(permitted, body, app, open.secret())));
+                (permitted, body) -> audited(handler, asApp(permitted, body, app, open.secret())));
           }
         });
+  }
+
+  /** Operators are exempt from {@code KMS_AUDIT_REQUIRED}, so that they can drain a failing node. */
+  private static JsonNode audited(
+      RequestGuard.Handler<AppCaller> handler, AuthenticatedRequest<AppCaller> request) {
+    request.audit().requireWritable();
+    JsonNode plain = handler.answer(request);
+    request.audit().handled();
+    request.audit().requireWritten();
+    return plain;
   }
 
   private GatePermit enter() {

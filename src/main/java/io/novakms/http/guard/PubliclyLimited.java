@@ -7,8 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A route that anyone may ask, and whose answer costs the more the more members there are: {@link
- * PublicLimitFilter} limits how often one client gets it.
+ * A route that needs no authentication. {@link PublicLimitFilter} limits how often one address may call it.
  */
 @NameBinding
 @Target({ElementType.TYPE, ElementType.METHOD})

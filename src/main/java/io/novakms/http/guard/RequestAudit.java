@@ -125,6 +125,34 @@ public final class RequestAudit {
     ended(Outcome.FAILED, KmsException.Kind.INTERNAL.code());
   }
 
+  /**
+   * Checks before a request is executed that its event can probably be written.
+   *
+   * @throws KmsException UNAVAILABLE if {@code KMS_AUDIT_REQUIRED} is set and the log is failing
+   */
+  void requireWritable() {
+    if (log.isRequired() && log.status().failing()) {
+      throw new KmsException(
+          KmsException.Kind.UNAVAILABLE,
+          "this node cannot write its audit log, so the request was not executed: try another node");
+    }
+  }
+
+  /**
+   * Writes the events of an executed request before its response leaves, if {@code
+   * KMS_AUDIT_REQUIRED} is set. If the request fails afterwards, that is a second event.
+   *
+   * @throws KmsException UNAVAILABLE if they are not known to be written
+   */
+  void requireWritten() {
+    if (log.isRequired() && !write()) {
+      throw new KmsException(
+          KmsException.Kind.UNAVAILABLE,
+          "this node could not write its audit log, so the result is withheld, and a write may have"
+              + " taken effect: try another node");
+    }
+  }
+
   /** Does {@code work}, and writes the event, whatever comes of it. */
   public Response of(Supplier<Response> work) {
     try {
@@ -153,10 +181,18 @@ public final class RequestAudit {
         .forEach(one -> one.ended(how, why));
   }
 
-  private void write() {
-    operations.forEach(RequestAudit::write);
-    if (written && log.isOn()) {
-      log.write(
+  /** Writes the events that are due, and returns whether all of them are known to be written. */
+  private boolean write() {
+    List<AuditEvent> events = new ArrayList<>();
+    operations.forEach(operation -> operation.takeEvent(events));
+    takeEvent(events);
+    return events.isEmpty() || log.writeAll(events);
+  }
+
+  private void takeEvent(List<AuditEvent> events) {
+    if (written) {
+      written = false;
+      events.add(
           new AuditEvent(
               action,
               actor,

@@ -188,6 +188,10 @@ public class RequestGuard {
         bindings.check(binding, opened.body());
 
         step = GuardStep.HANDLER;
+        if (policy.kind() == CallerKind.APP) {
+          // Replication goes on without the audit log, since most of it causes no events.
+          audit.requireWritable();
+        }
         IntConsumer cost = requests -> policy.rates().weighed(request, proof.wallet(), requests);
         JsonNode plain =
             handler.answer(
@@ -203,6 +207,7 @@ public class RequestGuard {
           // Handlers of apps have reserved this before they changed anything.
           request.memory().addAnswer(sealed.path(field).asText().length());
         }
+        audit.requireWritten();
         answer = Response.ok(sealed, MediaType.APPLICATION_JSON_TYPE);
       } catch (KmsException e) {
         count(policy.kind(), step, e);

@@ -39,6 +39,7 @@ public class ServerProducers {
   /** Logs what the settings are. */
   @PostConstruct
   void load() {
+    LogContext.writeThrough(new BoundedLogOutput("nova-kms-log"));
     LoadedConfig loaded = settings.loaded();
     loaded.warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
     loaded.effective().forEach(line -> LOG.log(Level.INFO, line));

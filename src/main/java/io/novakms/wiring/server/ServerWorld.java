@@ -1,5 +1,6 @@
 package io.novakms.wiring.server;
 
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
@@ -90,6 +91,12 @@ public class ServerWorld implements World {
   public Tee tee(KmsConfig config, CryptoProviders crypto) {
     return TeeFactory.create(
         config, crypto, (base, timeout) -> new CapsuleHttp(base, timeout, outbound));
+  }
+
+  /** It has a thread of its own, because it often has a file of its own. */
+  @Override
+  public LogOutput auditOutput() {
+    return new BoundedLogOutput("nova-kms-audit");
   }
 
   @Override
