@@ -1,5 +1,6 @@
 package io.novakms.transport;
 
+import io.novakms.config.TypedUrl;
 import io.novakms.tee.CapsuleTransport.Answer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,14 +59,16 @@ final class CapsuleConnection {
   static CapsuleConnection open(URI url, Supplier<SSLSocketFactory> tls, long end)
       throws IOException {
     boolean isSecured = url.getScheme().equalsIgnoreCase("https");
-    int port = url.getPort() >= 0 ? url.getPort() : isSecured ? HTTPS_PORT : HTTP_PORT;
+    // URI knows neither host nor port if the host has an underscore, as containers' names do.
+    String host = TypedUrl.host(url);
+    int port = TypedUrl.port(url) >= 0 ? TypedUrl.port(url) : isSecured ? HTTPS_PORT : HTTP_PORT;
     Socket socket = new Socket(Proxy.NO_PROXY);
     try {
       // Else the end of a long request waits until its beginning is acknowledged.
       socket.setTcpNoDelay(true);
-      socket.connect(new InetSocketAddress(url.getHost(), port), millisUntil(end));
+      socket.connect(new InetSocketAddress(host, port), millisUntil(end));
       return new CapsuleConnection(
-          isSecured ? secured(tls.get(), socket, url.getHost(), port, end) : socket);
+          isSecured ? secured(tls.get(), socket, host, port, end) : socket);
     } catch (IOException e) {
       socket.close();
       throw e;

@@ -1,5 +1,6 @@
 package io.novakms.transport;
 
+import io.novakms.config.TypedUrl;
 import io.novakms.tee.CapsuleTransport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -96,7 +97,7 @@ public final class CapsuleHttp implements CapsuleTransport {
   /** What each request to a path begins with. */
   private byte[] head(String line) {
     int path = line.indexOf('/');
-    String host = base.getHost() + (base.getPort() < 0 ? "" : ":" + base.getPort());
+    String host = TypedUrl.host(base) + (TypedUrl.port(base) < 0 ? "" : ":" + TypedUrl.port(base));
     String head =
         line.substring(0, path)
             + base.getRawPath()
