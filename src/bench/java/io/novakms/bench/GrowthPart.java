@@ -54,7 +54,8 @@ final class GrowthPart implements Part {
       }
       Arrays.sort(quiet);
       add("later tick, elapsed", quiet[quiet.length / 2], "ms");
-      addAnswer("/status", new StatusResource(node.observer(), node.config(), node.audit())::status);
+      addAnswer(
+          "/status", new StatusResource(node.observer(), node.config(), node.audit())::status);
       addAnswer("/nodes", new NodesResource(node.observer(), node.health())::nodes);
       addAnswer(
           "/console/state",

@@ -1,9 +1,5 @@
 package io.novakms.audit;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.novakms.config.KmsConfig;
-import io.novakms.diagnostics.LogOutput;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -13,12 +9,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.novakms.auth.TickerMeter;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Sha256;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.model.Ticker;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
@@ -89,7 +89,13 @@ public final class AuditLog {
     return new AuditLog(nowhere, LogOutput.DIRECT, false, plainNames, clock, ticker);
   }
 
-  private AuditLog(Logger logger, LogOutput output, boolean isRequired, boolean plainNames, Clock clock, Ticker ticker) {
+  private AuditLog(
+      Logger logger,
+      LogOutput output,
+      boolean isRequired,
+      boolean plainNames,
+      Clock clock,
+      Ticker ticker) {
     this.logger = logger;
     this.output = output;
     this.isRequired = isRequired;

@@ -96,7 +96,10 @@ public final class RateLimiter {
     count(client.network(), tokens, total, "too many requests from this address");
   }
 
-  /** Counts one request from the address of {@code client}, and returns whether it is within the limit. Shared addresses count too. */
+  /**
+   * Counts one request from the address of {@code client}, and returns whether it is within the
+   * limit. Shared addresses count too.
+   */
   public boolean admits(ClientAddress client) {
     boolean isAdmitted = buckets.get(client.network()).tryConsume(1);
     if (!isAdmitted) {

@@ -1,7 +1,7 @@
 package io.novakms.auth;
 
-import io.novakms.model.Ticker;
 import io.novakms.config.KmsConfig;
+import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.util.Optional;
 

@@ -383,7 +383,8 @@ public record KmsConfig(
    * @param limitsPerWallet whether registered wallets have a rate limit of their own, which is the
    *     case unless the operator has set {@code RATE_LIMIT_PER_MINUTE}
    * @param operators {@code KMS_OPERATORS}: the wallets that may call the {@code /admin} routes
-   * @param auditRequired {@code KMS_AUDIT_REQUIRED}: whether a request is refused if its audit event cannot be written
+   * @param auditRequired {@code KMS_AUDIT_REQUIRED}: whether a request is refused if its audit
+   *     event cannot be written
    */
   public record Auth(
       Duration popTimeout,

@@ -148,7 +148,8 @@ public final class KmsConfigLoader {
             values.get(Settings.DEV_IDENTITY),
             values.get(Settings.AUDIT_NAMES),
             values.raw(Settings.RATE_LIMIT).filter(value -> value.origin().isSet()).isEmpty(),
-            values.find(Settings.OPERATORS).orElse(List.of()), values.get(Settings.AUDIT_REQUIRED)),
+            values.find(Settings.OPERATORS).orElse(List.of()),
+            values.get(Settings.AUDIT_REQUIRED)),
         new KmsConfig.Http(
             values.get(Settings.MAX_BODY),
             values.get(Settings.CONSOLE),

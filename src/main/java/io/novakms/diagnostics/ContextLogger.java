@@ -1,7 +1,7 @@
 package io.novakms.diagnostics;
 
-import java.util.stream.Stream;
 import java.util.ResourceBundle;
+import java.util.stream.Stream;
 
 /**
  * Puts the context of the current thread before each line. The name of a context has nothing in it
@@ -34,7 +34,8 @@ record ContextLogger(System.Logger target) implements System.Logger {
     Level actual = LogContext.level(level, format, null);
     if (isLoggable(actual)) {
       String text = inContext(format);
-      Object[] fixed = parameters == null ? null : Stream.of(parameters).map(ContextLogger::fixed).toArray();
+      Object[] fixed =
+          parameters == null ? null : Stream.of(parameters).map(ContextLogger::fixed).toArray();
       LogContext.output().write(() -> target.log(actual, bundle, text, fixed));
     }
   }

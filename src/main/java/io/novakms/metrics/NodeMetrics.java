@@ -1,6 +1,5 @@
 package io.novakms.metrics;
 
-import io.novakms.diagnostics.LogOutput;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
@@ -15,6 +14,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.diagnostics.CacheCounts;
 import io.novakms.diagnostics.Counts;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Judged;
 import io.novakms.journal.Backups;

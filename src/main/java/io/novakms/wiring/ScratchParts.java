@@ -2,10 +2,8 @@ package io.novakms.wiring;
 
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.CallerAuthentication;
-import io.novakms.auth.KnownCallers;
 import io.novakms.auth.NonceStore;
 import io.novakms.auth.ProofOfPossession;
-import io.novakms.auth.RateLimiter;
 import io.novakms.auth.RateLimits;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;

@@ -1,8 +1,8 @@
 package io.novakms.wiring;
 
-import io.novakms.diagnostics.LogOutput;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.journal.Disk;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;

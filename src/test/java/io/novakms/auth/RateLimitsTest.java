@@ -1,6 +1,5 @@
 package io.novakms.auth;
 
-import java.util.Optional;
 import static io.novakms.auth.Clients.client;
 import static io.novakms.auth.Clients.passed;
 import static io.novakms.auth.Clients.shared;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.Wallet;
 import io.novakms.testing.ManualTicker;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RateLimitsTest {

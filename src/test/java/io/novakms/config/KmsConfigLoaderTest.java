@@ -113,7 +113,8 @@ class KmsConfigLoaderTest {
                 false,
                 false,
                 true,
-                List.of(), false));
+                List.of(),
+                false));
     assertThat(config.http())
         .isEqualTo(
             new KmsConfig.Http(
@@ -252,7 +253,8 @@ class KmsConfigLoaderTest {
                     true,
                     false,
                     false,
-                    List.of(Wallet.parse("ab".repeat(20))), false),
+                    List.of(Wallet.parse("ab".repeat(20))),
+                    false),
                 new KmsConfig.Http(
                     2000,
                     false,

@@ -41,7 +41,9 @@ class KmsConfigTest {
   void limitsArePositive() {
     assertThatIllegalArgumentException()
         .isThrownBy(
-            () -> new KmsConfig.Auth(SECOND, 0, 1, 1, 1, List.of(), false, true, true, List.of(), false));
+            () ->
+                new KmsConfig.Auth(
+                    SECOND, 0, 1, 1, 1, List.of(), false, true, true, List.of(), false));
     assertThatIllegalArgumentException()
         .isThrownBy(
             () -> new KmsConfig.Http(0, true, SECOND, new KmsConfig.Exchange(SECOND, SECOND, 1)));

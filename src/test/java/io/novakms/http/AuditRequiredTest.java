@@ -1,9 +1,5 @@
 package io.novakms.http;
 
-import io.novakms.testing.TestSettings;
-import io.novakms.testing.TestApp;
-import io.novakms.testing.TestNode;
-import java.time.Duration;
 import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.testing.TestApp.DATA;
 import static io.novakms.testing.TestApp.SIGN;
@@ -14,8 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.audit.AuditLog;
 import io.novakms.testing.AuditLines;
+import io.novakms.testing.TestApp;
 import io.novakms.testing.TestApp.Exchange;
+import io.novakms.testing.TestNode;
+import io.novakms.testing.TestSettings;
 import io.novakms.wiring.server.BoundedLogOutput;
+import java.time.Duration;
 import java.util.Map;
 import java.util.logging.ErrorManager;
 import java.util.logging.Handler;

@@ -1,6 +1,5 @@
 package io.novakms.testing;
 
-import io.novakms.diagnostics.LogOutput;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.ClientAddressResolver;
@@ -12,6 +11,7 @@ import io.novakms.config.SensitiveText;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.StoredValues;
 import io.novakms.crypto.StrictJson;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.journal.Backups;
 import io.novakms.journal.DurableLog;
 import io.novakms.metrics.NodeMetrics;

@@ -1,10 +1,10 @@
 package io.novakms.testing;
 
-import io.novakms.diagnostics.LogOutput;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.message.SyncJson;

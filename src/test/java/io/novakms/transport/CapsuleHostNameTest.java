@@ -14,7 +14,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Container names often have an underscore, which {@link java.net.URI} does not take for a host. */
+/**
+ * Container names often have an underscore, which {@link java.net.URI} does not take for a host.
+ */
 class CapsuleHostNameTest {
   @Test
   void connectsToAHostWithAnUnderscore(@TempDir Path directory) throws Exception {

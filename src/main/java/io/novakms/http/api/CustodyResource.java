@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import io.novakms.http.guard.PubliclyLimited;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
@@ -8,6 +7,7 @@ import io.novakms.auth.RateLimits;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.http.guard.BodyLimit;
 import io.novakms.http.guard.InboundRequest;
+import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.message.Etags;
 import io.novakms.model.TeePublicKey;

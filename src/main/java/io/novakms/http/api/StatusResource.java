@@ -1,10 +1,10 @@
 package io.novakms.http.api;
 
-import io.novakms.diagnostics.LogContext;
-import io.novakms.audit.AuditLog;
-import io.novakms.diagnostics.LogOutput;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
+import io.novakms.diagnostics.LogContext;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.node.NodeObserver;
 import jakarta.enterprise.context.ApplicationScoped;

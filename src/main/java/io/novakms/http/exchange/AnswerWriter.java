@@ -1,13 +1,13 @@
 package io.novakms.http.exchange;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Writes an answer as its client takes it. One that is not taken in its time costs the client its
@@ -36,7 +36,12 @@ final class AnswerWriter extends ExchangeListener implements WriteListener {
    * @param late told where it is not
    */
   static void start(
-      Exchange exchange, AsyncContext async, UnsentAnswer answer, boolean isDelayed, Duration time, Runnable late)
+      Exchange exchange,
+      AsyncContext async,
+      UnsentAnswer answer,
+      boolean isDelayed,
+      Duration time,
+      Runnable late)
       throws IOException {
     AnswerWriter writer = new AnswerWriter(exchange, async, answer, late);
     async.setTimeout(time.toMillis());

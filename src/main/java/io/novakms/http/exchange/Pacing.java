@@ -10,8 +10,8 @@ import java.time.Duration;
  *
  * <p>A refusal costs almost as much as a small response, so a rate limit alone does not stop
  * pipelining connections from keeping every core busy. A delayed response does: its connection
- * cannot send the next request meanwhile, and no thread waits for it. Since nothing is refused, this
- * also applies to probes, and to an address that all clients share.
+ * cannot send the next request meanwhile, and no thread waits for it. Since nothing is refused,
+ * this also applies to probes, and to an address that all clients share.
  */
 final class Pacing {
   /** Short enough for probes with a time-out of one second. */

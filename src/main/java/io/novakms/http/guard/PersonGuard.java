@@ -148,7 +148,9 @@ public class PersonGuard {
         });
   }
 
-  /** Operators are exempt from {@code KMS_AUDIT_REQUIRED}, so that they can drain a failing node. */
+  /**
+   * Operators are exempt from {@code KMS_AUDIT_REQUIRED}, so that they can drain a failing node.
+   */
   private static JsonNode audited(
       RequestGuard.Handler<AppCaller> handler, AuthenticatedRequest<AppCaller> request) {
     request.audit().requireWritable();

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A route that needs no authentication. {@link PublicLimitFilter} limits how often one address may call it.
+ * A route that needs no authentication. {@link PublicLimitFilter} limits how often one address may
+ * call it.
  */
 @NameBinding
 @Target({ElementType.TYPE, ElementType.METHOD})

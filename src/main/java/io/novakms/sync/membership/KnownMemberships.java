@@ -15,6 +15,7 @@ import io.novakms.quorum.Roster;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -162,9 +163,12 @@ public final class KnownMemberships {
       return Optional.empty();
     }
     String detail =
-        ("another member has read a different membership at block %d, and this node's provider"
-                + " shows block %d; check NODE_URL")
-            .formatted(unread.orElseThrow().seenAt().block(), read.seenAt().block());
+        String.format(
+            Locale.ROOT,
+            "another member has read a different membership at block %d, and this node's provider"
+                + " shows block %d; check NODE_URL",
+            unread.orElseThrow().seenAt().block(),
+            read.seenAt().block());
     if (before.isEmpty()) {
       LOG.log(Level.INFO, "this node is behind the registry: {0}", detail);
     }

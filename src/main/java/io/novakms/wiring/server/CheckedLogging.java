@@ -49,7 +49,10 @@ final class CheckedLogging {
    */
   private static boolean print(Handler console, List<LogRecord> lines) {
     StringBuilder text = new StringBuilder();
-    lines.stream().filter(console::isLoggable).map(console.getFormatter()::format).forEach(text::append);
+    lines.stream()
+        .filter(console::isLoggable)
+        .map(console.getFormatter()::format)
+        .forEach(text::append);
     String encoding = console.getEncoding();
     Charset charset = encoding == null ? Charset.defaultCharset() : Charset.forName(encoding);
     try {

@@ -1,9 +1,9 @@
 package io.novakms.wiring.server;
 
-import io.novakms.diagnostics.LogOutput;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.diagnostics.LogOutput;
 import io.novakms.journal.Disk;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;

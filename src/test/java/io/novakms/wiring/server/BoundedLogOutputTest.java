@@ -81,7 +81,8 @@ class BoundedLogOutputTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void consoleOnAFullDiskIsReported() throws IOException {
-    Process process = Jvm.of(List.of(), ConsoleUser.class).redirectError(new File("/dev/full")).start();
+    Process process =
+        Jvm.of(List.of(), ConsoleUser.class).redirectError(new File("/dev/full")).start();
 
     assertThat(process.getInputStream()).hasContent("true 1");
   }
