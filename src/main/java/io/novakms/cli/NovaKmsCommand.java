@@ -15,6 +15,8 @@ import picocli.CommandLine.ScopeType;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       DevCommand.class,
+      RegistryCommand.class,
+      CustodianCommand.class,
       CompletionCommand.class,
     },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})

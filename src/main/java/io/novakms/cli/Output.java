@@ -29,6 +29,10 @@ public final class Output {
     return JsonNodeFactory.instance.objectNode();
   }
 
+  boolean isJson() {
+    return isJson;
+  }
+
   /** Prints {@code json} if {@code --json} was given, and runs {@code text} otherwise. */
   public void result(JsonNode json, Runnable text) {
     if (isJson) {

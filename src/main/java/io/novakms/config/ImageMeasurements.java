@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * Reads what images of enclaves are known by, in the forms in which those who build them have it:
  * what {@code nitro-cli} prints, hex digits, and the certificate that images are signed with.
  */
-final class ImageMeasurements {
+public final class ImageMeasurements {
   private static final Pattern NAMED =
       Pattern.compile("(?i)\"?PCR([0-9]{1,2})\"?\\s*[:=]\\s*\"?((?:0x)?[0-9a-f]{96})\\b");
   private static final List<Integer> OF_AN_IMAGE = List.of(0, 1, 2);
@@ -33,7 +33,7 @@ final class ImageMeasurements {
   /**
    * The images in {@code text}: measurements, separated by commas, or JSON that names registers.
    */
-  static List<Measurement> images(String text) {
+  public static List<Measurement> images(String text) {
     List<Measurement> images =
         text.contains("{")
             ? named(text).stream().map(ImageMeasurements::image).toList()

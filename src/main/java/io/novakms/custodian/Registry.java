@@ -1,5 +1,6 @@
 package io.novakms.custodian;
 
+import java.nio.file.Path;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
@@ -25,10 +26,11 @@ record Registry(ChainSnapshot snapshot) {
    *
    * @param cluster which chain and contracts
    * @param rpc the provider
+   * @param authorities certificates in PEM to trust besides Java's
    * @throws ToolException where that can't be done, or it is another chain
    */
-  static Registry read(ClusterIdentity cluster, URI rpc) {
-    World world = Machine.world(Optional.empty());
+  static Registry read(ClusterIdentity cluster, URI rpc, Optional<Path> authorities) {
+    World world = Machine.world(authorities);
     try (Web3Chain chain =
         Machine.chain(
             world, rpc, cluster.appRegistry(), cluster.kmsRegistry(), cluster.kmsAppId())) {

@@ -1,5 +1,7 @@
 package io.novakms.custodian;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
 import java.io.PrintStream;
@@ -10,6 +12,8 @@ final class Report {
   private static final String LINE = "%-10s %s%n";
 
   private final PrintStream out;
+  private final ObjectNode json = JsonNodeFactory.instance.objectNode();
+  private String lastName = "";
 
   /** Shows it on {@code out}. */
   Report(PrintStream out) {
@@ -19,6 +23,17 @@ final class Report {
   /** Shows one fact. */
   void line(String name, Object value) {
     out.printf(LINE, name, value);
+    if (name.isEmpty()) {
+      json.put(lastName + "_detail", value.toString());
+    } else {
+      lastName = name.replace(' ', '_');
+      json.put(lastName, value.toString());
+    }
+  }
+
+  /** Returns the same facts as JSON. A line without a name is the detail of the one before it. */
+  ObjectNode json() {
+    return json;
   }
 
   /**

@@ -81,7 +81,7 @@ public final class DevCluster implements AutoCloseable {
                 registry.url(),
                 DevContracts.APP_REGISTRY,
                 DevContracts.KMS_REGISTRY,
-                DevContracts.KMS_APP));
+                Optional.of(DevContracts.KMS_APP)));
     Path ownerFile = directory.write("owner.key", hexLine(InsecureSecretAccess.bytes(owner)));
     this.description =
         new DevDescription(address, registry.url(), hash, settingsFile, ownerFile)

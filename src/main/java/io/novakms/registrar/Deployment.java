@@ -2,8 +2,11 @@ package io.novakms.registrar;
 
 import io.novakms.config.TypedPath;
 import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.registry.AppListing;
 import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.tx.Account.Receipt;
 import io.novakms.registry.tx.OwnerCalls;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
@@ -17,28 +20,32 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Puts both contracts on a chain, tied together, with the KMS as the first app; or only {@code
- * KMSRegistry}, beside a registry that is there and has the app.
+ * Deploys both contracts, with the KMS as the first app, or only {@code KMSRegistry} beside an
+ * existing registry. Running it again continues an interrupted deployment.
  */
 final class Deployment {
   private static final String KMS = "nova-kms";
 
   private final Owner owner;
-  private final Arguments arguments;
   private final URI rpc;
   private final Path file;
+  private final Optional<Wallet> registry;
+  private final Optional<AppId> existingApp;
+  private final boolean acceptsUnlinked;
 
   Deployment(Owner owner, Arguments arguments) {
     this.owner = owner;
-    this.arguments = arguments;
     this.rpc = arguments.url("--rpc");
     this.file = arguments.required("--settings", TypedPath::parse);
+    this.registry = arguments.value("--app-registry").map(ClusterSettings::typed);
+    this.existingApp = arguments.value("--app", AppId::parse);
+    this.acceptsUnlinked = arguments.has("--unlinked");
   }
 
   /**
-   * Does it.
+   * Deploys, and writes the settings file.
    *
-   * @throws ToolException where the file is there already, or it is not agreed to
+   * @throws ToolException if the file already exists, or the user does not agree
    */
   void run() {
     if (Files.exists(file)) {
@@ -49,46 +56,100 @@ final class Deployment {
     if (!Files.isWritable(file.toAbsolutePath().getParent())) {
       throw new ToolException(file + " can't be written: its directory is not there, or another's");
     }
-    Optional<Wallet> registry = arguments.value("--app-registry").map(ClusterSettings::typed);
-    List<String> changes =
-        new ArrayList<>(
-            List.of("put KMSRegistry on the chain: it keeps the hash of the master secret"));
-    if (registry.isEmpty()) {
-      changes.add(0, "put NovaAppRegistry on the chain: it says who is a node, and who an app");
-      changes.add("register the KMS as the first app");
+    if (registry.isEmpty() && existingApp.isPresent()) {
+      throw new ToolException("--app requires --app-registry, the registry that has the app");
     }
-    changes.add("name the KMS's app to KMSRegistry, once and for all");
-    Optional<AppId> known = registry.map(this::appOf);
+    DeploymentLog log = new DeploymentLog(file, plan());
+    List<String> changes = registry.map(this::changesBeside).orElseGet(Deployment::allChanges);
+    if (log.isResumed()) {
+      owner.line("continuing", "an unfinished deployment; finished steps are not repeated");
+    }
     owner.agree(changes);
+    try {
+      deploy(log);
+    } catch (KmsException e) {
+      throw new KmsException(
+          e.kind(), e.getMessage() + ". Run the same command again to continue", e);
+    }
+    log.delete();
+  }
+
+  private String plan() {
+    return "chain "
+        + owner.chainId()
+        + ", account "
+        + owner.account().wallet()
+        + registry.map(address -> ", registry " + address).orElse("")
+        + existingApp.map(app -> ", app " + app).orElse("");
+  }
+
+  private static List<String> allChanges() {
+    return List.of(
+        "put NovaAppRegistry on the chain: it lists the nodes and the apps",
+        "put KMSRegistry on the chain: it keeps the hash of the master secret",
+        "register the KMS as the first app",
+        "bind KMSRegistry to the KMS's app, permanently");
+  }
+
+  private List<String> changesBeside(Wallet apps) {
+    OwnedContracts contracts = owner.contracts(apps, Wallet.NOBODY);
+    boolean isPlatform = contracts.isPlatform();
+    List<String> changes = new ArrayList<>();
+    changes.add("put KMSRegistry on the chain: it keeps the hash of the master secret");
+    if (existingApp.isPresent()) {
+      AppId app = existingApp.get();
+      AppListing listing = contracts.listing(app);
+      if (isPlatform && !acceptsUnlinked) {
+        throw new ToolException(
+            "On the platform's registry, an app's dappContract is set only when the app is"
+                + " created. Deploy without --app, create the app with the new KMSRegistry as its"
+                + " contract, and run set-app. To use the existing "
+                + AppBinding.describe(app, listing)
+                + " without that link, add --unlinked. Nothing was sent");
+      }
+      changes.add(AppBinding.change(app, listing));
+    }
+    return changes;
+  }
+
+  private void deploy(DeploymentLog log) {
     Wallet apps =
         registry.orElseGet(
-            () ->
-                create(Contracts.NOVA_APP_REGISTRY.contract(), Contracts.NOVA_APP_REGISTRY.code()));
+            () -> create(log, Contracts.NOVA_APP_REGISTRY, Contracts.NOVA_APP_REGISTRY.code()));
     Wallet kms =
         create(
-            Contracts.KMS_REGISTRY.contract(),
+            log,
+            Contracts.KMS_REGISTRY,
             OwnerCalls.deployKmsRegistry(Contracts.KMS_REGISTRY.code(), apps));
-    AppId app = known.orElseGet(() -> register(apps, kms));
-    owner.send(Change.call("its app", kms, OwnerCalls.setKmsAppId(app)));
+    Optional<AppId> app = registry.isEmpty() ? Optional.of(register(log, apps, kms)) : existingApp;
+    app.ifPresent(id -> step(log, "BIND", Change.call("its app", kms, OwnerCalls.setKmsAppId(id))));
     ToolFiles.createForOwner(file, ClusterSettings.text(rpc, apps, kms, app));
+    owner
+        .result()
+        .put("app_registry", apps.address())
+        .put("kms_registry", kms.address())
+        .put("kms_app_id", app.map(AppId::value).orElse(null))
+        .put("settings_file", file.toString());
     owner.line("done", file + " has what nodes and this tool have to know");
+    if (app.isEmpty()) {
+      owner.line("next", "create the KMS's app with the contract " + kms + ", then run set-app ID");
+    }
   }
 
-  /** The KMS's app in a registry that is there: its id can't be changed later. */
-  private AppId appOf(Wallet registry) {
-    AppId app = arguments.required("--app", AppId::parse);
-    new OwnedContracts(owner.rpc(), registry, Wallet.NOBODY).latestVersion(app);
-    return app;
-  }
-
-  private Wallet create(String name, String code) {
-    Wallet address = owner.send(Change.create(name, code)).contract();
-    owner.line("", name + " is " + address);
+  private Wallet create(DeploymentLog log, Contracts contract, String code) {
+    Wallet address = step(log, contract.name(), Change.create(contract.contract(), code)).contract();
+    owner.line("", contract.contract() + " is " + address);
     return address;
   }
 
-  private AppId register(Wallet apps, Wallet kms) {
+  private AppId register(DeploymentLog log, Wallet apps, Wallet kms) {
     String data = OwnerCalls.registerApp(owner.account().wallet(), kms, KMS);
-    return new AppId(owner.send(Change.call(KMS, apps, data)).topic(apps, 1));
+    return new AppId(step(log, "REGISTER", Change.call(KMS, apps, data)).topic(apps, 1));
+  }
+
+  private Receipt step(DeploymentLog log, String name, Change change) {
+    return log.hash(name)
+        .flatMap(owner::earlier)
+        .orElseGet(() -> owner.send(change, hash -> log.record(name, hash)));
   }
 }

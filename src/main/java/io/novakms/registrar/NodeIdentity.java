@@ -1,5 +1,8 @@
 package io.novakms.registrar;
 
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -20,16 +23,31 @@ import io.novakms.tool.ToolException;
 record NodeIdentity(Wallet wallet, TeePublicKey key) {
   private static final int NONCE_BYTES = 32;
 
+  /** What a node without the route answers. While it is closed, it may answer 503 to any path. */
+  private static final Set<Integer> WITHOUT_ROUTE = Set.of(404, 405, 503);
+
   /**
    * Asks {@code node}, whose answer counts only where its wallet signed it for this very question.
    *
+   * <p>Native nodes have no such route. Their keys are taken from {@code /status}, with a warning.
+   *
    * @throws ToolException where it does not answer so
    */
-  static NodeIdentity prove(NodeClient node, CryptoProviders crypto) {
+  static NodeIdentity prove(NodeClient node, CryptoProviders crypto, Consumer<String> warn) {
     byte[] random = new byte[NONCE_BYTES];
     crypto.random().nextBytes(random);
     String nonce = Hex.encode(random);
-    NodeClient.Answer answer = node.get("/identity?nonce=" + nonce);
+    NodeClient.Content content = node.getContent("/identity?nonce=" + nonce);
+    if (WITHOUT_ROUTE.contains(content.status())) {
+      Optional<NodeIdentity> reported = reportedBy(node);
+      if (reported.isPresent()) {
+        warn.accept(
+            "the node has no /identity, so its keys are from /status and are not proven; compare"
+                + " the wallet with the node's log");
+        return reported.get();
+      }
+    }
+    NodeClient.Answer answer = node.json(content);
     if (!answer.isGood()) {
       throw new ToolException(
           "the node does not prove who it is: it answered "
@@ -38,6 +56,16 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
               + Terminal.shown(answer.body().path("message").asText()));
     }
     return checked(nonce, answer.body(), crypto);
+  }
+
+  private static Optional<NodeIdentity> reportedBy(NodeClient node) {
+    try {
+      NodeClient.ReportedIdentity reported = node.status();
+      return Optional.of(new NodeIdentity(reported.wallet(), reported.key()));
+    } catch (ToolException e) {
+      // The caller reports the response of /identity.
+      return Optional.empty();
+    }
   }
 
   private static NodeIdentity checked(String nonce, ObjectNode reported, CryptoProviders crypto) {

@@ -1,10 +1,15 @@
 package io.novakms.registrar;
 
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.registry.tx.RevertReason;
+import io.novakms.registry.rpc.RpcResponse;
+import java.util.Map;
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Wallet;
-import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.Account.Receipt;
@@ -30,7 +35,8 @@ final class Owner implements AutoCloseable {
 
   private final Terminal terminal;
   private final Arguments arguments;
-  private final JsonRpc rpc;
+  private final PatientRpc rpc;
+  private final ObjectNode result = JsonNodeFactory.instance.objectNode();
   private final Optional<Account> account;
 
   /**
@@ -42,17 +48,42 @@ final class Owner implements AutoCloseable {
     this.terminal = terminal;
     this.arguments = arguments;
     World world = Machine.world(arguments.path("--ca"));
-    this.rpc = Machine.provider(world, provider);
+    this.rpc = new PatientRpc(Machine.provider(world, provider), world.scheduler(), world.ticker());
     this.account =
         arguments
             .path("--key")
             .map(file -> new OwnerKeyFile(file, crypto).read(terminal::password))
-            .map(key -> new Account(rpc, key, world.scheduler(), world.ticker()));
+            .map(key -> new Account(rpc, key));
   }
 
-  /** The chain. */
-  JsonRpc rpc() {
-    return rpc;
+  /** The contracts at these addresses. */
+  OwnedContracts contracts(Wallet appRegistry, Wallet kmsRegistry) {
+    return new OwnedContracts(rpc, appRegistry, kmsRegistry);
+  }
+
+  BigInteger chainId() {
+    return rpc.quantity(RpcCall.of("eth_chainId"));
+  }
+
+  /** Returns the command's result for programs, to which its steps add their fields. */
+  ObjectNode result() {
+    return result;
+  }
+
+  /** Returns the contract's reason if it would refuse {@code change} from {@code sender}. */
+  Optional<String> refusal(Wallet sender, Change change) {
+    Map<String, String> call =
+        Map.of(
+            "from", sender.address(),
+            "to", change.to().orElseThrow().address(),
+            "data", change.data());
+    RpcResponse answer = rpc.read(RpcCall.of("eth_call", call, "latest"));
+    if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
+      return Optional.of(RevertReason.of(failure));
+    }
+    // Throws if the provider gave no result.
+    rpc.provider().result(answer);
+    return Optional.empty();
   }
 
   /** Whether there is a key file; without one nothing is sent. */
@@ -98,7 +129,7 @@ final class Owner implements AutoCloseable {
    * @throws ToolException where that is not agreed to
    */
   void agree(List<String> changes) {
-    line("chain", rpc.quantity(RpcCall.of("eth_chainId")));
+    line("chain", chainId());
     line("account", account().wallet() + ", which has " + Ether.of(account().balance()));
     for (String change : changes) {
       line("will", change);
@@ -110,9 +141,27 @@ final class Owner implements AutoCloseable {
 
   /** Sends one change that was agreed to, and waits until it is on the chain. */
   Receipt send(Change change) {
-    Receipt receipt = account().send(change.to(), change.data(), change.wei(), PATIENCE);
+    return send(change, hash -> {});
+  }
+
+  /** As {@link #send(Change)}, and gives the hash to {@code beforeSending} first. */
+  Receipt send(Change change, Consumer<String> beforeSending) {
+    Receipt receipt =
+        account()
+            .send(
+                change.to(),
+                change.data(),
+                change.wei(),
+                PATIENCE,
+                beforeSending.andThen(hash -> terminal.progress("Waiting for " + hash + " ...")));
     line("sent", receipt.hash());
+    result.withArray("transactions").add(receipt.hash());
     return receipt;
+  }
+
+  /** Returns the receipt of a transaction of an earlier run, if it succeeded. */
+  Optional<Receipt> earlier(String hash) {
+    return account().earlier(hash, PATIENCE);
   }
 
   /**
@@ -129,12 +178,13 @@ final class Owner implements AutoCloseable {
     ObjectNode unsigned =
         JsonNodeFactory.instance
             .objectNode()
-            .put("chainId", rpc.quantity(RpcCall.of("eth_chainId")))
+            .put("chainId", chainId())
             .put("to", change.to().map(Wallet::address).orElse(null))
             .put("value", "0x" + change.wei().toString(16))
             .put("data", change.data());
     terminal.err().println("There is no --key, so nothing is sent. This would " + change.what());
     terminal.out().println(unsigned);
+    result.withArray("unsigned").add(unsigned);
     return Optional.empty();
   }
 
@@ -150,6 +200,6 @@ final class Owner implements AutoCloseable {
 
   @Override
   public void close() {
-    rpc.close();
+    rpc.provider().close();
   }
 }

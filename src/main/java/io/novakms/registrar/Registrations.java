@@ -1,5 +1,6 @@
 package io.novakms.registrar;
 
+import io.novakms.tool.Measurements;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -30,6 +31,8 @@ import java.util.function.Function;
 final class Registrations {
   private static final int MEASUREMENT_BYTES = 32;
   private static final int VERSION_TOPIC = 2;
+  private static final String BY_ATTESTATION =
+      "The platform registers each instance by its attestation, when it deploys it";
 
   private final Owner owner;
   private final Arguments arguments;
@@ -59,16 +62,20 @@ final class Registrations {
     String name = arguments.word(1, "NAME");
     byte[] measurement =
         arguments
-            .value("--measurement", text -> Hex.decode(text, MEASUREMENT_BYTES))
+            .value("--measurement", Measurements::codeMeasurement)
             .orElseGet(() -> new byte[MEASUREMENT_BYTES]);
-    requireOwner();
+    requireOwner("The platform enrolls each version that it builds");
+    if (!arguments.has("--new-app")) {
+      // Without a key, nothing else would notice an unknown app.
+      contracts().latestVersion(app());
+    }
     Optional<AppId> app = arguments.has("--new-app") ? registerApp(name) : Optional.of(app());
     if (app.isEmpty()) {
       return;
     }
     Change change =
         Change.call(
-            "enroll version '" + name + "' of app " + app.get(),
+            "enroll version '" + name + "' of app " + app.get() + measured(measurement),
             cluster.appRegistry(),
             OwnerCalls.enrollVersion(app.get(), name, measurement));
     // A new app was agreed to, and is of no use without a version.
@@ -76,7 +83,17 @@ final class Registrations {
         arguments.has("--new-app") ? Optional.of(owner.send(change)) : owner.change(change);
     receipt
         .map(done -> done.topic(cluster.appRegistry(), VERSION_TOPIC))
-        .ifPresent(version -> owner.line("enrolled", "app " + app.get() + ", version " + version));
+        .ifPresent(
+            version -> {
+              owner.line("enrolled", "app " + app.get() + ", version " + version);
+              owner.result().put("app_id", app.get().value()).put("version_id", version);
+            });
+  }
+
+  private static String measured(byte[] measurement) {
+    return new BigInteger(measurement).signum() == 0
+        ? ""
+        : " with the measurement " + Hex.encodePrefixed(measurement);
   }
 
   private Optional<AppId> registerApp(String name) {
@@ -86,10 +103,15 @@ final class Registrations {
             "register the app '" + name + "', and enroll its first version",
             cluster.appRegistry(),
             OwnerCalls.registerApp(wallet, Wallet.NOBODY, name));
-    return owner.change(change).map(done -> new AppId(done.topic(cluster.appRegistry(), 1)));
+    Optional<AppId> app =
+        owner.change(change).map(done -> new AppId(done.topic(cluster.appRegistry(), 1)));
+    // If the next transaction fails, --app continues from here.
+    app.ifPresent(id -> owner.line("created", "app " + id));
+    return app;
   }
 
   private void register() {
+    requireOwner(BY_ATTESTATION);
     NodeIdentity identity;
     String url;
     if (arguments.value("--node").isPresent()) {
@@ -101,7 +123,6 @@ final class Registrations {
               needed("--wallet", TypedAddress::parse), needed("--tee-pubkey", TeePublicKey::parse));
       url = arguments.value("--url").map(given -> arguments.url("--url").toString()).orElse("");
     }
-    requireOwner();
     BigInteger version = contracts().latestVersion(app());
     if (version.signum() == 0) {
       throw new ToolException("app " + app() + " has no version yet: enroll one");
@@ -125,8 +146,8 @@ final class Registrations {
   }
 
   private void update() {
+    requireOwner(BY_ATTESTATION);
     NodeIdentity identity = proven();
-    requireOwner();
     Instance known = registered(identity.wallet());
     String url = registeredUrl();
     change(
@@ -137,12 +158,35 @@ final class Registrations {
 
   private void remove() {
     Wallet wallet = ClusterSettings.typed(arguments.word(1, "WALLET"));
-    requireOwner();
     Instance known = registered(wallet);
-    change(
-        wallet,
-        "end the membership of instance " + known.id() + " at " + Terminal.shown(known.url()),
-        OwnerCalls.setInstanceStatus(known.id(), InstanceStatus.STOPPED.ordinal()));
+    String what =
+        "end the membership of instance " + known.id() + " at " + Terminal.shown(known.url());
+    int stopped = InstanceStatus.STOPPED.ordinal();
+    if (contracts().isPlatform()) {
+      String data = OwnerCalls.updateInstanceStatus(known.id(), stopped);
+      requireAccepted(known, Change.call(what, cluster.appRegistry(), data));
+      change(wallet, what, data);
+    } else {
+      requireOwner();
+      change(wallet, what, OwnerCalls.setInstanceStatus(known.id(), stopped));
+    }
+  }
+
+  /** The platform's registry decides who may stop an instance, so the call is tried first. */
+  private void requireAccepted(Instance instance, Change change) {
+    Wallet appOwner = contracts().listing(instance.appId()).owner();
+    Wallet sender = owner.hasKey() ? owner.account().wallet() : appOwner;
+    Optional<String> refusal = owner.refusal(sender, change);
+    if (refusal.isPresent()) {
+      throw new ToolException(
+          "The platform's registry does not let "
+              + sender
+              + " stop this instance ("
+              + refusal.get()
+              + "). The app's owner is "
+              + appOwner
+              + ". If that is the platform's wallet, stop the instance in its portal");
+    }
   }
 
   private void fund() {
@@ -160,7 +204,11 @@ final class Registrations {
     }
     owner.agree(payments.stream().map(Change::what).toList());
     payments.forEach(owner::send);
-    wallets.forEach(to -> owner.line("has", to + " " + Ether.of(owner.balance(to))));
+    for (Wallet to : wallets) {
+      BigInteger balance = owner.balance(to);
+      owner.line("has", to + " " + Ether.of(balance));
+      owner.result().withObjectProperty("balances_wei").put(to.address(), balance.toString());
+    }
   }
 
   private List<Wallet> members() {
@@ -177,7 +225,8 @@ final class Registrations {
 
   private NodeIdentity proven() {
     Optional<Path> authorities = arguments.path("--ca");
-    return NodeIdentity.prove(new NodeClient(arguments.url("--node"), authorities), crypto);
+    NodeClient node = new NodeClient(arguments.url("--node"), authorities);
+    return NodeIdentity.prove(node, crypto, warning -> owner.line("WARNING", warning));
   }
 
   private void change(Wallet wallet, String what, String data) {
@@ -192,7 +241,14 @@ final class Registrations {
       owner.print(json(instances));
       return;
     }
-    owner.line("contracts", "NovaAppRegistry " + owned(cluster.appRegistry()));
+    owner.result().setAll(json(instances));
+    owner.result().putArray("instances");
+    owner.line(
+        "contracts",
+        "NovaAppRegistry "
+            + (contracts().isPlatform()
+                ? cluster.appRegistry() + ", of the Nova platform"
+                : owned(cluster.appRegistry())));
     owner.line("", "KMSRegistry " + owned(cluster.kmsRegistry()));
     owner.line(
         "secret",
@@ -212,6 +268,17 @@ final class Registrations {
   }
 
   private void show(Instance instance) {
+    owner
+        .result()
+        .withArray("instances")
+        .addObject()
+        .put("id", instance.id())
+        .put("app_id", instance.appId().value())
+        .put("version_id", instance.versionId())
+        .put("status", instance.status().name())
+        .put("verified", instance.zkVerified())
+        .put("wallet", instance.wallet().address())
+        .put("url", instance.url());
     owner.line(
         "instance",
         instance.id()
@@ -244,7 +311,23 @@ final class Registrations {
   }
 
   private OwnedContracts contracts() {
-    return new OwnedContracts(owner.rpc(), cluster.appRegistry(), cluster.kmsRegistry());
+    return owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
+  }
+
+  /**
+   * Refuses a change that the registry would not accept from this user.
+   *
+   * @param instead how the same change is made on the platform's registry
+   */
+  private void requireOwner(String instead) {
+    if (contracts().isPlatform()) {
+      throw new ToolException(
+          cluster.appRegistry()
+              + " is the Nova platform's registry, which does not accept this command. "
+              + instead
+              + ". Nothing was sent");
+    }
+    requireOwner();
   }
 
   private void requireOwner() {

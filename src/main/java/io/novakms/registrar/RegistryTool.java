@@ -1,20 +1,16 @@
 package io.novakms.registrar;
 
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
-import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.ProcessTerminal;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.logging.LogManager;
 
 /**
- * The registry's tool. It runs by itself, out of an unpacked WAR:
+ * The entry point of {@link RegistryCommands} for those who have only the WAR. It runs out of an unpacked WAR:
  *
  * <pre>
  * java -cp 'WEB-INF/classes:WEB-INF/lib/*' io.novakms.registrar.RegistryTool COMMAND
@@ -32,6 +28,7 @@ public final class RegistryTool {
                                      write to FILE what nodes and this tool have to know of them;
                                      --app-registry ADDRESS --app ID: beside a registry that is
                                      there, only KMSRegistry
+        set-app ID [--unlinked]      bind a KMSRegistry that was deployed without --app to its app
         enroll NAME [--measurement HEX] [--app ID | --new-app]
                                      enroll a version: of the KMS, of another app, of a new one
         register --node URL [--url URL]
@@ -63,19 +60,18 @@ public final class RegistryTool {
           "--wallet",
           "--tee-pubkey",
           "--measurement");
-  private static final Set<String> WITHOUT_VALUE = Set.of("--yes", "--json", "--new-app");
+  private static final Set<String> WITHOUT_VALUE = Set.of("--yes", "--json", "--new-app", "--unlinked");
 
   private static final int DONE = 0;
   private static final int NOT_DONE = 2;
 
   private final Terminal terminal;
-  private final Map<String, String> environment;
-  private final CryptoProviders crypto = CryptoProviders.available();
+  private final RegistryCommands commands;
 
   /** A tool that talks by {@code terminal}, and finds settings in {@code environment}. */
   public RegistryTool(Terminal terminal, Map<String, String> environment) {
     this.terminal = terminal;
-    this.environment = Map.copyOf(environment);
+    this.commands = new RegistryCommands(terminal, environment);
   }
 
   /** Runs one command. */
@@ -90,49 +86,17 @@ public final class RegistryTool {
   /** Runs the command in {@code args}, and returns the exit status. */
   public int run(String... args) {
     try {
-      run(Arguments.parse(WITH_VALUE, WITHOUT_VALUE, args));
+      Arguments arguments = Arguments.parse(WITH_VALUE, WITHOUT_VALUE, args);
+      if (commands.run(arguments).isEmpty()) {
+        throw new ToolException(
+            arguments.word(0).map("there is no command "::concat).orElse("a command is needed")
+                + System.lineSeparator()
+                + USAGE);
+      }
       return DONE;
     } catch (ToolException | KmsException e) {
       terminal.err().println(e.getMessage());
       return NOT_DONE;
     }
-  }
-
-  private void run(Arguments arguments) {
-    String command = arguments.word(0).orElse("");
-    arguments.requireAtMost(
-        switch (command) {
-          case "fund" -> 3;
-          case "new-key", "enroll", "remove" -> 2;
-          default -> 1;
-        });
-    switch (command) {
-      case "new-key" -> newKey(arguments);
-      case "deploy" -> {
-        try (Owner owner = new Owner(terminal, arguments, arguments.url("--rpc"), crypto)) {
-          new Deployment(owner, arguments).run();
-        }
-      }
-      case "enroll", "register", "update", "remove", "list", "fund" -> {
-        ClusterSettings cluster =
-            ClusterSettings.of(
-                arguments.path("--settings"),
-                arguments.value("--rpc").map(given -> arguments.url("--rpc")),
-                environment);
-        try (Owner owner = new Owner(terminal, arguments, cluster.rpc(), crypto)) {
-          new Registrations(owner, arguments, cluster, crypto).run(command);
-        }
-      }
-      default ->
-          throw new ToolException(
-              (command.isEmpty() ? "a command is needed" : "there is no command " + command)
-                  + System.lineSeparator()
-                  + USAGE);
-    }
-  }
-
-  private void newKey(Arguments arguments) {
-    Path file = arguments.path(1, "KEYFILE");
-    terminal.out().println(new OwnerKeyFile(file, crypto).create(terminal.newPassword()).wallet());
   }
 }

@@ -1,5 +1,8 @@
 package io.novakms.registry;
 
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
@@ -7,7 +10,6 @@ import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
-import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.KmsRegistryContract;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
@@ -22,16 +24,19 @@ import java.util.function.Function;
  * What the two contracts say to their owner now, one question after the other, at the newest block:
  * everything that is there, be it a member or not. Nodes read through {@link Web3Chain}.
  *
- * <p>Every method throws {@link ChainException} where the chain does not answer, or the contract is
- * another one.
+ * <p>Every method throws {@link ChainException} if the chain does not answer, and another {@link
+ * KmsException} if the contract or the record does not exist.
  */
 public final class OwnedContracts {
-  private final JsonRpc rpc;
+  /** An id that no registry has given to an app. */
+  private static final AppId UNUSED_APP = AppId.of(Long.MAX_VALUE);
+
+  private final PatientRpc rpc;
   private final AppRegistryContract apps;
   private final KmsRegistryContract kms;
 
   /** The contracts at these addresses. */
-  public OwnedContracts(JsonRpc rpc, Wallet appRegistry, Wallet kmsRegistry) {
+  public OwnedContracts(PatientRpc rpc, Wallet appRegistry, Wallet kmsRegistry) {
     this.rpc = rpc;
     this.apps = new AppRegistryContract(appRegistry);
     this.kms = new KmsRegistryContract(kmsRegistry);
@@ -50,7 +55,43 @@ public final class OwnedContracts {
 
   /** How many versions {@code app} has; they count from one. */
   public BigInteger latestVersion(AppId app) {
-    return ask(apps.getApp(app), AppRecord::translate).latestVersionId();
+    return askApp(app, AppRecord::translate).latestVersionId();
+  }
+
+  /** Returns the owner, contract and name of {@code app}. */
+  public AppListing listing(AppId app) {
+    return askApp(app, AppListing::translate);
+  }
+
+  /** Returns the app that {@code KMSRegistry} is bound to; empty if it is not bound yet. */
+  public Optional<AppId> kmsApp() {
+    BigInteger id =
+        ask(ContractRead.of(kms.address(), "kmsAppId"), hex -> AbiReader.of(hex).number(0));
+    return id.signum() == 0 ? Optional.empty() : Optional.of(new AppId(id));
+  }
+
+  /**
+   * Returns whether the app registry is the Nova platform's. That one returns zeros for an unknown
+   * app, whereas this project's reverts.
+   */
+  public boolean isPlatform() {
+    ContractRead read = apps.getApp(UNUSED_APP);
+    RpcResponse answer = rpc.read(read.at("latest"));
+    if (answer instanceof RpcResponse.Failure failure && RevertReason.isKnown(failure)) {
+      return false;
+    }
+    return decode(read, answer, AppRecord::idOf).value().signum() == 0;
+  }
+
+  private <T> T askApp(AppId app, Function<String, T> decode) {
+    return ask(
+        apps.getApp(app),
+        hex -> {
+          if (AppRecord.idOf(hex).value().signum() == 0) {
+            throw new KmsException(Kind.NOT_FOUND, apps.address() + " has no app " + app);
+          }
+          return decode.apply(hex);
+        });
   }
 
   /** The instance that {@code wallet} had last; empty where it never had one. */
@@ -73,21 +114,25 @@ public final class OwnedContracts {
   }
 
   private <T> T ask(ContractRead read, Function<String, T> decode) {
-    RpcResponse answer = rpc.call(read.at("latest"));
+    return decode(read, rpc.read(read.at("latest")), decode);
+  }
+
+  private <T> T decode(ContractRead read, RpcResponse answer, Function<String, T> decode) {
     if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
       throw RevertReason.isKnown(failure)
-          ? new ChainException(read.contract() + " says " + RevertReason.of(failure), null)
+          ? new KmsException(Kind.NOT_FOUND, read.contract() + " says " + RevertReason.of(failure))
           : another(read, null);
     }
     try {
-      return decode.apply(rpc.result(answer).asText());
+      return decode.apply(rpc.provider().result(answer).asText());
     } catch (UnreadableException e) {
       throw another(read, e);
     }
   }
 
-  private static ChainException another(ContractRead read, Throwable cause) {
-    return new ChainException(
+  private static KmsException another(ContractRead read, Throwable cause) {
+    return new KmsException(
+        Kind.NOT_FOUND,
         "there is no such contract at " + read.contract() + " on this chain, or it is another one",
         cause);
   }

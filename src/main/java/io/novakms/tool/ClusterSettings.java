@@ -1,5 +1,6 @@
 package io.novakms.tool;
 
+import java.util.LinkedHashMap;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
 import io.novakms.config.TypedText;
@@ -53,15 +54,27 @@ public final class ClusterSettings {
             .orElse("name the file that deploy wrote by --settings FILE"));
   }
 
-  /** Returns the content of a cluster's settings file. */
-  public static String text(URI rpc, Wallet appRegistry, Wallet kmsRegistry, AppId app) {
-    return String.join(
-        "\n",
-        RPC + "=" + rpc,
-        APP_REGISTRY + "=" + appRegistry,
-        KMS_REGISTRY + "=" + kmsRegistry,
-        APP + "=" + app,
-        "");
+  /** Returns the content of a cluster's settings file; {@code app} is empty until it exists. */
+  public static String text(URI rpc, Wallet appRegistry, Wallet kmsRegistry, Optional<AppId> app) {
+    return SettingsFile.line(RPC, rpc)
+        + SettingsFile.line(APP_REGISTRY, appRegistry)
+        + SettingsFile.line(KMS_REGISTRY, kmsRegistry)
+        + app.map(id -> SettingsFile.line(APP, id)).orElse("");
+  }
+
+  /** Writes the KMS's app to a settings file, in place of any other. */
+  public static void addApp(Path file, AppId app) {
+    SettingsFile.set(file, APP, app);
+  }
+
+  /** Returns the four settings that every node of the cluster needs, with all providers. */
+  public Map<String, String> ofNodes() {
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put(RPC, get(RPC, text -> text));
+    settings.put(APP_REGISTRY, appRegistry().address());
+    settings.put(KMS_REGISTRY, kmsRegistry().address());
+    settings.put(APP, app().toString());
+    return settings;
   }
 
   /** Returns the chain's provider: the first one, if the settings list several. */

@@ -91,7 +91,12 @@ public final class NodeClient {
 
   /** Asks for {@code path}, with its query. */
   public Answer get(String path) {
-    return json(send(PeerHttp.Request.get(URI.create(base + path))));
+    return json(getContent(path));
+  }
+
+  /** Asks for {@code path}, whose response need not be JSON. */
+  public Content getContent(String path) {
+    return send(PeerHttp.Request.get(URI.create(base + path)));
   }
 
   /** Posts {@code body} to {@code path}. */
@@ -108,7 +113,12 @@ public final class NodeClient {
             Optional.of(body.toString().getBytes(StandardCharsets.UTF_8))));
   }
 
-  private Answer json(Content content) {
+  /**
+   * Parses {@code content}.
+   *
+   * @throws ToolException if it is not a JSON object
+   */
+  public Answer json(Content content) {
     try {
       return new Answer(
           content.status(), StrictJson.object(new ByteArrayInputStream(content.bytes())));

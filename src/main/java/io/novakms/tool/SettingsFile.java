@@ -1,12 +1,14 @@
 package io.novakms.tool;
 
+import java.io.IOException;
+import java.util.stream.Collectors;
 import io.novakms.config.TypedText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Reads a file of {@code NAME=value} lines, as shells, systemd and editors write it. */
+/** A file of {@code NAME=value} lines, as shells, systemd and editors write it. */
 public final class SettingsFile {
   private static final long MAX_BYTES = 1 << 20;
 
@@ -33,5 +35,33 @@ public final class SettingsFile {
       }
     }
     return values;
+  }
+
+  /**
+   * Returns a line that shells and systemd read alike. It has quotes only if a shell needs them.
+   *
+   * @throws ToolException if the value contains a line break or an apostrophe
+   */
+  public static String line(String name, Object value) {
+    String text = value.toString();
+    if (text.chars().anyMatch(c -> c == '\'' || Character.isISOControl(c))) {
+      throw new ToolException(name + " must not contain a line break or an apostrophe");
+    }
+    return name + "=" + (text.matches("[\\w/:.,@%+=?-]*") ? text : "'" + text + "'") + "\n";
+  }
+
+  /** Sets {@code name} in the existing file {@code path}, and keeps its other lines. */
+  static void set(Path path, String name, Object value) {
+    String others =
+        TypedText.of(ToolFiles.read(path, MAX_BYTES, "a settings file"))
+            .lines()
+            .filter(line -> !line.matches("\\s*(export )?" + name + "\\s*=.*"))
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
+    try {
+      Files.writeString(path, others + line(name, value));
+    } catch (IOException e) {
+      throw new ToolException(path + " can't be written. Add " + name + "=" + value + " to it");
+    }
   }
 }

@@ -55,6 +55,17 @@ public final class TestShell {
     return this;
   }
 
+  /** Adds a terminal whose user always types {@code answer}, after {@code meanwhile} has run. */
+  public TestShell prompting(Runnable meanwhile, String answer) {
+    prompt =
+        Optional.of(
+            (question, hidden) -> {
+              meanwhile.run();
+              return Optional.of(answer);
+            });
+    return this;
+  }
+
   /** Runs one command. Each argument is converted with {@code toString}. */
   public Result run(Object... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -104,7 +104,7 @@ class SavedRegistryFilesTest {
       @ForAll SavedText.Encoding encoding)
       throws IOException {
     StringBuilder text = new StringBuilder();
-    ClusterSettings.text(RPC, APPS, SECRETS, APP)
+    ClusterSettings.text(RPC, APPS, SECRETS, Optional.of(APP))
         .lines()
         .forEach(line -> text.append(typing.change.apply(line)).append('\n'));
     Path file = save("cluster.env", text.toString(), changes, encoding);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.novakms.registry.tx.PatientRpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -42,10 +43,8 @@ class AccountTest {
 
   private final Account account =
       new Account(
-          rpc,
-          WalletKey.generate(CryptoProviders.available()),
-          new ExecutorScheduler(THREADS),
-          this::nanos);
+          new PatientRpc(rpc, new ExecutorScheduler(THREADS), this::nanos),
+          WalletKey.generate(CryptoProviders.available()));
 
   /** A chain without a history of fees, on which the account has one ether. */
   AccountTest() {
@@ -55,7 +54,7 @@ class AccountTest {
     answers.put("eth_getTransactionCount", RpcDouble.result("0x0"));
     answers.put("eth_getBlockByNumber", object("baseFeePerGas", "0x7"));
     answers.put(SEND, RpcDouble.result("0x00"));
-    answers.put(RECEIPT, object("status", "0x1"));
+    answers.put(RECEIPT, receipt("0x1"));
   }
 
   @Test
@@ -90,7 +89,7 @@ class AccountTest {
 
   @Test
   void transactionThatFailedIsNoSuccess() {
-    answers.put(RECEIPT, object("status", "0x0"));
+    answers.put(RECEIPT, receipt("0x0"));
 
     assertThatThrownBy(this::send)
         .hasMessageMatching("transaction 0x\\w{64} was mined, and failed.*");
@@ -121,6 +120,15 @@ class AccountTest {
   }
 
   @Test
+  void providerThatStaysBehindTheLastTransactionIsNamedAfterABoundedWait() {
+    answers.put("eth_blockNumber", RpcDouble.result("0x8"));
+    send();
+    whileItWaits = () -> nanos.addAndGet(Duration.ofMinutes(3).toNanos());
+
+    assertThatThrownBy(account::balance).hasMessageContaining("stays at block 8, behind block 9");
+  }
+
+  @Test
   void receiptWithoutALogOfTheContractGivesNoNumber() {
     assertThatThrownBy(() -> send().topic(Members.wallet(2), 1))
         .hasMessageContaining("wrote no log");
@@ -144,12 +152,17 @@ class AccountTest {
 
   private Account.Receipt send() {
     return account.send(
-        Optional.of(Members.wallet(2)), "0x", BigInteger.ONE, Duration.ofSeconds(5));
+        Optional.of(Members.wallet(2)), "0x", BigInteger.ONE, Duration.ofSeconds(5), hash -> {});
   }
 
   private ObjectNode answer(JsonNode call) {
     ObjectNode answer = answers.get(call.path("method").asText());
     return answer == null ? RpcDouble.error(-32601, "Method not found", "") : answer.deepCopy();
+  }
+
+  private static ObjectNode receipt(String status) {
+    return RpcDouble.result(
+        RpcDouble.JSON.createObjectNode().put("status", status).put("blockNumber", "0x9"));
   }
 
   private static ObjectNode object(String field, String value) {

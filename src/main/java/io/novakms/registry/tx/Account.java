@@ -1,5 +1,6 @@
 package io.novakms.registry.tx;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,8 +9,6 @@ import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.model.Scheduler;
-import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
@@ -24,29 +23,23 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 
 /**
  * An account that a person has the key of: sends one transaction after the other, and waits for
  * each. Not for nodes, whose one transaction {@link HashSubmitter} follows from tick to tick.
  */
 public final class Account {
-  private static final Duration POLL = Duration.ofSeconds(1);
   private static final String LATEST = "latest";
 
+  private final PatientRpc chain;
   private final JsonRpc rpc;
   private final WalletKey key;
-  private final Scheduler scheduler;
-  private final Ticker ticker;
 
-  /** The account of {@code key}, on the chain that {@code rpc} serves. */
-  public Account(JsonRpc rpc, WalletKey key, Scheduler scheduler, Ticker ticker) {
-    this.rpc = rpc;
+  /** The account of {@code key} on {@code chain}. */
+  public Account(PatientRpc chain, WalletKey key) {
+    this.chain = chain;
+    this.rpc = chain.provider();
     this.key = key;
-    this.scheduler = scheduler;
-    this.ticker = ticker;
   }
 
   /**
@@ -81,7 +74,7 @@ public final class Account {
 
   /** What it has, in wei. */
   public BigInteger balance() {
-    return rpc.quantity(RpcCall.of("eth_getBalance", wallet().address(), LATEST));
+    return chain.quantity(RpcCall.of("eth_getBalance", wallet().address(), LATEST));
   }
 
   /**
@@ -91,15 +84,22 @@ public final class Account {
    * @param data the call data, or the creation code, in hex; {@code 0x} for none
    * @param wei what is sent with it
    * @param patience how long that may take
+   * @param beforeSending is given the transaction's hash before the provider sees it
    * @throws KmsException where the contract refuses, with its reason, or the account can't pay:
    *     nothing was sent then; where it was sent, the message has its hash
    */
-  public Receipt send(Optional<Wallet> to, String data, BigInteger wei, Duration patience) {
+  public Receipt send(
+      Optional<Wallet> to,
+      String data,
+      BigInteger wei,
+      Duration patience,
+      Consumer<String> beforeSending) {
     ObjectNode fields = fields(to, data, wei);
     EthereumTransaction transaction = EthereumTransaction.parse(fields);
     byte[] raw = transaction.signed(key.sign(transaction.signingHash()).bytes());
-    RpcResponse answer = rpc.call(RpcCall.of("eth_sendRawTransaction", Hex.encodePrefixed(raw)));
-    switch (SubmitOutcome.of(answer)) {
+    String hash = Hex.encodePrefixed(Keccak.hash(raw));
+    beforeSending.accept(hash);
+    switch (submit(raw, hash)) {
       case ACCEPTED, UNKNOWN -> {
         // Its receipt tells.
       }
@@ -108,7 +108,49 @@ public final class Account {
           throw refused("another transaction of this account is on its way: try again after it");
       case REFUSED -> throw refused(rpc.name() + " refused the transaction");
     }
-    return await(Hex.encodePrefixed(Keccak.hash(raw)), patience);
+    Receipt receipt = await(hash, patience);
+    if (!hasSucceeded(receipt)) {
+      throw refused("transaction " + hash + " was mined, and failed: nothing has changed");
+    }
+    return receipt;
+  }
+
+  /**
+   * Returns the receipt of a transaction that an earlier run signed, waiting if it is pending.
+   *
+   * @return empty if the chain does not know the transaction, or it failed
+   */
+  public Optional<Receipt> earlier(String hash, Duration patience) {
+    return isKnown(hash)
+        ? Optional.of(await(hash, patience)).filter(Account::hasSucceeded)
+        : Optional.empty();
+  }
+
+  /** Sending the same bytes again is safe, because a nonce can be used only once. */
+  private SubmitOutcome submit(byte[] raw, String hash) {
+    RpcCall call = RpcCall.of("eth_sendRawTransaction", Hex.encodePrefixed(raw));
+    try {
+      return SubmitOutcome.of(rpc.call(call));
+    } catch (ChainException first) {
+      try {
+        SubmitOutcome outcome = SubmitOutcome.of(chain.repeating(() -> rpc.call(call)));
+        // If the first attempt arrived, the second is refused for that very reason.
+        return outcome == SubmitOutcome.NONCE_USED || isKnown(hash)
+            ? SubmitOutcome.UNKNOWN
+            : outcome;
+      } catch (ChainException e) {
+        throw new ChainException(
+            e.getMessage() + "; transaction " + hash + " may have been sent: look for it first", e);
+      }
+    }
+  }
+
+  private boolean isKnown(String hash) {
+    return rpc.result(chain.read(RpcCall.of("eth_getTransactionByHash", hash))).isObject();
+  }
+
+  private static boolean hasSucceeded(Receipt receipt) {
+    return receipt.json().path("status").asText().equals("0x1");
   }
 
   private ObjectNode fields(Optional<Wallet> to, String data, BigInteger wei) {
@@ -119,7 +161,7 @@ public final class Account {
     }
     return JsonNodeFactory.instance
         .objectNode()
-        .put("chain_id", rpc.quantity(RpcCall.of("eth_chainId")).toString())
+        .put("chain_id", chain.quantity(RpcCall.of("eth_chainId")).toString())
         .put("nonce", nonce().toString())
         .put("max_fee_per_gas", fees.max().toString())
         .put("max_priority_fee_per_gas", fees.priority().toString())
@@ -130,7 +172,7 @@ public final class Account {
   }
 
   private BigInteger nonce() {
-    return rpc.quantity(RpcCall.of("eth_getTransactionCount", wallet().address(), LATEST));
+    return chain.quantity(RpcCall.of("eth_getTransactionCount", wallet().address(), LATEST));
   }
 
   /** A quarter above the estimate, since the state may be another when it is mined. */
@@ -140,7 +182,7 @@ public final class Account {
     to.ifPresent(wallet -> call.put("to", wallet.address()));
     call.put("data", data);
     call.put("value", "0x" + wei.toString(16));
-    RpcResponse answer = rpc.call(RpcCall.of("eth_estimateGas", call));
+    RpcResponse answer = chain.read(RpcCall.of("eth_estimateGas", call));
     if (answer instanceof RpcResponse.Failure failure) {
       if (SubmitOutcome.isUnpayable(failure)) {
         throw unpayable();
@@ -154,7 +196,7 @@ public final class Account {
   }
 
   private Fees fees() {
-    if (rpc.call(Fees.HISTORY) instanceof RpcResponse.Result history) {
+    if (chain.read(Fees.HISTORY) instanceof RpcResponse.Result history) {
       try {
         return Fees.market(history.value());
       } catch (UnreadableException e) {
@@ -162,7 +204,7 @@ public final class Account {
       }
     }
     try {
-      JsonNode block = rpc.result(rpc.call(RpcCall.of("eth_getBlockByNumber", LATEST, false)));
+      JsonNode block = rpc.result(chain.read(RpcCall.of("eth_getBlockByNumber", LATEST, false)));
       return Fees.market(block, Optional.empty());
     } catch (UnreadableException e) {
       throw new ChainException(rpc.name() + " shows no fees: " + e.getMessage(), e);
@@ -170,16 +212,14 @@ public final class Account {
   }
 
   private Receipt await(String hash, Duration patience) {
-    long start = ticker.nanos();
-    while (ticker.nanos() - start < patience.toNanos()) {
+    long start = chain.nanos();
+    while (chain.nanos() - start < patience.toNanos()) {
       Optional<JsonNode> receipt = receipt(hash);
       if (receipt.isPresent()) {
-        if (!receipt.get().path("status").asText().equals("0x1")) {
-          throw refused("transaction " + hash + " was mined, and failed: nothing has changed");
-        }
+        chain.require(Quantity.parse(receipt.get().path("blockNumber")));
         return new Receipt(hash, receipt.get());
       }
-      pause();
+      chain.pause();
     }
     throw refused(
         "transaction "
@@ -192,7 +232,7 @@ public final class Account {
   private Optional<JsonNode> receipt(String hash) {
     try {
       return rpc.call(RpcCall.of("eth_getTransactionReceipt", hash)) instanceof RpcResponse.Result r
-              && r.value().isObject()
+              && isInABlock(r.value())
           ? Optional.of(r.value())
           : Optional.empty();
     } catch (ChainException e) {
@@ -201,17 +241,9 @@ public final class Account {
     }
   }
 
-  private void pause() {
-    try {
-      scheduler.await(new CompletableFuture<Void>(), POLL);
-    } catch (TimeoutException e) {
-      // As meant.
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("nobody completes it", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw refused("interrupted while a transaction was waited for");
-    }
+  /** Some providers return a receipt with a null block before the transaction is in one. */
+  private static boolean isInABlock(JsonNode receipt) {
+    return Quantity.find(receipt.path("blockNumber")).isPresent();
   }
 
   private KmsException unpayable() {

@@ -72,6 +72,11 @@ public final class OwnerCalls {
     return callData("setInstanceStatus", new Uint256(instance), new Uint8(status));
   }
 
+  /** The same as {@link #setInstanceStatus}, on the platform's registry. */
+  public static String updateInstanceStatus(BigInteger instance, int status) {
+    return callData("updateInstanceStatus", new Uint256(instance), new Uint8(status));
+  }
+
   private static Address address(Wallet wallet) {
     return new Address(wallet.address());
   }

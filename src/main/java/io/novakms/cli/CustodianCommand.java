@@ -1,0 +1,151 @@
+package io.novakms.cli;
+
+import io.novakms.custodian.CustodianCommands;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms custodian}: the options and help of {@link CustodianCommands}. */
+@Command(
+    name = "custodian",
+    description = "Hold a share of the master secret, and give it to a cluster that lost it.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      CustodianCommand.NewKey.class,
+      CustodianCommand.Look.class,
+      CustodianCommand.Check.class,
+      CustodianCommand.Attest.class,
+      CustodianCommand.Give.class
+    },
+    footer = "  nova-kms custodian check custody.json --key anna.pem")
+final class CustodianCommand {
+  private static final String FILE = "The custody file, from a node's /custody.";
+  private static final String KEY = "Your key file, from new-key.";
+  private static final String RPC = "A JSON-RPC provider of the chain that you trust.";
+  private static final String CA = "Certificate authorities to trust besides Java's, in PEM.";
+
+  /** Runs one operation. */
+  abstract static class Operation extends ToolCommand {
+    @Override
+    protected final ExitCode run() {
+      CustodianCommands commands =
+          new CustodianCommands(
+              terminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"), Clock.systemUTC());
+      boolean succeeded = commands.run(arguments(Map.of())).orElseThrow();
+      output().result(commands.result().put("ok", succeeded), () -> {});
+      return succeeded ? ExitCode.OK : ExitCode.REFUSED;
+    }
+  }
+
+  /** An operation that needs the password of a key file. */
+  abstract static class WithPassword extends Operation {
+    @Option(
+        names = "--password-file",
+        paramLabel = "FILE",
+        description =
+            "A file with the key's password, or - for standard input. Default:"
+                + " KMS_CUSTODIAN_PASSWORD, else a prompt.")
+    private Path passwordFile;
+  }
+
+  /** The node to ask, and what it must prove. */
+  static final class NodeOptions {
+    @Option(names = "--node", paramLabel = "URL", required = true, description = "The node.")
+    private URI node;
+
+    @Option(
+        names = "--measurement",
+        paramLabel = "PCRS",
+        description =
+            "Accept only this enclave image: PCR 0, 1 and 2 in hex, or the output of capsule-cli"
+                + " build or a file with it.")
+    private String measurement;
+
+    @Option(
+        names = "--root",
+        paramLabel = "SHA256",
+        description = "The root certificate of emulated enclaves, instead of AWS's.")
+    private String root;
+
+    @Option(names = "--ca", paramLabel = "FILE", description = CA)
+    private Path authorities;
+  }
+
+  @Command(
+      name = "new-key",
+      description = "Create a custodian's key, and print its entry for KMS_CUSTODIANS.",
+      footer = "  nova-kms custodian new-key anna anna.pem")
+  static final class NewKey extends WithPassword {
+    @Parameters(index = "0", paramLabel = "NAME", description = "Your name in the custody file.")
+    private String name;
+
+    @Parameters(index = "1", paramLabel = "KEYFILE", description = "The file to create.")
+    private Path file;
+  }
+
+  @Command(
+      name = "look",
+      description = "Show a custody file and, with --rpc, what the chain says about it.",
+      footer = "  nova-kms custodian look custody.json --rpc https://rpc.example.org")
+  static final class Look extends Operation {
+    @Parameters(paramLabel = "FILE", description = FILE)
+    private Path file;
+
+    @Option(names = "--rpc", paramLabel = "URL", description = RPC)
+    private URI rpc;
+
+    @Option(names = "--ca", paramLabel = "FILE", description = CA)
+    private Path authorities;
+  }
+
+  @Command(
+      name = "check",
+      description = "Check that your share opens and matches the custody file.",
+      footer = "  nova-kms custodian check custody.json --key anna.pem")
+  static final class Check extends WithPassword {
+    @Parameters(paramLabel = "FILE", description = FILE)
+    private Path file;
+
+    @Option(names = "--key", paramLabel = "KEYFILE", required = true, description = KEY)
+    private Path key;
+  }
+
+  @Command(
+      name = "attest",
+      description = "Have a node prove which image runs in its enclave.",
+      footer = "  nova-kms custodian attest --node https://kms-1.example.com")
+  static final class Attest extends Operation {
+    @Mixin private NodeOptions node;
+  }
+
+  @Command(
+      name = "give",
+      description = "Give your share to a node that lost the master secret.",
+      footer = {
+        "  nova-kms custodian give custody.json --key anna.pem --node https://kms-1.example.com \\",
+        "      --rpc https://rpc.example.org --rehearse"
+      })
+  static final class Give extends WithPassword {
+    @Parameters(paramLabel = "FILE", description = FILE)
+    private Path file;
+
+    @Option(names = "--key", paramLabel = "KEYFILE", required = true, description = KEY)
+    private Path key;
+
+    @Mixin private NodeOptions node;
+
+    @Option(names = "--rpc", paramLabel = "URL", required = true, description = RPC)
+    private URI rpc;
+
+    @Option(names = "--rehearse", description = "Practice with a node that has the secret.")
+    private boolean rehearse;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+  }
+}

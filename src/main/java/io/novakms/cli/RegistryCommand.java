@@ -1,0 +1,280 @@
+package io.novakms.cli;
+
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import io.novakms.registrar.RegistryCommands;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms registry}: the options and help of {@link RegistryCommands}. */
+@Command(
+    name = "registry",
+    description = {
+      "Deploy the contracts, and register nodes and apps.",
+      "A change is shown and confirmed before it is sent. Without --key, its transaction is"
+          + " printed for a hardware wallet or a multisig."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      RegistryCommand.NewKey.class,
+      RegistryCommand.Deploy.class,
+      RegistryCommand.SetApp.class,
+      RegistryCommand.Enroll.class,
+      RegistryCommand.Register.class,
+      RegistryCommand.Update.class,
+      RegistryCommand.Remove.class,
+      RegistryCommand.Listing.class,
+      RegistryCommand.Fund.class
+    },
+    footer = "  nova-kms registry list --settings cluster.env")
+final class RegistryCommand {
+  private static final String APP = "The app's id. Default: the KMS's own app.";
+  private static final String URL = "The URL at which others reach the node. Default: --node.";
+  private static final String UNLINKED =
+      "Accept an app whose dappContract is not this KMSRegistry. Check its id carefully.";
+
+  /** Runs one operation. */
+  abstract static class Operation extends ToolCommand {
+    /** Adds the values that come from the environment or from files. */
+    abstract void complete(Map<String, String> values);
+
+    @Override
+    protected final ExitCode run() {
+      Map<String, String> more = new HashMap<>();
+      complete(more);
+      Terminal terminal = terminal(WalletOptions.PASSWORD_VARIABLE, "Send this?");
+      RegistryCommands commands = new RegistryCommands(terminal, shell().environment());
+      output().result(commands.run(arguments(more)).orElseThrow(), () -> {});
+      return ExitCode.OK;
+    }
+  }
+
+  /** An operation on an existing cluster. */
+  abstract static class OnCluster extends Operation {
+    @Mixin ClusterOptions cluster;
+
+    @Override
+    void complete(Map<String, String> values) {
+      cluster.file().ifPresent(file -> values.put("--settings", file.toString()));
+      cluster.authorities().ifPresent(file -> values.put("--ca", file.toString()));
+    }
+  }
+
+  /** An operation that sends transactions. */
+  abstract static class Change extends OnCluster {
+    @Mixin WalletOptions wallet;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    void complete(Map<String, String> values) {
+      super.complete(values);
+      wallet.file().ifPresent(file -> values.put("--key", file.toString()));
+    }
+  }
+
+  @Command(
+      name = "new-key",
+      description = "Create an encrypted Ethereum key store, and print its address.",
+      footer = "  nova-kms registry new-key owner.json")
+  static final class NewKey extends Operation {
+    @Parameters(paramLabel = "FILE", description = "The file to create.")
+    private Path file;
+
+    @Option(
+        names = "--password-file",
+        paramLabel = "FILE",
+        description =
+            "A file with the password, or - for standard input. Default: KMS_OWNER_PASSWORD, else"
+                + " a prompt.")
+    private Path passwordFile;
+
+    @Override
+    void complete(Map<String, String> values) {
+      // It needs neither a cluster nor an existing wallet.
+    }
+  }
+
+  @Command(
+      name = "deploy",
+      description = {
+        "Deploy the contracts, and write the cluster's settings file.",
+        "If it is interrupted, run the same command again to continue."
+      },
+      footer = {
+        "  nova-kms registry deploy --rpc https://rpc.example.org --settings cluster.env --key"
+            + " owner.json",
+        "  nova-kms registry deploy --rpc https://rpc.example.org --app-registry 0x0f68...4cc8"
+      })
+  static final class Deploy extends Change {
+    @Option(
+        names = "--app-registry",
+        paramLabel = "ADDRESS",
+        description = "Deploy only KMSRegistry, beside this existing registry.")
+    private Wallet registry;
+
+    @Option(
+        names = "--app",
+        paramLabel = "ID",
+        description = "The KMS's app in that registry. Without it, run set-app afterwards.")
+    private AppId app;
+
+    @Option(names = "--unlinked", description = UNLINKED)
+    private boolean unlinked;
+
+    /** The settings file does not exist yet, so nothing can be read from it. */
+    @Override
+    void complete(Map<String, String> values) {
+      cluster.file().ifPresent(file -> values.put("--settings", file.toString()));
+      wallet.file().ifPresent(file -> values.put("--key", file.toString()));
+      if (arguments(values).value("--rpc").isEmpty()) {
+        shell().variable("NODE_URL").ifPresent(url -> values.put("--rpc", url));
+      }
+    }
+  }
+
+  @Command(
+      name = "set-app",
+      description = "Bind a KMSRegistry that was deployed without --app to its app, permanently.",
+      footer = "  nova-kms registry set-app 49 --settings cluster.env --key owner.json")
+  static final class SetApp extends Change {
+    @Parameters(paramLabel = "ID", description = "The KMS's app.")
+    private AppId app;
+
+    @Option(names = "--unlinked", description = UNLINKED)
+    private boolean unlinked;
+  }
+
+  @Command(
+      name = "enroll",
+      description = "Enroll a version of the KMS, of another app, or of a new app.",
+      footer = {
+        "  nova-kms registry enroll 1.1.0 --measurement build-output.json",
+        "  nova-kms registry enroll shop --new-app"
+      })
+  static final class Enroll extends Change {
+    @Parameters(paramLabel = "NAME", description = "The version's name.")
+    private String name;
+
+    @Option(
+        names = "--measurement",
+        paramLabel = "PCRS",
+        description =
+            "The enclave image: PCR 0, 1 and 2 in hex, the output of capsule-cli build or a file"
+                + " with it, or the keccak256 of the three PCRs.")
+    private String measurement;
+
+    @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+
+    @Option(names = "--new-app", description = "Register a new app with this name first.")
+    private boolean newApp;
+  }
+
+  @Command(
+      name = "register",
+      description = "Register a node, or an instance of an app, with the app's newest version.",
+      footer = {
+        "  nova-kms registry register --identity node-1",
+        "  nova-kms registry register --node https://kms-1.example.com",
+        "  nova-kms registry register --app 2 --identity shop"
+      })
+  static final class Register extends Change {
+    @Option(
+        names = "--identity",
+        paramLabel = "PATH",
+        description = "The identity.json that init or init-app wrote, or its directory.")
+    private Path identity;
+
+    @Option(names = "--node", paramLabel = "URL", description = "A running node to ask for its keys.")
+    private URI node;
+
+    @Option(names = "--url", paramLabel = "URL", description = URL)
+    private URI url;
+
+    @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+
+    @Option(names = "--wallet", paramLabel = "ADDRESS", description = "The instance's wallet.")
+    private Wallet instanceWallet;
+
+    @Option(names = "--tee-pubkey", paramLabel = "HEX", description = "Its P-384 public key.")
+    private String teePubkey;
+
+    @Override
+    void complete(Map<String, String> values) {
+      super.complete(values);
+      if (identity == null) {
+        return;
+      }
+      if (node != null || instanceWallet != null || teePubkey != null) {
+        throw new ToolException("--identity can't be combined with --node, --wallet or --tee-pubkey");
+      }
+      IdentityFile saved = IdentityFile.read(identity);
+      if (saved.url().isEmpty() && app == null) {
+        // As an instance of the KMS, it would be given the master secret.
+        throw new ToolException(identity + " belongs to an app, not a node. Name it with --app ID");
+      }
+      values.put("--wallet", saved.wallet().address());
+      values.put("--tee-pubkey", saved.key().hex());
+      saved.url().filter(any -> url == null).ifPresent(own -> values.put("--url", own.toString()));
+    }
+  }
+
+  @Command(
+      name = "update",
+      description = "Update a node's record with its current URL and key.",
+      footer = "  nova-kms registry update --node https://kms-1.example.com")
+  static final class Update extends Change {
+    @Option(names = "--node", paramLabel = "URL", required = true, description = "The node.")
+    private URI node;
+
+    @Option(names = "--url", paramLabel = "URL", description = URL)
+    private URI url;
+  }
+
+  @Command(
+      name = "remove",
+      description = "Stop an instance in the registry. A removed node closes within one tick.",
+      footer = "  nova-kms registry remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed")
+  static final class Remove extends Change {
+    @Parameters(paramLabel = "WALLET", description = "The instance's wallet.")
+    private Wallet instance;
+  }
+
+  @Command(
+      name = "list",
+      description = "Show the contracts and all instances of an app.",
+      footer = {"  nova-kms registry list", "  nova-kms registry list --app 2 --json"})
+  static final class Listing extends OnCluster {
+    @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+  }
+
+  @Command(
+      name = "fund",
+      description = "Send ether. A node needs some to publish the master secret's hash.",
+      footer = "  nova-kms registry fund all 0.05")
+  static final class Fund extends Change {
+    @Parameters(
+        index = "0",
+        paramLabel = "WALLET",
+        description = "The recipient, or 'all' for every active instance.")
+    private String recipient;
+
+    @Parameters(index = "1", paramLabel = "AMOUNT", description = "Ether, such as 0.05, or 20gwei.")
+    private String amount;
+
+    @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+  }
+}

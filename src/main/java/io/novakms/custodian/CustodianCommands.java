@@ -1,0 +1,141 @@
+package io.novakms.custodian;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.tool.Measurements;
+import io.novakms.attestation.AttestationVerifier;
+import io.novakms.config.TypedPath;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.P384KeyPair;
+import io.novakms.model.Custodian;
+import io.novakms.model.Measurement;
+import io.novakms.secret.custody.CustodianKey;
+import io.novakms.secret.custody.CustodyEntry;
+import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.CustodyFileReader;
+import io.novakms.secret.custody.Purpose;
+import io.novakms.tool.Arguments;
+import io.novakms.tool.NodeClient;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+
+/** The operations behind both {@code nova-kms custodian} and {@link CustodianTool}. */
+public final class CustodianCommands {
+  private static final String NODE = "--node";
+  private static final String RPC = "--rpc";
+  private static final String MEASUREMENT = "--measurement";
+  private static final String ROOT = "--root";
+  private static final String CA = "--ca";
+
+  private final Terminal terminal;
+  private final Clock clock;
+  private final Report report;
+  private final CryptoProviders crypto = CryptoProviders.available();
+
+  /** Prepares one command that reports on {@code terminal}. */
+  public CustodianCommands(Terminal terminal, Clock clock) {
+    this.terminal = terminal;
+    this.clock = clock;
+    this.report = new Report(terminal.out());
+  }
+
+  /**
+   * Runs the command that the first word of {@code arguments} names.
+   *
+   * @return false if the node refused or proved nothing; empty if there is no such command
+   * @throws ToolException if the command was not carried out
+   */
+  public Optional<Boolean> run(Arguments arguments) {
+    return switch (arguments.word(0).orElse("")) {
+      case "new-key" -> Optional.of(newKey(arguments));
+      case "look" -> Optional.of(look(arguments));
+      case "check" -> Optional.of(check(arguments));
+      case "attest" -> Optional.of(attest(arguments));
+      case "give" -> Optional.of(give(arguments));
+      default -> Optional.empty();
+    };
+  }
+
+  /** Returns the facts that the command has shown, for programs. */
+  public ObjectNode result() {
+    return report.json();
+  }
+
+  private boolean newKey(Arguments arguments) {
+    String name = arguments.word(1, "NAME");
+    Path file = arguments.path(2, "KEYFILE");
+    if (!Custodian.isName(name)) {
+      throw new ToolException("a custodian's name is " + Custodian.NAMES);
+    }
+    P384KeyPair keys = new KeyFile(file, crypto).create(terminal.newPassword());
+    Custodian custodian = new Custodian(name, keys.publicKey());
+    terminal.out().println(custodian);
+    report.json().put("custodian", custodian.toString());
+    return true;
+  }
+
+  private boolean look(Arguments arguments) {
+    CustodyFile file = file(arguments);
+    Optional<Registry> registry =
+        arguments.value(RPC).map(given -> Registry.read(file.cluster(), arguments.url(RPC), arguments.path(CA)));
+    report.file(file, registry);
+    return true;
+  }
+
+  private boolean check(Arguments arguments) {
+    CustodyFile file = file(arguments);
+    CustodianKey key = key(arguments);
+    CustodyEntry entry = key.entryIn(file);
+    key.open(file).destroy();
+    report.line("share " + entry.index(), "of " + entry.custodian().name() + " opens, and is right");
+    return true;
+  }
+
+  private boolean attest(Arguments arguments) {
+    NodeClient node = new NodeClient(arguments.url(NODE), arguments.path(CA));
+    NodeClient.ReportedIdentity reported = node.status();
+    report.line("node", reported.wallet());
+    report.line("teePubkey", reported.key().hex());
+    return proof(arguments).show(node, reported).isPresent();
+  }
+
+  private ImageProof proof(Arguments arguments) {
+    AttestationVerifier verifier =
+        arguments.value(ROOT, AttestationVerifier::new).orElseGet(AttestationVerifier::new);
+    Optional<Measurement> wanted = arguments.value(MEASUREMENT, Measurements::image);
+    return new ImageProof(verifier, wanted, crypto.random(), report);
+  }
+
+  private boolean give(Arguments arguments) {
+    CustodyFile file = file(arguments);
+    NodeClient node = new NodeClient(arguments.url(NODE), arguments.path(CA));
+    URI rpc = arguments.url(RPC);
+    CustodianKey key = key(arguments);
+    Purpose purpose = arguments.has("--rehearse") ? Purpose.REHEARSE : Purpose.RECOVER;
+    ShareDelivery giving =
+        new ShareDelivery(
+            file,
+            key,
+            node,
+            Registry.read(file.cluster(), rpc, arguments.path(CA)),
+            proof(arguments),
+            report,
+            clock);
+    return giving.give(purpose, () -> arguments.has("--yes") || terminal.agrees());
+  }
+
+  private CustodyFile file(Arguments arguments) {
+    Path path = arguments.path(1, "FILE");
+    byte[] bytes = ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file");
+    return new CustodyFileReader(crypto).read(bytes);
+  }
+
+  private CustodianKey key(Arguments arguments) {
+    KeyFile file = new KeyFile(arguments.required("--key", TypedPath::parse), crypto);
+    return new CustodianKey(file.read(terminal.password()), crypto);
+  }
+}

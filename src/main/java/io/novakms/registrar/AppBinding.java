@@ -1,0 +1,71 @@
+package io.novakms.registrar;
+
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import io.novakms.registry.AppListing;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.tx.OwnerCalls;
+import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** {@code set-app}: binds a {@code KMSRegistry} to its app, which can be done only once. */
+record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
+  /** Describes an app so that its owner recognizes it. */
+  static String describe(AppId app, AppListing listing) {
+    return "app " + app + " ('" + Terminal.shown(listing.metadata()) + "', of " + listing.owner() + ")";
+  }
+
+  static String change(AppId app, AppListing listing) {
+    return "bind KMSRegistry to " + describe(app, listing) + ", permanently";
+  }
+
+  void run() {
+    AppId app = app();
+    Wallet kms = cluster.kmsRegistry();
+    OwnedContracts contracts = owner.contracts(cluster.appRegistry(), kms);
+    Optional<AppId> bound = contracts.kmsApp();
+    if (bound.isPresent() && !bound.get().equals(app)) {
+      throw new ToolException(
+          kms + " is permanently bound to app " + bound.get() + ". Deploy a new KMSRegistry");
+    }
+    if (bound.isEmpty() && !bind(contracts, app, kms)) {
+      return;
+    }
+    owner.result().put("kms_app_id", app.value());
+    Optional<Path> file = arguments.path("--settings");
+    file.ifPresent(path -> ClusterSettings.addApp(path, app));
+    owner.line(
+        "done",
+        "KMS_APP_ID=" + app + file.map(path -> " is in " + path).orElse(" belongs in the settings"));
+  }
+
+  /** Returns whether the transaction was sent, and not only printed. */
+  private boolean bind(OwnedContracts contracts, AppId app, Wallet kms) {
+    AppListing listing = contracts.listing(app);
+    if (!listing.dappContract().equals(kms) && !arguments.has("--unlinked")) {
+      throw new ToolException(
+          "The contract of "
+              + describe(app, listing)
+              + " is "
+              + listing.dappContract()
+              + ", not this KMSRegistry, "
+              + kms
+              + ". Check the id. If it is correct, add --unlinked. Nothing was sent");
+    }
+    owner.requireIs(contracts.owner(kms), kms);
+    Change change = Change.call(change(app, listing), kms, OwnerCalls.setKmsAppId(app));
+    return owner.change(change).isPresent();
+  }
+
+  private AppId app() {
+    try {
+      return AppId.parse(arguments.word(1, "ID"));
+    } catch (IllegalArgumentException e) {
+      throw new ToolException("ID must be an app's id: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.novakms.registrar;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.Wallet;
+import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnerKeyFile;
+import io.novakms.tool.Terminal;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The operations behind both {@code nova-kms registry} and {@link RegistryTool}. */
+public final class RegistryCommands {
+  private final Terminal terminal;
+  private final Map<String, String> environment;
+  private final CryptoProviders crypto = CryptoProviders.available();
+
+  /** Reports on {@code terminal}, and finds settings in {@code environment}. */
+  public RegistryCommands(Terminal terminal, Map<String, String> environment) {
+    this.terminal = terminal;
+    this.environment = Map.copyOf(environment);
+  }
+
+  /**
+   * Runs the command that the first word of {@code arguments} names.
+   *
+   * @return the result for programs; empty if there is no such command
+   * @throws ToolException if the command was not carried out
+   */
+  public Optional<ObjectNode> run(Arguments arguments) {
+    String command = arguments.word(0).orElse("");
+    arguments.requireAtMost(
+        switch (command) {
+          case "fund" -> 3;
+          case "new-key", "enroll", "remove", "set-app" -> 2;
+          default -> 1;
+        });
+    return Optional.ofNullable(
+        switch (command) {
+          case "new-key" -> newKey(arguments);
+          case "deploy" ->
+              as(
+                  arguments,
+                  arguments.url("--rpc"),
+                  owner -> new Deployment(owner, arguments).run());
+          case "set-app", "enroll", "register", "update", "remove", "list", "fund" ->
+              onCluster(command, arguments);
+          default -> null;
+        });
+  }
+
+  private ObjectNode onCluster(String command, Arguments arguments) {
+    Optional<URI> rpc = arguments.value("--rpc").map(given -> arguments.url("--rpc"));
+    ClusterSettings cluster = ClusterSettings.of(arguments.path("--settings"), rpc, environment);
+    return as(
+        arguments,
+        cluster.rpc(),
+        owner -> {
+          if (command.equals("set-app")) {
+            new AppBinding(owner, arguments, cluster).run();
+          } else {
+            new Registrations(owner, arguments, cluster, crypto).run(command);
+          }
+        });
+  }
+
+  private ObjectNode as(Arguments arguments, URI rpc, Consumer<Owner> work) {
+    try (Owner owner = new Owner(terminal, arguments, rpc, crypto)) {
+      work.accept(owner);
+      return owner.result();
+    }
+  }
+
+  private ObjectNode newKey(Arguments arguments) {
+    Path file = arguments.path(1, "KEYFILE");
+    Wallet wallet = new OwnerKeyFile(file, crypto).create(terminal.newPassword()).wallet();
+    terminal.out().println(wallet);
+    return JsonNodeFactory.instance.objectNode().put("wallet", wallet.address());
+  }
+}

@@ -1,0 +1,114 @@
+package io.novakms.registry.tx;
+
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.rpc.RpcResponse;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Reads a chain for a tool that sends one transaction after another. Real providers close idle
+ * connections, and spread requests over nodes that are a block apart. So a failed request is
+ * repeated, and a read counts only if it comes from a node that has the last transaction's block.
+ * Not safe for use by several threads.
+ */
+public final class PatientRpc {
+  private static final int ATTEMPTS = 3;
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration MAX_LAG = Duration.ofMinutes(2);
+
+  private final JsonRpc provider;
+  private final Scheduler scheduler;
+  private final Ticker ticker;
+  private BigInteger minBlock = BigInteger.ZERO;
+
+  /** Reads through {@code provider}. */
+  public PatientRpc(JsonRpc provider, Scheduler scheduler, Ticker ticker) {
+    this.provider = provider;
+    this.scheduler = scheduler;
+    this.ticker = ticker;
+  }
+
+  /** Returns the provider itself, whose calls are made once. */
+  public JsonRpc provider() {
+    return provider;
+  }
+
+  /**
+   * Makes a call that has no effect.
+   *
+   * @throws ChainException if the provider does not answer, or stays behind for two minutes
+   */
+  public RpcResponse read(RpcCall call) {
+    if (minBlock.signum() == 0) {
+      return repeating(() -> provider.call(call));
+    }
+    long start = nanos();
+    while (true) {
+      // One request goes to one node, so the block number applies to the call after it.
+      List<RpcResponse> answers =
+          repeating(() -> provider.call(List.of(RpcCall.of("eth_blockNumber"), call)).answers());
+      BigInteger head = provider.quantity(answers.get(0));
+      if (head.compareTo(minBlock) >= 0) {
+        return answers.get(1);
+      }
+      if (nanos() - start > MAX_LAG.toNanos()) {
+        throw new ChainException(
+            provider.name() + " stays at block " + head + ", behind block " + minBlock, null);
+      }
+      pause();
+    }
+  }
+
+  /** As {@link #read}, for a call whose result is a number. */
+  public BigInteger quantity(RpcCall call) {
+    return provider.quantity(read(call));
+  }
+
+  /** Makes later reads wait for {@code block}. */
+  void require(BigInteger block) {
+    minBlock = minBlock.max(block);
+  }
+
+  /** Runs {@code request} until the provider answers it, three times at most. */
+  <T> T repeating(Supplier<T> request) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return request.get();
+      } catch (ChainException e) {
+        if (attempt == ATTEMPTS || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        // The first failure is usually a connection that was closed while it was idle.
+        if (attempt > 1) {
+          pause();
+        }
+      }
+    }
+  }
+
+  long nanos() {
+    return ticker.nanos();
+  }
+
+  void pause() {
+    try {
+      scheduler.await(new CompletableFuture<Void>(), POLL);
+    } catch (TimeoutException e) {
+      // The pause is over.
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("nobody completes it", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ChainException("interrupted while a transaction was waited for", e);
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.registry.rpc.RpcDouble;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The registry commands with providers that behave as public ones do. */
+class ImperfectProviderTest extends OnAnvil {
+  private static final String SEND = "eth_sendRawTransaction";
+  private static final String RECEIPT = "eth_getTransactionReceipt";
+
+  @Test
+  void receiptWithoutABlockIsNotTakenForAResult() {
+    deploy().ok();
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    provider.changeEach(
+        (call, answer) -> {
+          if (is(RECEIPT, call) && answer.get("result").isObject() && isFirst.getAndSet(false)) {
+            ((ObjectNode) answer.get("result"))
+                .putNull("blockNumber")
+                .putNull("blockHash")
+                .putNull("status");
+          }
+          return answer;
+        });
+
+    assertThat(change("fund", OTHER, "0.05").ok().out()).contains(OTHER + " 0.05 ether");
+    assertThat(isFirst).isFalse();
+  }
+
+  @Test
+  void deploysAlthoughTheRequestAfterEachReceiptReachesANodeThatIsOneBlockBehind() {
+    AtomicBoolean isBehind = new AtomicBoolean();
+    provider.misbehave(
+        (exchange, batch) -> {
+          JsonNode asked = isBehind.get() ? atPreviousBlock(batch) : batch;
+          JsonNode answers = provider.properAnswer(asked);
+          if (isBehind.get() && is("eth_blockNumber", batch.get(0))) {
+            ((ObjectNode) answers.get(0)).put("result", previousBlock());
+          }
+          isBehind.set(is(RECEIPT, batch.get(0)) && answers.get(0).path("result").isObject());
+          RpcDouble.send(exchange, 200, answers.toString());
+        });
+
+    deploy().ok();
+
+    provider.behave();
+    assertThat(change("enroll", "1.1.0").ok().out()).contains("app 1, version 1");
+  }
+
+  @Test
+  void repeatsARequestWhoseConnectionWasClosedWhileTheUserConfirmed() {
+    deploy().ok();
+    AtomicBoolean isClosed = new AtomicBoolean();
+    provider.misbehave(
+        (exchange, batch) -> {
+          if (isClosed.getAndSet(false)) {
+            exchange.close();
+          } else {
+            RpcDouble.send(exchange, 200, provider.properAnswer(batch).toString());
+          }
+        });
+    shell.prompting(() -> isClosed.set(true), "yes");
+
+    assertThat(shell.run("registry", "enroll", "1.1.0").ok().out()).contains("version 1");
+    assertThat(isClosed).isFalse();
+  }
+
+  @Test
+  void paysOnceIfTheResponseToTheTransactionIsLost() {
+    deploy().ok();
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    provider.misbehave(
+        (exchange, batch) -> {
+          JsonNode answers = provider.properAnswer(batch);
+          if (is(SEND, batch.get(0)) && isFirst.getAndSet(false)) {
+            exchange.close();
+          } else {
+            RpcDouble.send(exchange, 200, answers.toString());
+          }
+        });
+
+    assertThat(change("fund", OTHER, "0.05").ok().out()).contains(OTHER + " 0.05 ether");
+  }
+
+  @ParameterizedTest(name = "the second transaction arrived: {0}")
+  @ValueSource(booleans = {true, false})
+  void interruptedDeploymentContinuesWithoutRepeatingAStep(boolean arrives) {
+    long before = transactions();
+    AtomicInteger sent = new AtomicInteger();
+    provider.misbehave(
+        (exchange, batch) -> {
+          if (is(SEND, batch.get(0)) && sent.incrementAndGet() == 2 && arrives) {
+            provider.properAnswer(batch);
+          }
+          boolean isDown = sent.get() >= 2;
+          RpcDouble.send(
+              exchange, isDown ? 502 : 200, isDown ? "" : provider.properAnswer(batch).toString());
+        });
+
+    Result interrupted = deploy();
+    provider.behave();
+
+    assertThat(interrupted.status()).isEqualTo(ExitCode.UNAVAILABLE.number());
+    assertThat(interrupted.err()).contains("Run the same command again");
+    assertThat(change("deploy", "--rpc", provider.url(), "--app-registry", OTHER).err())
+        .contains("records an unfinished deployment");
+    assertThat(deploy().ok().out()).contains("continuing");
+    assertThat(transactions() - before).isEqualTo(4);
+    assertThat(directory.toFile().list()).containsExactlyInAnyOrder("cluster.env", "owner.key");
+    assertThat(change("enroll", "1.1.0").ok().out()).contains("app 1, version 1");
+  }
+
+  private JsonNode atPreviousBlock(JsonNode batch) {
+    JsonNode copy = batch.deepCopy();
+    for (JsonNode call : copy) {
+      if (is("eth_estimateGas", call) || is("eth_getTransactionCount", call)) {
+        ArrayNode params = (ArrayNode) call.get("params");
+        params.remove(1);
+        params.add(previousBlock());
+      }
+    }
+    return copy;
+  }
+
+  private String previousBlock() {
+    return "0x" + Long.toHexString(Long.decode(chain.call("eth_blockNumber").asText()) - 1);
+  }
+
+  private static boolean is(String method, JsonNode call) {
+    return call.path("method").asText().equals(method);
+  }
+}

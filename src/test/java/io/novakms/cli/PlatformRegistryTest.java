@@ -1,0 +1,103 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.cli.TestShell.Result;
+import io.novakms.devnet.Contract;
+import io.novakms.devnet.DevChain;
+import io.novakms.model.Wallet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.web3j.abi.datatypes.Address;
+import org.web3j.abi.datatypes.Utf8String;
+import org.web3j.abi.datatypes.generated.Uint256;
+
+/** The registry commands on a registry that behaves like the Nova platform's. */
+class PlatformRegistryTest extends OnAnvil {
+  private Wallet platform;
+  private Contract registry;
+
+  @BeforeEach
+  void deployThePlatformWithSomebodyElsesApp() {
+    platform = Wallet.parse(chain.call("eth_accounts").get(1).asText());
+    registry = Contract.deploy(chain, platform, "PlatformAppRegistry");
+    registry.send(platform, "createApp", Address.DEFAULT, new Utf8String("somebody else's"));
+  }
+
+  @Test
+  void deployRefusesAnUnknownAppAndOneThatCannotHaveTheNewContract() {
+    long before = transactions();
+
+    assertThat(deployBeside("--app=7").err()).contains("has no app 7");
+    assertThat(deployBeside("--app=1").err()).contains("somebody else's", "--unlinked");
+    assertThat(transactions()).isEqualTo(before);
+    assertThat(change("deploy", rpc(), beside(), "--app=1", "--unlinked").ok().out())
+        .contains("bind KMSRegistry to app 1 ('somebody else's', of " + platform);
+  }
+
+  @Test
+  void contractComesFirstThenTheAppThenTheBindingWhichRefusesAMistypedId() {
+    createKmsApp(platform);
+    long before = transactions();
+
+    assertThat(change("set-app", 20).err()).contains("has no app 20");
+    assertThat(change("set-app", 1).err()).contains("not this KMSRegistry");
+    assertThat(transactions()).isEqualTo(before);
+    change("set-app", 2).ok();
+    change("set-app", 2).ok();
+
+    assertThat(transactions()).isEqualTo(before + 1);
+    assertThat(settings).content().containsOnlyOnce("KMS_APP_ID=2\n");
+    assertThat(change("set-app", 1).err()).contains("permanently bound to app 2");
+    assertThat(shell.run("registry", "list").ok().out())
+        .contains("of the Nova platform", "instance   1 ACTIVE");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"enroll 1.1.0", "enroll shop --new-app", "register", "update --node=http://localhost"})
+  void changeThatOnlyThePlatformCanMakeIsExplainedAndNotPrinted(String line) {
+    createKmsApp(platform);
+    shell.with("NOVA_KMS_KEY_FILE", "").with("KMS_APP_ID", 2);
+
+    Result result = change((Object[]) line.split(" "));
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).contains("is the Nova platform's registry");
+  }
+
+  @Test
+  void appsOwnerRemovesAnInstance() {
+    createKmsApp(DevChain.OWNER);
+
+    assertThat(change("remove", OTHER).ok().out()).contains("instance   1 STOPPED");
+  }
+
+  @Test
+  void removalFromAnAppThatThePlatformOwnsPointsToThePortal() {
+    createKmsApp(platform);
+
+    assertThat(change("remove", OTHER).err()).contains("not authorized", "in its portal");
+  }
+
+  private void createKmsApp(Wallet owner) {
+    String kms = deployBeside("--json").json().path("kms_registry").asText();
+    registry.send(owner, "createApp", new Address(kms), new Utf8String("our KMS"));
+    registry.send(platform, "addInstance", new Uint256(2), new Address(OTHER));
+  }
+
+  private Result deployBeside(String option) {
+    return change("deploy", rpc(), beside(), option);
+  }
+
+  private String rpc() {
+    return "--rpc=" + provider.url();
+  }
+
+  private String beside() {
+    return "--app-registry=" + registry.address();
+  }
+}
