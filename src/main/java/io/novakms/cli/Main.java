@@ -7,7 +7,6 @@ import io.novakms.config.TypedUrl;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
-import io.novakms.registry.rpc.ChainException;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.io.PrintWriter;
@@ -137,7 +136,7 @@ public final class Main {
     if (e instanceof CallException call) {
       return codeOf(call);
     }
-    if (e instanceof ChainException) {
+    if (e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
       return ExitCode.UNAVAILABLE;
     }
     return e instanceof ToolException || e instanceof KmsException

@@ -195,7 +195,10 @@ final class RegistryCommand {
         description = "The identity.json that init or init-app wrote, or its directory.")
     private Path identity;
 
-    @Option(names = "--node", paramLabel = "URL", description = "A running node to ask for its keys.")
+    @Option(
+        names = "--node",
+        paramLabel = "URL",
+        description = "A running node to ask for its keys.")
     private URI node;
 
     @Option(names = "--url", paramLabel = "URL", description = URL)
@@ -217,7 +220,8 @@ final class RegistryCommand {
         return;
       }
       if (node != null || instanceWallet != null || teePubkey != null) {
-        throw new ToolException("--identity can't be combined with --node, --wallet or --tee-pubkey");
+        throw new ToolException(
+            "--identity can't be combined with --node, --wallet or --tee-pubkey");
       }
       IdentityFile saved = IdentityFile.read(identity);
       if (saved.url().isEmpty() && app == null) {

@@ -1,7 +1,6 @@
 package io.novakms.custodian;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.tool.Measurements;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.TypedPath;
 import io.novakms.crypto.CryptoProviders;
@@ -14,6 +13,7 @@ import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.tool.Arguments;
+import io.novakms.tool.Measurements;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -81,7 +81,9 @@ public final class CustodianCommands {
   private boolean look(Arguments arguments) {
     CustodyFile file = file(arguments);
     Optional<Registry> registry =
-        arguments.value(RPC).map(given -> Registry.read(file.cluster(), arguments.url(RPC), arguments.path(CA)));
+        arguments
+            .value(RPC)
+            .map(given -> Registry.read(file.cluster(), arguments.url(RPC), arguments.path(CA)));
     report.file(file, registry);
     return true;
   }
@@ -91,7 +93,8 @@ public final class CustodianCommands {
     CustodianKey key = key(arguments);
     CustodyEntry entry = key.entryIn(file);
     key.open(file).destroy();
-    report.line("share " + entry.index(), "of " + entry.custodian().name() + " opens, and is right");
+    report.line(
+        "share " + entry.index(), "of " + entry.custodian().name() + " opens, and is right");
     return true;
   }
 

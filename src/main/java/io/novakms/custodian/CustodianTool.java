@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.logging.LogManager;
 
 /**
- * The entry point of {@link CustodianCommands} for those who have only the WAR. It runs out of an unpacked WAR:
+ * The entry point of {@link CustodianCommands} for those who have only the WAR. It runs out of an
+ * unpacked WAR:
  *
  * <pre>
  * java -cp 'WEB-INF/classes:WEB-INF/lib/*' io.novakms.custodian.CustodianTool COMMAND

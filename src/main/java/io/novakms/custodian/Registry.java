@@ -1,6 +1,5 @@
 package io.novakms.custodian;
 
-import java.nio.file.Path;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
@@ -12,6 +11,7 @@ import io.novakms.tool.ToolException;
 import io.novakms.wiring.World;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**

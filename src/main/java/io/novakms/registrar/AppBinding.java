@@ -16,7 +16,13 @@ import java.util.Optional;
 record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
   /** Describes an app so that its owner recognizes it. */
   static String describe(AppId app, AppListing listing) {
-    return "app " + app + " ('" + Terminal.shown(listing.metadata()) + "', of " + listing.owner() + ")";
+    return "app "
+        + app
+        + " ('"
+        + Terminal.shown(listing.metadata())
+        + "', of "
+        + listing.owner()
+        + ")";
   }
 
   static String change(AppId app, AppListing listing) {
@@ -40,7 +46,9 @@ record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
     file.ifPresent(path -> ClusterSettings.addApp(path, app));
     owner.line(
         "done",
-        "KMS_APP_ID=" + app + file.map(path -> " is in " + path).orElse(" belongs in the settings"));
+        "KMS_APP_ID="
+            + app
+            + file.map(path -> " is in " + path).orElse(" belongs in the settings"));
   }
 
   /** Returns whether the transaction was sent, and not only printed. */

@@ -137,7 +137,8 @@ final class Deployment {
   }
 
   private Wallet create(DeploymentLog log, Contracts contract, String code) {
-    Wallet address = step(log, contract.name(), Change.create(contract.contract(), code)).contract();
+    Wallet address =
+        step(log, contract.name(), Change.create(contract.contract(), code)).contract();
     owner.line("", contract.contract() + " is " + address);
     return address;
   }

@@ -1,8 +1,5 @@
 package io.novakms.registrar;
 
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -13,6 +10,9 @@ import io.novakms.model.Wallet;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Who a node is, by its own proof.

@@ -1,18 +1,16 @@
 package io.novakms.registrar;
 
-import io.novakms.registry.OwnedContracts;
-import io.novakms.registry.tx.PatientRpc;
-import io.novakms.registry.tx.RevertReason;
-import io.novakms.registry.rpc.RpcResponse;
-import java.util.Map;
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.Wallet;
+import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.Account.Receipt;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.registry.tx.RevertReason;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.Machine;
 import io.novakms.tool.OwnerKeyFile;
@@ -23,7 +21,9 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Who changes the contracts: with a key file, by whose account everything is sent, or without one,

@@ -1,6 +1,5 @@
 package io.novakms.registrar;
 
-import io.novakms.tool.Measurements;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -17,6 +16,7 @@ import io.novakms.registry.tx.Account.Receipt;
 import io.novakms.registry.tx.OwnerCalls;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Measurements;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;

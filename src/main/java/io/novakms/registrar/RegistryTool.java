@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.logging.LogManager;
 
 /**
- * The entry point of {@link RegistryCommands} for those who have only the WAR. It runs out of an unpacked WAR:
+ * The entry point of {@link RegistryCommands} for those who have only the WAR. It runs out of an
+ * unpacked WAR:
  *
  * <pre>
  * java -cp 'WEB-INF/classes:WEB-INF/lib/*' io.novakms.registrar.RegistryTool COMMAND
@@ -60,7 +61,8 @@ public final class RegistryTool {
           "--wallet",
           "--tee-pubkey",
           "--measurement");
-  private static final Set<String> WITHOUT_VALUE = Set.of("--yes", "--json", "--new-app", "--unlinked");
+  private static final Set<String> WITHOUT_VALUE =
+      Set.of("--yes", "--json", "--new-app", "--unlinked");
 
   private static final int DONE = 0;
   private static final int NOT_DONE = 2;

@@ -1,9 +1,8 @@
 package io.novakms.registry;
 
-import io.novakms.registry.tx.PatientRpc;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AbiReader;
@@ -13,6 +12,7 @@ import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.KmsRegistryContract;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.registry.tx.RevertReason;
 import java.math.BigInteger;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.novakms.tool;
 
-import java.util.LinkedHashMap;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
 import io.novakms.config.TypedText;
@@ -10,6 +9,7 @@ import io.novakms.model.Wallet;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,12 +1,12 @@
 package io.novakms.tool;
 
-import java.io.IOException;
-import java.util.stream.Collectors;
 import io.novakms.config.TypedText;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** A file of {@code NAME=value} lines, as shells, systemd and editors write it. */
 public final class SettingsFile {

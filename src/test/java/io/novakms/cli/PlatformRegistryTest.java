@@ -57,7 +57,12 @@ class PlatformRegistryTest extends OnAnvil {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"enroll 1.1.0", "enroll shop --new-app", "register", "update --node=http://localhost"})
+      strings = {
+        "enroll 1.1.0",
+        "enroll shop --new-app",
+        "register",
+        "update --node=http://localhost"
+      })
   void changeThatOnlyThePlatformCanMakeIsExplainedAndNotPrinted(String line) {
     createKmsApp(platform);
     shell.with("NOVA_KMS_KEY_FILE", "").with("KMS_APP_ID", 2);

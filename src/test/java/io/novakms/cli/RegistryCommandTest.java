@@ -37,8 +37,7 @@ class RegistryCommandTest extends OnAnvil {
             "Built Release Image: sha256:12 (kms:latest)\r\nEIF Info:\r\n{\r\n \"Measurements\": {"
                 + "\"PCR0\": \"%s\",\r\n\"PCR1\": \"%s\",\r\n\"PCR2\": \"%s\"}}",
             PCR0, PCR1, PCR2);
-    Path file =
-        Files.writeString(directory.resolve("build.txt"), printed, StandardCharsets.UTF_16);
+    Path file = Files.writeString(directory.resolve("build.txt"), printed, StandardCharsets.UTF_16);
 
     for (Object form : List.of(hash, PCR0 + ":" + PCR1 + ":" + PCR2, printed, file)) {
       JsonNode result = change("enroll", "1.1.0", "--measurement", form, "--json").json();

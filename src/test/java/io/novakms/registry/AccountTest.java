@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.novakms.registry.tx.PatientRpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -12,6 +11,7 @@ import io.novakms.crypto.WalletKey;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.registry.tx.Account;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.testing.Members;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.math.BigInteger;
