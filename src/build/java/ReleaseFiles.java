@@ -30,7 +30,7 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Makes what a release consists of, beside the WAR ({@code mvn -Prelease package}): an archive with
- * all that an operator needs, and a node in one file that runs. Both are the same, byte for byte,
+ * all that an operator needs, and one runnable jar that is both a node and the command. Both are the same, byte for byte,
  * wherever and whenever they are made of the same files.
  *
  * <pre>
@@ -48,6 +48,11 @@ final class ReleaseFiles {
 
   /** Where Payara Micro notes its options, under the time of day and in no order. */
   private static final String OPTIONS = "MICRO-INF/deploy/payaramicro.properties";
+
+  /** The runnable jar's main class, which starts either Payara Micro or the command. */
+  private static final String LAUNCHER = "io.novakms.cli.JarLauncher";
+
+  private static final String LAUNCHER_FILE = LAUNCHER.replace('.', '/') + ".class";
 
   private final Path base;
   private final Path target;
@@ -80,6 +85,9 @@ final class ReleaseFiles {
     Map<String, Path> files = new TreeMap<>();
     files.put(WAR, target.resolve(WAR));
     files.put(SBOM, target.resolve(SBOM));
+    files.put("bin/nova-kms", target.resolve("bin/nova-kms"));
+    commandLibraries().forEach(jar -> files.put("lib/" + jar.getFileName(), jar));
+    files.put("server/payara-micro.jar", micro);
     for (String taken : TAKEN) {
       try (Stream<Path> all = Files.walk(base.resolve(taken))) {
         all.filter(Files::isRegularFile)
@@ -104,6 +112,13 @@ final class ReleaseFiles {
     }
   }
 
+  /** Returns the jars of the command, which {@code CommandFiles} has laid out. */
+  private List<Path> commandLibraries() throws IOException {
+    try (Stream<Path> jars = Files.list(target.resolve("lib"))) {
+      return jars.sorted().toList();
+    }
+  }
+
   private void add(Path entry, byte[] content) throws IOException {
     List<Path> made = new ArrayList<>();
     for (Path above = entry.getParent(); above != null && Files.notExists(above); ) {
@@ -116,7 +131,7 @@ final class ReleaseFiles {
     Files.write(entry, content);
     made.add(entry);
     for (Path one : made) {
-      boolean runs = Files.isDirectory(one) || one.toString().endsWith(".sh");
+      boolean runs = Files.isDirectory(one) || one.toString().endsWith(".sh") || one.getParent().endsWith("bin");
       Files.setPosixFilePermissions(
           one, PosixFilePermissions.fromString(runs ? "rwxr-xr-x" : "rw-r--r--"));
     }
@@ -179,10 +194,22 @@ final class ReleaseFiles {
         ZipOutputStream out =
             new ZipOutputStream(Files.newOutputStream(target.resolve(name + ".jar")))) {
       copy(in, out);
+      append(out, LAUNCHER_FILE, target.resolve("classes").resolve(LAUNCHER_FILE));
+      for (Path jar : commandLibraries()) {
+        append(out, "COMMAND-INF/" + jar.getFileName(), jar);
+      }
     }
     for (Path file : List.of(preBoot, properties, application, made, log, work)) {
       Files.delete(file);
     }
+  }
+
+  private void append(ZipOutputStream out, String name, Path file) throws IOException {
+    ZipEntry entry = new ZipEntry(name);
+    entry.setTimeLocal(LocalDateTime.ofInstant(time, ZoneOffset.UTC));
+    out.putNextEntry(entry);
+    Files.copy(file, out);
+    out.closeEntry();
   }
 
   /** The same entries, without what differs from one time to the next. */
@@ -200,6 +227,7 @@ final class ReleaseFiles {
         // The cryptographic libraries are native. Java 24 and newer warn about them without this.
         Manifest manifest = new Manifest(new ByteArrayInputStream(in.readAllBytes()));
         manifest.getMainAttributes().putValue("Enable-Native-Access", "ALL-UNNAMED");
+        manifest.getMainAttributes().putValue("Main-Class", LAUNCHER);
         manifest.write(out);
       } else {
         in.transferTo(out);

@@ -64,7 +64,7 @@ public final class ClusterOptions {
   }
 
   /** Returns the path in an environment variable. */
-  static Optional<Path> pathIn(Shell shell, String variable) {
+  public static Optional<Path> pathIn(Shell shell, String variable) {
     try {
       return shell.variable(variable).map(TypedPath::parse);
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,11 @@
 package io.novakms.cli;
 
+import io.novakms.cli.setup.InitCommand;
+import io.novakms.cli.setup.InitAppCommand;
+import io.novakms.cli.setup.ServerCommand;
+import io.novakms.cli.app.KvCommand;
+import io.novakms.cli.app.DeriveCommand;
+import io.novakms.cli.app.SignCommand;
 import io.novakms.diagnostics.BuildVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -15,8 +21,14 @@ import picocli.CommandLine.ScopeType;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       DevCommand.class,
+      InitCommand.class,
+      ServerCommand.class,
       RegistryCommand.class,
       CustodianCommand.class,
+      InitAppCommand.class,
+      KvCommand.class,
+      DeriveCommand.class,
+      SignCommand.class,
       CompletionCommand.class,
     },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})

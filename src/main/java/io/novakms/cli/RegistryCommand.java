@@ -1,5 +1,6 @@
 package io.novakms.cli;
 
+import io.novakms.cli.setup.IdentityFile;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.RegistryCommands;

@@ -3,7 +3,6 @@ package io.novakms.dev;
 import io.novakms.model.AppId;
 import io.novakms.tee.TeeKeys;
 import java.net.URI;
-import java.nio.file.Path;
 
 /**
  * An app of a development cluster, with its one registered instance.
@@ -11,7 +10,6 @@ import java.nio.file.Path;
  * @param id the app's id in the registry
  * @param keys the instance's keys
  * @param capsuleUrl the instance's Capsule API
- * @param walletKeyFile a file with the wallet's private key, in hex
- * @param teeKeyFile a file with the P-384 private key, as PKCS#8 in hex
+ * @param files the files with the instance's keys
  */
-public record DevApp(AppId id, TeeKeys keys, URI capsuleUrl, Path walletKeyFile, Path teeKeyFile) {}
+public record DevApp(AppId id, TeeKeys keys, URI capsuleUrl, AppKeyFiles files) {}

@@ -82,7 +82,7 @@ public final class DevCluster implements AutoCloseable {
                 DevContracts.APP_REGISTRY,
                 DevContracts.KMS_REGISTRY,
                 Optional.of(DevContracts.KMS_APP)));
-    Path ownerFile = directory.write("owner.key", hexLine(InsecureSecretAccess.bytes(owner)));
+    Path ownerFile = directory.write("owner.key", Hex.encode(InsecureSecretAccess.bytes(owner)) + "\n");
     this.description =
         new DevDescription(address, registry.url(), hash, settingsFile, ownerFile)
             .json(owner, apps);
@@ -220,15 +220,7 @@ public final class DevCluster implements AutoCloseable {
                   authority,
                   EnclaveImage.named(name(id))));
       capsule.useKms(() -> List.of(address), transport);
-      byte[] wallet = InsecureSecretAccess.bytes(instance.walletKey());
-      byte[] envelope = InsecureSecretAccess.pkcs8(instance.envelopeKeys());
-      apps.add(
-          new DevApp(
-              id,
-              instance,
-              capsule.url(),
-              directory.write(name(id) + "-wallet.key", hexLine(wallet)),
-              directory.write(name(id) + "-tee.key", hexLine(envelope))));
+      apps.add(new DevApp(id, instance, capsule.url(), directory.write(name(id), instance)));
     }
   }
 
@@ -238,9 +230,5 @@ public final class DevCluster implements AutoCloseable {
 
   private static String name(AppId app) {
     return "app-" + app;
-  }
-
-  private static String hexLine(byte[] key) {
-    return Hex.encode(key) + "\n";
   }
 }

@@ -51,8 +51,8 @@ record DevDescription(
         .put("tee_pubkey", app.keys().envelopeKeys().publicKey().hex())
         .put("wallet_private_key", Hex.encodePrefixed(InsecureSecretAccess.bytes(wallet)))
         .put("tee_private_key", Hex.encode(InsecureSecretAccess.pkcs8(app.keys().envelopeKeys())))
-        .put("wallet_key_file", app.walletKeyFile().toString())
-        .put("tee_key_file", app.teeKeyFile().toString())
+        .put("wallet_key_file", app.files().wallet().toString())
+        .put("tee_key_file", app.files().tee().toString())
         .put("capsule_url", app.capsuleUrl().toString())
         .set("env", environment(app));
   }
@@ -67,7 +67,6 @@ record DevDescription(
         .put(CLIENT + "CAPSULE_URL", app.capsuleUrl().toString())
         .put("NOVA_KMS_SETTINGS", settingsFile.toString())
         .put("NOVA_KMS_KEY_FILE", ownerKeyFile.toString())
-        .put("NOVA_KMS_APP_WALLET_KEY_FILE", app.walletKeyFile().toString())
-        .put("NOVA_KMS_APP_TEE_KEY_FILE", app.teeKeyFile().toString());
+        .put("NOVA_KMS_APP_KEYS", app.files().directory().toString());
   }
 }

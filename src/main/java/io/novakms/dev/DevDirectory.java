@@ -1,5 +1,6 @@
 package io.novakms.dev;
 
+import io.novakms.tee.TeeKeys;
 import io.novakms.config.TypedText;
 import io.novakms.model.Hex;
 import io.novakms.tool.ToolException;
@@ -98,6 +99,15 @@ final class DevDirectory implements AutoCloseable {
     Files.deleteIfExists(file);
     ToolFiles.createForOwner(file, text);
     return file;
+  }
+
+  /** Replaces the key files in the subdirectory {@code name}. */
+  AppKeyFiles write(String name, TeeKeys keys) throws IOException {
+    AppKeyFiles files = new AppKeyFiles(Files.createDirectories(path.resolve(name)));
+    Files.deleteIfExists(files.wallet());
+    Files.deleteIfExists(files.tee());
+    files.create(keys);
+    return files;
   }
 
   @Override

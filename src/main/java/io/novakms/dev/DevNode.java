@@ -1,9 +1,7 @@
 package io.novakms.dev;
 
-import io.novakms.config.ConfigException;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
-import io.novakms.config.KmsConfigLoader;
 import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.node.GateState;
@@ -14,8 +12,6 @@ import io.novakms.tool.ToolException;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ServerWorld;
-import io.smallrye.config.PropertiesConfigSource;
-import io.smallrye.config.SmallRyeConfigBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -31,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 /** The node of a development cluster: the production graph and routes, with given keys. */
 final class DevNode implements AutoCloseable {
   private static final int WORKERS = 32;
-  private static final int ENVIRONMENT_ORDINAL = 300;
   private static final Duration OPENING_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(20);
 
@@ -48,7 +43,7 @@ final class DevNode implements AutoCloseable {
    * @throws ToolException if a setting is invalid
    */
   DevNode(Map<String, String> settings, TeeKeys keys, int port, Path scratch) throws IOException {
-    LoadedConfig loaded = load(settings);
+    LoadedConfig loaded = NodeSettings.load(settings);
     World world =
         new ServerWorld(Egress.DIRECT, Optional.empty(), workers, task -> daemon(task).start()) {
           @Override
@@ -97,19 +92,6 @@ final class DevNode implements AutoCloseable {
     graph.close();
     server.close();
     workers.shutdown();
-  }
-
-  /** Reads only {@code settings}, so that the user's environment can't point it at a cluster. */
-  private static LoadedConfig load(Map<String, String> settings) {
-    try {
-      return KmsConfigLoader.load(
-          new SmallRyeConfigBuilder()
-              .addDefaultInterceptors()
-              .withSources(new PropertiesConfigSource(settings, "dev", ENVIRONMENT_ORDINAL))
-              .build());
-    } catch (ConfigException e) {
-      throw new ToolException(e.getMessage());
-    }
   }
 
   private static Thread daemon(Runnable task) {

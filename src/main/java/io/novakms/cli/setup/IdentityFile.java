@@ -1,7 +1,8 @@
-package io.novakms.cli;
+package io.novakms.cli.setup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.Output;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedText;
 import io.novakms.config.TypedUrl;
@@ -22,7 +23,7 @@ import java.util.Optional;
  *
  * @param url a node's URL; empty for an app
  */
-record IdentityFile(Wallet wallet, TeePublicKey key, Optional<URI> url) {
+public record IdentityFile(Wallet wallet, TeePublicKey key, Optional<URI> url) {
   private static final String NAME = "identity.json";
 
   static IdentityFile of(TeeKeys keys, Optional<URI> url) {
@@ -30,7 +31,7 @@ record IdentityFile(Wallet wallet, TeePublicKey key, Optional<URI> url) {
   }
 
   /** Reads the file {@code path}, or the one in the directory {@code path}. */
-  static IdentityFile read(Path path) {
+  public static IdentityFile read(Path path) {
     Path file = Files.isDirectory(path) ? path.resolve(NAME) : path;
     String text = TypedText.of(ToolFiles.readKey(file));
     try {

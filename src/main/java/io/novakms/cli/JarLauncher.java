@@ -1,0 +1,63 @@
+package io.novakms.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Set;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+
+/**
+ * The main class of the runnable jar, which contains both Payara Micro with the WAR, and this
+ * command. Without arguments, or with Payara's options, it starts a node as release 1.0.0 did.
+ * Otherwise it runs the command. It is the only class of the command at the jar's top level, so it
+ * may use nothing but the JDK.
+ */
+public final class JarLauncher {
+  /** The system property that tells the command which runnable jar it came from. */
+  public static final String JAR_PROPERTY = "nova-kms.jar";
+
+  private static final String SERVER = "fish.payara.micro.PayaraMicro";
+  private static final String LIBRARIES = "COMMAND-INF/";
+  private static final Set<String> OWN_OPTIONS = Set.of("-h", "--help", "-V", "--version", "--json");
+
+  private JarLauncher() {}
+
+  /** Starts a node or the command. */
+  public static void main(String[] args) throws Exception {
+    boolean isCommand = args.length > 0 && (!args[0].startsWith("-") || OWN_OPTIONS.contains(args[0]));
+    Class<?> program = isCommand ? loadCommand() : Class.forName(SERVER);
+    program.getMethod("main", String[].class).invoke(null, (Object) args);
+  }
+
+  /** Java can't load classes from nested jars, so they are unpacked until the command ends. */
+  private static Class<?> loadCommand() throws Exception {
+    Path jar = Path.of(JarLauncher.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path directory = Files.createTempDirectory("nova-kms-lib");
+    directory.toFile().deleteOnExit();
+    unpack(jar, directory);
+    System.setProperty(JAR_PROPERTY, jar.toString());
+    URL[] command = {directory.resolve("nova-kms-command.jar").toUri().toURL()};
+    ClassLoader loader = new URLClassLoader(command, ClassLoader.getPlatformClassLoader());
+    Thread.currentThread().setContextClassLoader(loader);
+    return loader.loadClass("io.novakms.cli.Main");
+  }
+
+  private static void unpack(Path jar, Path directory) throws IOException {
+    try (JarFile archive = new JarFile(jar.toFile())) {
+      for (JarEntry entry : Collections.list(archive.entries())) {
+        if (entry.getName().matches(LIBRARIES + "[^/\\\\]+\\.jar")) {
+          Path library = directory.resolve(entry.getName().substring(LIBRARIES.length()));
+          library.toFile().deleteOnExit();
+          try (InputStream in = archive.getInputStream(entry)) {
+            Files.copy(in, library);
+          }
+        }
+      }
+    }
+  }
+}

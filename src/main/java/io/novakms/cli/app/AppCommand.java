@@ -1,0 +1,59 @@
+package io.novakms.cli.app;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.CallerKeys;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Subcommand;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.AppKeyFiles;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A subcommand that calls the cluster with the keys of an app's instance. */
+abstract class AppCommand extends Subcommand {
+  /** More than a node accepts by default, so that the node's own limit decides. */
+  static final int MAX_INPUT_BYTES = 16 << 20;
+
+  @Mixin private ClusterOptions cluster;
+
+  @Option(
+      names = "--app-keys",
+      paramLabel = "DIR",
+      description =
+          "The directory with the instance's wallet.key and tee.key, from init-app or dev."
+              + " Default: NOVA_KMS_APP_KEYS.")
+  private Path keys;
+
+  /** Does the work. A failure is an exception. */
+  abstract void run(ClusterCaller nodes);
+
+  @Override
+  protected final ExitCode run() {
+    Path directory =
+        Optional.ofNullable(keys)
+            .or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_APP_KEYS"))
+            .orElseThrow(
+                () ->
+                    new ToolException(
+                        "An app's keys are required. Name their directory with --app-keys DIR, or"
+                            + " use the environment that nova-kms dev prints"));
+    CryptoProviders crypto = CryptoProviders.available();
+    CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      run(nodes.asApp(caller));
+    }
+    return ExitCode.OK;
+  }
+
+  /** Returns a node's response without the field that only binds it to its request. */
+  static ObjectNode shown(JsonNode response) {
+    return response.<ObjectNode>deepCopy().without("bound");
+  }
+}

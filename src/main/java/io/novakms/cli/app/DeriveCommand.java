@@ -1,0 +1,40 @@
+package io.novakms.cli.app;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.Output;
+import io.novakms.model.Hex;
+import java.util.Base64;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms derive}. */
+@Command(
+    name = "derive",
+    description = "Derive a key of an app and print it in hex, for development.",
+    footer = {"  nova-kms derive database", "  nova-kms derive session --context v2 --length 64"})
+public final class DeriveCommand extends AppCommand {
+  @Parameters(paramLabel = "PATH", description = "The key's name.")
+  private String path;
+
+  @Option(names = "--context", paramLabel = "TEXT", description = "A second part of the name.")
+  private String context = "";
+
+  @Option(
+      names = "--length",
+      paramLabel = "BYTES",
+      defaultValue = "32",
+      description = "The key's length. Default: ${DEFAULT-VALUE}.")
+  private int length;
+
+  @Override
+  void run(ClusterCaller nodes) {
+    ObjectNode body = Output.object().put("path", path).put("context", context);
+    JsonNode derived = nodes.call("POST", "/kms/derive", Optional.of(body.put("length", length)));
+    String hex = Hex.encode(Base64.getDecoder().decode(derived.required("key").asText()));
+    output().result(shown(derived), () -> output().line(hex));
+  }
+}

@@ -1,0 +1,165 @@
+package io.novakms.cli.app;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.Output;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms kv}. */
+@Command(
+    name = "kv",
+    description = "Read and write an app's values with its keys, for development.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      KvCommand.Get.class,
+      KvCommand.Put.class,
+      KvCommand.Delete.class,
+      KvCommand.Listing.class
+    },
+    footer = {"  printf hello | nova-kms kv put greeting", "  nova-kms kv get greeting"})
+public final class KvCommand {
+  private static final String DATA = "/kms/data";
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  /** Sends a write so that it takes effect at most once, however many nodes are tried. */
+  private static ObjectNode write(ClusterCaller nodes, String method, ObjectNode body) {
+    String id = UUID.randomUUID().toString();
+    ObjectNode once =
+        body.putObject("once").put("id", id).put("sent_at_ms", System.currentTimeMillis());
+    if (body.has("if_absent") || body.has("if_version")) {
+      body.put("id", id);
+    }
+    return AppCommand.shown(
+        nodes.attempt(
+            node -> {
+              try {
+                return node.call(method, DATA, Optional.of(body), TIMEOUT);
+              } finally {
+                once.put("retry", true);
+              }
+            }));
+  }
+
+  private static String encoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8);
+  }
+
+  @Command(
+      name = "get",
+      description = "Print a value exactly as it is stored. Exits with 4 if there is none.",
+      footer = {"  nova-kms kv get greeting", "  nova-kms kv get greeting --json"})
+  static final class Get extends AppCommand {
+    @Parameters(paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    @Override
+    void run(ClusterCaller nodes) {
+      JsonNode found = nodes.call("GET", DATA + "?key=" + encoded(key), Optional.empty());
+      byte[] value = Base64.getDecoder().decode(found.required("value").asText());
+      output().result(shown(found), () -> output().bytes(value));
+    }
+  }
+
+  @Command(
+      name = "put",
+      description = "Store a value from standard input, a file or a prompt, byte for byte.",
+      footer = {
+        "  printf hello | nova-kms kv put greeting",
+        "  nova-kms kv put config --file config.json --if-absent"
+      })
+  static final class Put extends AppCommand {
+    @Parameters(paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    @Option(names = "--file", paramLabel = "FILE", description = "Read the value from this file.")
+    private Path file;
+
+    @Option(names = "--ttl-ms", paramLabel = "N", description = "Expire after N milliseconds.")
+    private long ttlMs;
+
+    @Option(names = "--if-absent", description = "Write only if the key has no value.")
+    private boolean ifAbsent;
+
+    @Option(
+        names = "--if-version",
+        paramLabel = "VERSION",
+        description = "Write only if the value has this version.")
+    private String ifVersion;
+
+    @Override
+    void run(ClusterCaller nodes) {
+      byte[] value = input().secret(Optional.ofNullable(file), "Value: ", MAX_INPUT_BYTES);
+      ObjectNode body = Output.object().put("key", key).put("ttl_ms", ttlMs);
+      body.put("value", Base64.getEncoder().encodeToString(value));
+      if (ifAbsent) {
+        body.put("if_absent", true);
+      }
+      if (ifVersion != null) {
+        body.put("if_version", ifVersion);
+      }
+      output().result(write(nodes, "PUT", body));
+    }
+  }
+
+  @Command(
+      name = "delete",
+      description = "Delete a value. Exits with 4 if there was none.",
+      footer = "  nova-kms kv delete greeting")
+  static final class Delete extends AppCommand {
+    @Parameters(paramLabel = "KEY", description = "The key.")
+    private String key;
+
+    @Override
+    void run(ClusterCaller nodes) {
+      output().result(write(nodes, "DELETE", Output.object().put("key", key)));
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = "List the app's keys.",
+      footer = "  nova-kms kv list --prefix users/")
+  static final class Listing extends AppCommand {
+    private static final int PAGE_SIZE = 1000;
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that start with this.")
+    private String prefix = "";
+
+    @Override
+    void run(ClusterCaller nodes) {
+      ObjectNode result = Output.object();
+      ArrayNode keys = result.putArray("keys");
+      boolean isComplete = true;
+      String after = "";
+      do {
+        String query = "?limit=" + PAGE_SIZE + "&prefix=" + encoded(prefix);
+        JsonNode page =
+            nodes.call("GET", DATA + query + "&after=" + encoded(after), Optional.empty());
+        // A node of release 1.0.0 ignores the query and returns all keys.
+        page.path("keys").valueStream().filter(this::matches).forEach(keys::add);
+        isComplete &= page.path("complete").asBoolean();
+        after = page.path("next").asText();
+      } while (!after.isEmpty());
+      if (!isComplete) {
+        output().progress("The node could not confirm that this list is complete.");
+      }
+      result.put("complete", isComplete);
+      output().result(result, () -> keys.forEach(key -> output().line(key.asText())));
+    }
+
+    private boolean matches(JsonNode key) {
+      return key.asText().startsWith(prefix);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.novakms.cli.app;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.Output;
+import io.novakms.config.TypedText;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.KmsException;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms sign}. */
+@Command(
+    name = "sign",
+    description = {
+      "Sign with one of an app's keys, for development.",
+      "Name exactly one thing to sign. A FILE of - is standard input."
+    },
+    footer = {
+      "  nova-kms sign treasury --message 'hello'",
+      "  nova-kms sign treasury --transaction transfer.json --json",
+      "  nova-kms sign release --algorithm ed25519 --file notes.txt"
+    })
+public final class SignCommand extends AppCommand {
+  @Parameters(paramLabel = "KEY", description = "The signing key's name.")
+  private String key;
+
+  @ArgGroup(multiplicity = "1")
+  private Payload payload;
+
+  @Option(
+      names = "--algorithm",
+      paramLabel = "NAME",
+      defaultValue = "secp256k1",
+      description = "secp256k1, p256 or ed25519. Default: ${DEFAULT-VALUE}.")
+  private String algorithm;
+
+  @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy, in JSON.")
+  private Path policy;
+
+  /** What to sign. */
+  static final class Payload {
+    @Option(names = "--message", paramLabel = "TEXT", description = "A text.")
+    private String message;
+
+    @Option(names = "--file", paramLabel = "FILE", description = "The bytes of a file.")
+    private Path file;
+
+    @Option(names = "--digest", paramLabel = "HEX", description = "A hash of 32 bytes.")
+    private String digest;
+
+    @Option(names = "--typed-data", paramLabel = "FILE", description = "EIP-712 data, in JSON.")
+    private Path typedData;
+
+    @Option(names = "--transaction", paramLabel = "FILE", description = "A transaction, in JSON.")
+    private Path transaction;
+
+    @Option(
+        names = "--authorization",
+        paramLabel = "FILE",
+        description = "An EIP-7702 authorization, in JSON.")
+    private Path authorization;
+  }
+
+  @Override
+  void run(ClusterCaller nodes) {
+    ObjectNode identity = Output.object().put("key", key).put("algorithm", algorithm);
+    if (policy != null) {
+      identity.set("policy", json(policy));
+    }
+    ObjectNode request = withPayload(identity.deepCopy());
+    JsonNode signer = nodes.call("POST", "/kms/public-key", Optional.of(identity));
+    JsonNode signed = nodes.call("POST", "/kms/sign", Optional.of(request));
+    if (policy != null && !(signer.has("policy_hash") && signed.has("policy_hash"))) {
+      throw new ToolException("A node ignored the policy and used another key. Upgrade the nodes");
+    }
+    ObjectNode result = shown(signer).without("policy");
+    output().result(result.setAll(shown(signed)));
+  }
+
+  private ObjectNode withPayload(ObjectNode request) {
+    if (payload.message != null) {
+      return request.put("message", payload.message);
+    }
+    if (payload.file != null) {
+      byte[] bytes = input().bytes(payload.file, MAX_INPUT_BYTES);
+      return request.put("message_base64", Base64.getEncoder().encodeToString(bytes));
+    }
+    if (payload.digest != null) {
+      return request.put("digest", payload.digest);
+    }
+    if (payload.typedData != null) {
+      return request.set("typed_data", json(payload.typedData));
+    }
+    return payload.transaction != null
+        ? request.set("transaction", json(payload.transaction))
+        : request.set("authorization", json(payload.authorization));
+  }
+
+  private JsonNode json(Path file) {
+    try {
+      return StrictJson.value(TypedText.of(input().bytes(file, MAX_INPUT_BYTES)));
+    } catch (KmsException e) {
+      throw new ToolException(file + " is not valid JSON: " + e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The subcommands that act as an app's instance, with its keys from files, for development. */
+package io.novakms.cli.app;

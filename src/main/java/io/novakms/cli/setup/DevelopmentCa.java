@@ -1,0 +1,148 @@
+package io.novakms.cli.setup;
+
+import io.novakms.config.Pem;
+import io.novakms.tool.ToolFiles;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
+
+/**
+ * A certificate authority for trial clusters, kept as {@code ca.pem} and an unencrypted {@code
+ * ca.key}. Its certificates have the key usages and key identifiers that RFC 5280 requires, which
+ * Python 3.13 and other strict verifiers check.
+ */
+final class DevelopmentCa {
+  static final String CERTIFICATE = "ca.pem";
+
+  private static final String KEY = "ca.key";
+  private static final X500Principal NAME = new X500Principal("CN=Nova KMS development CA");
+  private static final X500Principal NODE = new X500Principal("CN=Nova KMS node");
+  private static final Duration CA_LIFETIME = Duration.ofDays(3650);
+  private static final Duration NODE_LIFETIME = Duration.ofDays(365);
+  private static final int SERIAL_BITS = 127;
+
+  private final TlsIdentity own;
+
+  private DevelopmentCa(TlsIdentity own) {
+    this.own = own;
+  }
+
+  /** Opens the authority in {@code directory}, and creates it there first if there is none. */
+  static DevelopmentCa in(Path directory) {
+    if (Files.notExists(directory.resolve(CERTIFICATE))) {
+      NewDirectory.requireUnused(directory);
+      NewDirectory.create(directory);
+      TlsIdentity created = create();
+      ToolFiles.createForOwner(
+          directory.resolve(KEY), new Pem("PRIVATE KEY", created.key().getEncoded()).text());
+      ToolFiles.createForOwner(directory.resolve(CERTIFICATE), created.certificatePem());
+    }
+    return new DevelopmentCa(
+        TlsIdentity.read(directory.resolve(CERTIFICATE), directory.resolve(KEY)));
+  }
+
+  String certificatePem() {
+    return own.certificatePem();
+  }
+
+  /** Returns a new key with a server certificate for {@code host}, a DNS name or an IP address. */
+  TlsIdentity issue(String host) {
+    try {
+      KeyPair keys = newKeys();
+      X509Certificate issuer = own.certificate();
+      int type = IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName;
+      X509v3CertificateBuilder builder =
+          builder(issuer.getSubjectX500Principal(), NODE, keys.getPublic(), NODE_LIFETIME)
+              .addExtension(
+                  Extension.authorityKeyIdentifier,
+                  false,
+                  new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer.getPublicKey()))
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+              .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+              .addExtension(
+                  Extension.extendedKeyUsage,
+                  false,
+                  new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
+              .addExtension(
+                  Extension.subjectAlternativeName,
+                  false,
+                  new GeneralNames(new GeneralName(type, host)));
+      return new TlsIdentity(keys.getPrivate(), List.of(sign(builder, own.key()), issuer));
+    } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
+      throw new IllegalStateException("this Java can't issue a certificate", e);
+    }
+  }
+
+  private static TlsIdentity create() {
+    try {
+      KeyPair keys = newKeys();
+      X509v3CertificateBuilder builder =
+          builder(NAME, NAME, keys.getPublic(), CA_LIFETIME)
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+              .addExtension(
+                  Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+      return new TlsIdentity(keys.getPrivate(), List.of(sign(builder, keys.getPrivate())));
+    } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
+      throw new IllegalStateException("this Java can't create a certificate", e);
+    }
+  }
+
+  private static X509v3CertificateBuilder builder(
+      X500Principal issuer, X500Principal subject, PublicKey key, Duration lifetime)
+      throws GeneralSecurityException, IOException {
+    // Valid since yesterday, for clients whose clock is slow.
+    Instant start = Instant.now().minus(Duration.ofDays(1));
+    return new JcaX509v3CertificateBuilder(
+            issuer,
+            new BigInteger(SERIAL_BITS, new SecureRandom()),
+            Date.from(start),
+            Date.from(start.plus(lifetime)),
+            subject,
+            key)
+        .addExtension(
+            Extension.subjectKeyIdentifier,
+            false,
+            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+  }
+
+  private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)
+      throws GeneralSecurityException, OperatorCreationException {
+    String algorithm = key.getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+    return new JcaX509CertificateConverter()
+        .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm).build(key)));
+  }
+
+  private static KeyPair newKeys() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"));
+    return generator.generateKeyPair();
+  }
+}

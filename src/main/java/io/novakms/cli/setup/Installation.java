@@ -1,0 +1,133 @@
+package io.novakms.cli.setup;
+
+import io.novakms.cli.JarLauncher;
+import io.novakms.tool.ToolException;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/** Finds the server and the WAR that came with this command, and builds a node's command line. */
+final class Installation {
+  private static final String SERVER_CLASS = "fish/payara/micro/PayaraMicro.class";
+
+  /** The position of the low byte of a class file's major version, which is 44 + Java's. */
+  private static final int VERSION_BYTE = 7;
+
+  private static final int VERSION_OFFSET = 44;
+
+  private Installation() {}
+
+  /**
+   * Returns the command line of a node whose working directory has a {@code tls.properties}.
+   *
+   * @param payara a Payara Micro to use instead of the bundled one
+   * @throws ToolException if a file of the installation is missing, or this Java is too old
+   */
+  static List<String> nodeCommand(List<String> javaOptions, Optional<Path> payara) {
+    Optional<Path> runnableJar =
+        Optional.ofNullable(System.getProperty(JarLauncher.JAR_PROPERTY)).map(Path::of);
+    if (runnableJar.isPresent() && payara.isPresent()) {
+      throw new ToolException("The runnable jar has its own server. --payara needs the archive");
+    }
+    List<String> line =
+        runnableJar
+            .map(jar -> ofRunnableJar(jar, javaOptions))
+            .orElseGet(() -> ofArchive(javaOptions, payara));
+    line.addAll(List.of("--systemproperties", NodeDirectory.TLS_PROPERTIES));
+    return line;
+  }
+
+  private static List<String> ofRunnableJar(Path jar, List<String> javaOptions) {
+    List<String> line = new ArrayList<>();
+    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    line.addAll(javaOptions);
+    line.addAll(List.of("-jar", runnable(jar)));
+    return line;
+  }
+
+  private static List<String> ofArchive(List<String> javaOptions, Optional<Path> payara) {
+    if (File.separatorChar != '/') {
+      throw new ToolException("On Windows, run the server command with the runnable jar");
+    }
+    Path home = home();
+    // In a checkout, the home is the directory target.
+    Path scripts =
+        Stream.of(home, home.getParent())
+            .map(directory -> directory.resolve("server-config/payara"))
+            .filter(Files::isDirectory)
+            .findFirst()
+            .orElse(home.resolve("server-config/payara"));
+    List<String> line = new ArrayList<>(List.of("sh", existing(scripts.resolve("start-micro.sh"))));
+    line.addAll(javaOptions);
+    line.addAll(
+        List.of(
+            "-jar",
+            runnable(payara.orElse(home.resolve("server/payara-micro.jar"))),
+            "--prebootcommandfile",
+            existing(scripts.resolve("micro-preboot.asadmin")),
+            "--postbootcommandfile",
+            existing(scripts.resolve("micro-postboot.asadmin")),
+            "--logproperties",
+            existing(scripts.resolve("micro-logging.properties")),
+            "--nohazelcast",
+            "--disablephonehome",
+            "--sslcert",
+            TlsIdentity.ALIAS,
+            "--contextroot",
+            "/",
+            "--deploy",
+            existing(home.resolve("nova-kms.war"))));
+    return line;
+  }
+
+  /** The classes are in {@code HOME/lib/nova-kms-command.jar} or {@code HOME/classes}. */
+  private static Path home() {
+    try {
+      Path code =
+          Path.of(Installation.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return Files.isDirectory(code) ? code.getParent() : code.getParent().getParent();
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException("the command's classes are not in a file", e);
+    }
+  }
+
+  /** Checks that this Java can run the Payara Micro in {@code jar}. */
+  private static String runnable(Path jar) {
+    String path = existing(jar);
+    int needed;
+    try (ZipFile archive = new ZipFile(path)) {
+      ZipEntry main = archive.getEntry(SERVER_CLASS);
+      if (main == null) {
+        throw new ToolException(jar + " is not Payara Micro");
+      }
+      try (InputStream in = archive.getInputStream(main)) {
+        in.skipNBytes(VERSION_BYTE);
+        needed = in.read() - VERSION_OFFSET;
+      }
+    } catch (IOException e) {
+      throw new ToolException(jar + " is not a readable jar");
+    }
+    int actual = Runtime.version().feature();
+    if (actual < needed) {
+      throw new ToolException(
+          "The server needs Java " + needed + " or newer, not " + actual + ". Set JAVA_HOME to it");
+    }
+    return path;
+  }
+
+  private static String existing(Path file) {
+    if (!Files.isRegularFile(file)) {
+      throw new ToolException(file + " is missing. Unpack the whole release, or run mvn package");
+    }
+    return file.toAbsolutePath().toString();
+  }
+}

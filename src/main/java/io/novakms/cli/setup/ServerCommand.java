@@ -1,0 +1,115 @@
+package io.novakms.cli.setup;
+
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Subcommand;
+import io.novakms.tool.SettingsFile;
+import io.novakms.tool.ToolException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms server}. */
+@Command(
+    name = "server",
+    description = {
+      "Run the node in a directory that init created, on Payara Micro.",
+      "The log goes to standard output. Ctrl-C or SIGTERM stops the node in order."
+    },
+    footer = {"  nova-kms server node-1", "  nova-kms server /var/lib/nova-kms --heap 4g"})
+public final class ServerCommand extends Subcommand {
+  private static final long STOP_SECONDS = 60;
+
+  @Parameters(paramLabel = "DIR", description = "The node's directory.")
+  private Path directory;
+
+  @Option(
+      names = "--heap",
+      paramLabel = "SIZE",
+      defaultValue = "1g",
+      description = "The node's maximum heap, which holds all data. Default: ${DEFAULT-VALUE}.")
+  private String heap;
+
+  @Option(
+      names = "--java-option",
+      paramLabel = "OPTION",
+      description = "Another option for the node's Java. May be repeated.")
+  private List<String> javaOptions = new ArrayList<>();
+
+  @Option(
+      names = "--payara",
+      paramLabel = "JAR",
+      description = "A Payara Micro to use instead of the bundled one.")
+  private Path payara;
+
+  @Override
+  protected ExitCode run() {
+    if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
+      throw new ToolException("--heap must be a size such as 512m or 2g");
+    }
+    Map<String, String> environment = environment();
+    List<String> options = new ArrayList<>(List.of("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError"));
+    options.addAll(javaOptions);
+    ProcessBuilder node =
+        new ProcessBuilder(Installation.nodeCommand(options, Optional.ofNullable(payara)))
+            .directory(directory.toFile())
+            .inheritIO();
+    node.environment().clear();
+    node.environment().putAll(environment);
+    int status = runToEnd(node);
+    if (status != 0) {
+      throw new CommandException(ExitCode.REFUSED, "The node ended with status " + status);
+    }
+    return ExitCode.OK;
+  }
+
+  /** Returns this process's environment, overridden by the directory's settings. */
+  private Map<String, String> environment() {
+    Path file = directory.resolve(NodeDirectory.SETTINGS);
+    if (Files.notExists(file)) {
+      throw new ToolException(file + " does not exist. Create the directory with nova-kms init");
+    }
+    Map<String, String> environment = new HashMap<>(shell().environment());
+    // The passwords of people's key files are none of the node's business.
+    environment.keySet().removeAll(List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD"));
+    environment.putAll(SettingsFile.read(file));
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    return environment;
+  }
+
+  private static int runToEnd(ProcessBuilder node) {
+    try {
+      Process process = node.start();
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process)));
+      try {
+        return process.waitFor();
+      } catch (InterruptedException e) {
+        stop(process);
+        Thread.currentThread().interrupt();
+        return 0;
+      }
+    } catch (IOException e) {
+      throw new ToolException("The node can't be started: " + e.getMessage());
+    }
+  }
+
+  private static void stop(Process process) {
+    process.destroy();
+    try {
+      process.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SignatureException;
+import java.util.Arrays;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.web3j.crypto.Keys;
+import org.web3j.crypto.Sign;
+import org.web3j.crypto.SignedRawTransaction;
+import org.web3j.crypto.TransactionDecoder;
+import org.web3j.utils.Numeric;
+
+/** {@code kv}, {@code derive} and {@code sign}, in the environment that {@code dev} prints. */
+class AppCommandsTest {
+  private static DevCluster cluster;
+
+  private final TestShell shell = new TestShell();
+  @TempDir private Path directory;
+
+  AppCommandsTest() {
+    JsonNode environment = cluster.description().path("env");
+    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+  }
+
+  @BeforeAll
+  static void start() {
+    cluster = DevCluster.start(DevOptions.defaults());
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void valueIsStoredListedReadExactlyAndDeleted() {
+    String key = "odd/a b+c&d=../\u00e4";
+    shell.piping("two\r\nlines\n").run("kv", "put", key).ok();
+    shell.run("kv", "put", "other").ok();
+
+    assertThat(shell.run("kv", "get", key).ok().out()).isEqualTo("two\r\nlines\n");
+    assertThat(shell.run("kv", "list", "--prefix", "odd/").ok().out().lines()).containsExactly(key);
+    shell.run("kv", "delete", key).ok();
+    assertThat(shell.run("kv", "get", key).status()).isEqualTo(ExitCode.NOT_FOUND.number());
+    assertThat(shell.run("kv", "delete", key).status()).isEqualTo(ExitCode.NOT_FOUND.number());
+  }
+
+  @Test
+  void conditionalWriteThatLosesExitsWithOne() {
+    JsonNode first = shell.piping("1").run("kv", "put", "lock", "--if-absent", "--json").json();
+
+    assertThat(shell.piping("2").run("kv", "put", "lock", "--if-absent").status()).isEqualTo(1);
+    shell.piping("3").run("kv", "put", "lock", "--if-version", first.get("version").asText()).ok();
+    assertThat(shell.run("kv", "get", "lock").out()).isEqualTo("3");
+  }
+
+  @Test
+  void derivesTheSameKeyForTheSameName() {
+    String key = shell.run("derive", "a:b", "--length", 16).ok().out();
+
+    assertThat(key).matches("\\p{XDigit}{32}\\R");
+    assertThat(shell.run("derive", "a", "--context", "b", "--length", 16).out()).isEqualTo(key);
+    assertThat(shell.run("derive", "c", "--length", 16).ok().out()).isNotEqualTo(key);
+  }
+
+  @Test
+  void web3jRecoversThePrintedAddressFromASignedMessage() throws SignatureException {
+    JsonNode signed = shell.run("sign", "treasury", "--message", "@hello", "--json").json();
+
+    byte[] rsv = Numeric.hexStringToByteArray(signed.get("signature").asText());
+    Sign.SignatureData signature =
+        new Sign.SignatureData(rsv[64], Arrays.copyOf(rsv, 32), Arrays.copyOfRange(rsv, 32, 64));
+    byte[] message = "@hello".getBytes(StandardCharsets.UTF_8);
+    assertThat("0x" + Keys.getAddress(Sign.signedPrefixedMessageToKey(message, signature)))
+        .isEqualToIgnoringCase(signed.get("address").asText());
+  }
+
+  @Test
+  void signsATransactionFromAFileThatWindowsSaved() throws IOException, SignatureException {
+    String transaction =
+        """
+        {"chain_id": 1, "nonce": 7, "gas_limit": 21000, "max_fee_per_gas": 2, "value": 1,
+         "max_priority_fee_per_gas": 1, "data": "0x",
+         "to": "0x3535353535353535353535353535353535353535"}""";
+    Path file = Files.writeString(directory.resolve("tx"), transaction, StandardCharsets.UTF_16);
+
+    JsonNode signed = shell.run("sign", "treasury", "--transaction", file, "--json").json();
+
+    SignedRawTransaction decoded =
+        (SignedRawTransaction) TransactionDecoder.decode(signed.get("raw_transaction").asText());
+    assertThat(decoded.getNonce()).isEqualTo(7);
+    assertThat(decoded.getFrom()).isEqualToIgnoringCase(signed.get("address").asText());
+  }
+
+  @Test
+  void signNeedsExactlyOnePayload() {
+    assertThat(shell.run("sign", "k").status()).isEqualTo(2);
+    assertThat(shell.run("sign", "k", "--message", "m", "--digest", "00").err())
+        .contains("mutually exclusive");
+  }
+
+  @Test
+  void unregisteredKeysAreRefusedAndDamagedOnesAreNotShown() throws IOException {
+    shell.run("init-app", directory).ok();
+
+    Result unregistered = shell.run("derive", "a", "--app-keys", directory);
+    Files.writeString(directory.resolve("tee.key"), "secret words");
+    Result damaged = shell.run("derive", "a", "--app-keys", directory);
+
+    assertThat(unregistered.status()).isEqualTo(ExitCode.REFUSED.number());
+    assertThat(damaged.err()).contains("tee.key must contain").doesNotContain("secret words");
+  }
+
+  @Test
+  void registryListReadsTheBuiltInRegistry() {
+    assertThat(shell.run("registry", "list", "--json").json().get("nodes"))
+        .isEqualTo(cluster.description().get("nodes"));
+  }
+
+  @Test
+  void devPrintsAShellScriptWithAWarningAndRemovesItsFilesWhenInputEnds() {
+    Result result = new TestShell().run("dev", "--port", 0, "--exit-with-stdin").ok();
+
+    assertThat(result.err()).contains("NOT FOR PRODUCTION");
+    assertThat(result.out().lines()).allMatch(line -> line.matches("# .*|export [A-Z_]+=\\S+"));
+    String settings = result.out().replaceFirst("(?s).*NOVA_KMS_SETTINGS=(\\S+).*", "$1");
+    assertThat(Path.of(settings).getParent()).isAbsolute().doesNotExist();
+  }
+}

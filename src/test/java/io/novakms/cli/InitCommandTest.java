@@ -1,0 +1,165 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.config.Pem;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.tee.KeystoreFile;
+import io.novakms.tool.SettingsFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The directories that {@code nova-kms init} writes. {@code CommandIT} runs a node from one. */
+class InitCommandTest {
+  private static final String PROVIDERS = "https://a.example/?key=1&x=2,https://b.example";
+
+  private final TestShell shell = new TestShell();
+  @TempDir private Path directory;
+  private Path node;
+  private Path ca;
+
+  @BeforeEach
+  void describeACluster() {
+    node = directory.resolve("node");
+    ca = directory.resolve("ca");
+    shell
+        .with("NODE_URL", PROVIDERS)
+        .with("NOVA_APP_REGISTRY_ADDRESS", "0x" + "11".repeat(20))
+        .with("KMS_REGISTRY_ADDRESS", "0x" + "22".repeat(20))
+        .with("KMS_APP_ID", 49);
+  }
+
+  @Test
+  void eachDirectoryHasItsOwnPortsAndThePrintedKeysAndIsPrivate() throws IOException {
+    Path second = directory.resolve("second");
+
+    JsonNode nodes = shell.run("init", node, second, "--dev-ca", ca, "--json").json().get("nodes");
+
+    Map<String, String> settings = SettingsFile.read(second.resolve("node.env"));
+    assertThat(settings)
+        .containsEntry("NODE_URL", PROVIDERS)
+        .containsEntry("HTTPS_PORT", "9442")
+        .containsEntry("HEALTH_PORT", "8082");
+    KeystoreFile keys =
+        new KeystoreFile(
+            second.resolve("keys.p12"),
+            settings.get("KMS_KEYSTORE_PASSWORD"),
+            CryptoProviders.available());
+    assertThat(nodes.at("/1/url").asText()).isEqualTo("https://localhost:9442");
+    assertThat(nodes.at("/1/wallet").asText())
+        .isEqualTo(keys.loadOrCreate().walletKey().wallet().address())
+        .isNotEqualTo(nodes.at("/0/wallet").asText());
+    try (Stream<Path> files = Stream.concat(Files.walk(second), Files.walk(ca))) {
+      for (Path file : files.toList()) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+            .as(file.toString())
+            .endsWith("------");
+      }
+    }
+  }
+
+  /** Python 3.13 verifies with the same strict flag of OpenSSL. */
+  @ParameterizedTest
+  @CsvSource({"kms-1.example.com, -verify_hostname", "10.0.0.7, -verify_ip", "::1, -verify_ip"})
+  void certificateOfAnExistingCaPassesStrictVerification(String host, String check)
+      throws Exception {
+    shell.run("init", directory.resolve("first"), "--dev-ca", ca).ok();
+    shell.run("init", node, "--dev-ca", ca, "--host", host).ok();
+    byte[] certificate = chainOf(node)[0].getEncoded();
+    Files.writeString(directory.resolve("node.pem"), new Pem("CERTIFICATE", certificate).text());
+
+    String verify = "verify -x509_strict -purpose sslserver -CAfile first/ca.pem ";
+    assertThat(openssl(verify + check + " " + host + " node.pem")).isEqualTo("node.pem: OK");
+  }
+
+  @Test
+  void takesAnExistingCertificateOnlyWithItsOwnKey() throws Exception {
+    openssl("ecparam -name prime256v1 -genkey -out ec.key");
+    openssl("req -x509 -key ec.key -subj /CN=kms -out ec.pem");
+    openssl("req -x509 -newkey rsa:2048 -nodes -subj /CN=kms -keyout rsa.key -out rsa.pem");
+
+    assertThat(initWith("rsa.pem", "ec.key").err()).contains("is not the key of the first");
+    assertThat(node).doesNotExist();
+    initWith("ec.pem", "ec.key").ok();
+    assertThat(chainOf(node)[0].getPublicKey().getAlgorithm()).isEqualTo("EC");
+    node = directory.resolve("rsa");
+    initWith("rsa.pem", "rsa.key").ok();
+    assertThat(SettingsFile.read(node.resolve("node.env")))
+        .doesNotContainKeys("KMS_CA_FILE", "KMS_ALLOW_PRIVATE_PEERS");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--set=MAX_NONCES=many, MAX_NONCES is 'many'",
+    "--set=IN_ENCLAVE=true, can't set IN_ENCLAVE",
+    "--host=https://kms.example.com, --host must be a DNS name",
+    "--host=kms.example.com:443, --host must be a DNS name",
+    "--port=70000, from 1 to 65535",
+    "--port=8081, must all differ"
+  })
+  void invalidOptionIsExplainedAndNothingIsWritten(String option, String message) {
+    assertThat(shell.run("init", node, "--dev-ca", ca, option).err()).contains(message);
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void writesNothingIfOneDirectoryIsInUse() throws IOException {
+    Path used = Files.createDirectory(directory.resolve("used"));
+    Files.writeString(used.resolve("keys.p12"), "keys");
+
+    assertThat(shell.run("init", node, used, "--dev-ca", ca).err()).contains("is not empty");
+    assertThat(directory.toFile().list()).containsExactly("used");
+  }
+
+  @Test
+  void identityOfAnAppIsNotRegisteredAsANode() {
+    shell.run("init-app", node).ok();
+
+    assertThat(shell.run("registry", "register", "--identity", node).err()).contains("--app ID");
+  }
+
+  @Test
+  void serverPointsToInitIfTheDirectoryHasNoSettings() {
+    assertThat(shell.run("server", directory).err()).contains("nova-kms init");
+  }
+
+  private Result initWith(String chain, String key) {
+    return shell.run(
+        "init", node, "--cert", directory.resolve(chain), "--cert-key", directory.resolve(key));
+  }
+
+  private static Certificate[] chainOf(Path node) throws IOException, GeneralSecurityException {
+    String password =
+        SettingsFile.read(node.resolve("tls.properties")).get("javax.net.ssl.keyStorePassword");
+    return KeyStore.getInstance(node.resolve("tls.p12").toFile(), password.toCharArray())
+        .getCertificateChain("nova-kms");
+  }
+
+  private String openssl(String arguments) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder("sh", "-c", "openssl " + arguments)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assumeTrue(process.waitFor() != 127, "there is no openssl on the PATH");
+    assertThat(process.exitValue()).as(output).isZero();
+    return output.strip();
+  }
+}
