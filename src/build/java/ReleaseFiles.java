@@ -30,8 +30,8 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Makes what a release consists of, beside the WAR ({@code mvn -Prelease package}): an archive with
- * all that an operator needs, and one runnable jar that is both a node and the command. Both are the same, byte for byte,
- * wherever and whenever they are made of the same files.
+ * all that an operator needs, and one runnable jar that is both a node and the command. Both are
+ * the same, byte for byte, wherever and whenever they are made of the same files.
  *
  * <pre>
  * ReleaseFiles.java BASEDIR TARGET VERSION TIMESTAMP PAYARA_MICRO
@@ -131,7 +131,10 @@ final class ReleaseFiles {
     Files.write(entry, content);
     made.add(entry);
     for (Path one : made) {
-      boolean runs = Files.isDirectory(one) || one.toString().endsWith(".sh") || one.getParent().endsWith("bin");
+      boolean runs =
+          Files.isDirectory(one)
+              || one.toString().endsWith(".sh")
+              || one.getParent().endsWith("bin");
       Files.setPosixFilePermissions(
           one, PosixFilePermissions.fromString(runs ? "rwxr-xr-x" : "rw-r--r--"));
     }

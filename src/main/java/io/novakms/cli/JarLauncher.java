@@ -23,20 +23,23 @@ public final class JarLauncher {
 
   private static final String SERVER = "fish.payara.micro.PayaraMicro";
   private static final String LIBRARIES = "COMMAND-INF/";
-  private static final Set<String> OWN_OPTIONS = Set.of("-h", "--help", "-V", "--version", "--json");
+  private static final Set<String> OWN_OPTIONS =
+      Set.of("-h", "--help", "-V", "--version", "--json");
 
   private JarLauncher() {}
 
   /** Starts a node or the command. */
   public static void main(String[] args) throws Exception {
-    boolean isCommand = args.length > 0 && (!args[0].startsWith("-") || OWN_OPTIONS.contains(args[0]));
+    boolean isCommand =
+        args.length > 0 && (!args[0].startsWith("-") || OWN_OPTIONS.contains(args[0]));
     Class<?> program = isCommand ? loadCommand() : Class.forName(SERVER);
     program.getMethod("main", String[].class).invoke(null, (Object) args);
   }
 
   /** Java can't load classes from nested jars, so they are unpacked until the command ends. */
   private static Class<?> loadCommand() throws Exception {
-    Path jar = Path.of(JarLauncher.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path jar =
+        Path.of(JarLauncher.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     Path directory = Files.createTempDirectory("nova-kms-lib");
     directory.toFile().deleteOnExit();
     unpack(jar, directory);

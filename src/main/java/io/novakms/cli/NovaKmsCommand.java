@@ -1,11 +1,11 @@
 package io.novakms.cli;
 
-import io.novakms.cli.setup.InitCommand;
-import io.novakms.cli.setup.InitAppCommand;
-import io.novakms.cli.setup.ServerCommand;
-import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.DeriveCommand;
+import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.SignCommand;
+import io.novakms.cli.setup.InitAppCommand;
+import io.novakms.cli.setup.InitCommand;
+import io.novakms.cli.setup.ServerCommand;
 import io.novakms.diagnostics.BuildVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;

@@ -35,7 +35,8 @@ public record Shell(
 
   /** Returns the surroundings of this process. */
   static Shell ofProcess() {
-    Optional<Prompt> prompt = Optional.ofNullable(System.console()).map(Shell::promptAt);
+    Optional<Prompt> prompt =
+        Optional.ofNullable(System.console()).filter(Shell::isTerminal).map(Shell::promptAt);
     return new Shell(System.in, System.out, System.err, System.getenv(), prompt);
   }
 
@@ -48,6 +49,15 @@ public record Shell(
   @Override
   public String toString() {
     return "Shell";
+  }
+
+  /** Java 22 to 24 have a console even in a pipeline. Only the method of Java 22 tells. */
+  private static boolean isTerminal(Console console) {
+    try {
+      return (Boolean) Console.class.getMethod("isTerminal").invoke(console);
+    } catch (ReflectiveOperationException e) {
+      return true;
+    }
   }
 
   private static Prompt promptAt(Console console) {

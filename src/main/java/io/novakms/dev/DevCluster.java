@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -82,7 +83,8 @@ public final class DevCluster implements AutoCloseable {
                 DevContracts.APP_REGISTRY,
                 DevContracts.KMS_REGISTRY,
                 Optional.of(DevContracts.KMS_APP)));
-    Path ownerFile = directory.write("owner.key", Hex.encode(InsecureSecretAccess.bytes(owner)) + "\n");
+    Path ownerFile =
+        directory.write("owner.key", Hex.encode(InsecureSecretAccess.bytes(owner)) + "\n");
     this.description =
         new DevDescription(address, registry.url(), hash, settingsFile, ownerFile)
             .json(owner, apps);
@@ -104,9 +106,11 @@ public final class DevCluster implements AutoCloseable {
     } catch (BindException e) {
       throw new ToolException(
           String.format(
+              Locale.ROOT,
               "One of the ports %d to %d is in use. Choose others with --port N, or free ones with"
                   + " --port 0",
-              options.port(), options.portAfter(1 + options.apps())));
+              options.port(),
+              options.portAfter(1 + options.apps())));
     } catch (IOException e) {
       throw new ToolException("The cluster's files can't be written: " + e);
     } catch (InterruptedException e) {

@@ -1,8 +1,8 @@
 package io.novakms.dev;
 
-import io.novakms.tee.TeeKeys;
 import io.novakms.config.TypedText;
 import io.novakms.model.Hex;
+import io.novakms.tee.TeeKeys;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
 import java.io.IOException;

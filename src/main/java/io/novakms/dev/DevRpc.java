@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Clock;
+import java.util.Locale;
 
 /**
  * The JSON-RPC methods with which nodes and clients read the registry. There is a new block every
@@ -72,8 +73,8 @@ final class DevRpc {
     return JsonNodeFactory.instance
         .objectNode()
         .put("number", quantity(number))
-        .put("hash", String.format("0x%064x", number))
-        .put("parentHash", String.format("0x%064x", number - 1))
+        .put("hash", String.format(Locale.ROOT, "0x%064x", number))
+        .put("parentHash", String.format(Locale.ROOT, "0x%064x", number - 1))
         .put("timestamp", quantity(number));
   }
 

@@ -133,7 +133,10 @@ public final class KvCommand {
   static final class Listing extends AppCommand {
     private static final int PAGE_SIZE = 1000;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that start with this.")
+    @Option(
+        names = "--prefix",
+        paramLabel = "TEXT",
+        description = "Only keys that start with this.")
     private String prefix = "";
 
     @Override

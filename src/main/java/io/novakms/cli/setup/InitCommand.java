@@ -147,7 +147,8 @@ public final class InitCommand extends Subcommand {
   /** Checks all directories before the first is written. */
   private List<NodeDirectory> plan(boolean trustsOwnAuthorities) {
     int count = directories.size();
-    if (directories.stream().map(dir -> dir.toAbsolutePath().normalize()).distinct().count() < count) {
+    if (directories.stream().map(dir -> dir.toAbsolutePath().normalize()).distinct().count()
+        < count) {
       throw new ToolException("Each node needs a directory of its own");
     }
     if (Math.min(port, healthPort) < 1
@@ -179,7 +180,8 @@ public final class InitCommand extends Subcommand {
     } catch (URISyntaxException e) {
       // Reported below.
     }
-    throw new ToolException("--host must be a DNS name or an IP address, without https:// or a port");
+    throw new ToolException(
+        "--host must be a DNS name or an IP address, without https:// or a port");
   }
 
   /** Returns the host without the brackets of an IPv6 address. */

@@ -23,7 +23,8 @@ final class NewDirectory {
     }
     try (Stream<Path> files = Files.list(directory)) {
       if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
-        throw new ToolException(directory + " is not empty, and may hold keys. Nothing was written");
+        throw new ToolException(
+            directory + " is not empty, and may hold keys. Nothing was written");
       }
     } catch (IOException e) {
       throw new ToolException(directory + " is not a directory that can be read");

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The directory of a node outside an enclave, as {@code init} writes and {@code server} reads it. */
+/**
+ * The directory of a node outside an enclave, as {@code init} writes and {@code server} reads it.
+ */
 final class NodeDirectory {
   static final String SETTINGS = "node.env";
   static final String TLS_PROPERTIES = "tls.properties";
@@ -67,7 +69,13 @@ final class NodeDirectory {
         settings.entrySet().stream()
             .map(setting -> SettingsFile.line(setting.getKey(), setting.getValue()))
             .collect(Collectors.joining());
-    this.warnings = NodeSettings.load(settings).warnings();
+    Map<String, String> checked = new LinkedHashMap<>(settings);
+    // The loader would look for this file, which is not written yet.
+    checked.remove("KMS_CA_FILE", DevelopmentCa.CERTIFICATE);
+    this.warnings =
+        NodeSettings.load(checked).warnings().stream()
+            .filter(warning -> chosen.keySet().stream().anyMatch(warning::contains))
+            .toList();
   }
 
   Path path() {
@@ -90,7 +98,8 @@ final class NodeDirectory {
     byte[] tlsStore = tls.keyStore(tlsPassword.toCharArray());
     NewDirectory.create(path);
     ToolFiles.createForOwner(
-        path.resolve(SETTINGS), "# The node's settings: see docs/configuration.md.\n" + settingsText);
+        path.resolve(SETTINGS),
+        "# The node's settings: see docs/configuration.md.\n" + settingsText);
     ToolFiles.createForOwner(
         path.resolve(TLS_PROPERTIES),
         "javax.net.ssl.keyStore="
@@ -107,7 +116,8 @@ final class NodeDirectory {
     authorities.ifPresent(
         pem -> ToolFiles.createForOwner(path.resolve(DevelopmentCa.CERTIFICATE), pem));
     TeeKeys keys =
-        new KeystoreFile(path.resolve(KEYS), settings.get(KEYS_PASSWORD), CryptoProviders.available())
+        new KeystoreFile(
+                path.resolve(KEYS), settings.get(KEYS_PASSWORD), CryptoProviders.available())
             .loadOrCreate();
     IdentityFile identity = IdentityFile.of(keys, Optional.of(url));
     identity.writeInto(path);

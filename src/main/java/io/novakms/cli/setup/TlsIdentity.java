@@ -46,7 +46,8 @@ final class TlsIdentity {
   static TlsIdentity read(Path certificates, Path keyFile) {
     TlsIdentity identity = new TlsIdentity(readKey(keyFile), readChain(certificates));
     if (!identity.isPair()) {
-      throw new ToolException(keyFile + " is not the key of the first certificate in " + certificates);
+      throw new ToolException(
+          keyFile + " is not the key of the first certificate in " + certificates);
     }
     return identity;
   }
