@@ -14,6 +14,7 @@ public final class BenchMain {
               EnvelopeBenchmark.class,
               EnvelopeJsonBenchmark.class,
               RequestBenchmark.class),
+          new JmhPart("policy", List.of("-Xmx512m"), PolicyBenchmark.class),
           new JmhPart("store", List.of("-Xmx3g"), StoreBenchmark.class),
           new MemoryPart(),
           new MergePart(),

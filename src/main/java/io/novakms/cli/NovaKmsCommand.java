@@ -3,6 +3,8 @@ package io.novakms.cli;
 import io.novakms.cli.app.DeriveCommand;
 import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.SignCommand;
+import io.novakms.cli.keys.KeyCommand;
+import io.novakms.cli.keys.PolicyCommand;
 import io.novakms.cli.setup.InitAppCommand;
 import io.novakms.cli.setup.InitCommand;
 import io.novakms.cli.setup.ServerCommand;
@@ -29,6 +31,8 @@ import picocli.CommandLine.ScopeType;
       KvCommand.class,
       DeriveCommand.class,
       SignCommand.class,
+      PolicyCommand.class,
+      KeyCommand.class,
       CompletionCommand.class,
     },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})

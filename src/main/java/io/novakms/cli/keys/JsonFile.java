@@ -1,0 +1,53 @@
+package io.novakms.cli.keys;
+
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.novakms.cli.Input;
+import io.novakms.config.TypedText;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+
+/** Reads a JSON file as editors and shells save it, and says where a syntax error is. */
+final class JsonFile {
+  private static final int MAX_BYTES = 1 << 20;
+  private static final ObjectReader READER =
+      JsonMapper.builder()
+          .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build()
+          .reader();
+
+  private JsonFile() {}
+
+  /**
+   * Returns the object in {@code file}, or in standard input if it is {@code -}.
+   *
+   * @throws ToolException if the file holds anything else
+   */
+  static JsonNode read(Input input, Path file) {
+    String text = TypedText.of(input.bytes(file, MAX_BYTES));
+    // A replaced character in a message prefix would change the hash, and so the address.
+    if (text.indexOf('\ufffd') >= 0) {
+      throw new ToolException(file + " is not valid UTF-8. Save it as UTF-8");
+    }
+    try {
+      JsonNode json = READER.readTree(text);
+      if (!json.isObject()) {
+        throw new ToolException(file + " must contain one JSON object");
+      }
+      return json;
+    } catch (JsonProcessingException e) {
+      JsonLocation at = e.getLocation();
+      throw new ToolException(
+          file
+              + " is not valid JSON"
+              + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr())
+              + ". Look for a duplicate member, a comment, a trailing comma or a curly quote");
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.novakms.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import io.novakms.cli.WalletOptions;
+import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.model.AppId;
+import io.novakms.policy.Policy;
+import io.novakms.proof.AppKeyStatement;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Fetches the proof of a signing key for an app's admin, and verifies it. */
+@Command(
+    name = "show",
+    description = {
+      "Show the address of an app's signing key, after verifying its proof.",
+      "Your wallet must be an admin of the app, which needs no running instance. With --json, the"
+          + " output is the proof to publish."
+    },
+    footer = {
+      "  nova-kms key show treasury --app 2 --key owner.json",
+      "  nova-kms key show treasury --app 2 --policy policy.json --json > proof.json"
+    })
+final class KeyShowCommand extends Subcommand {
+  @Parameters(paramLabel = "NAME", description = "The name of the signing key.")
+  private String name;
+
+  @Option(names = "--app", paramLabel = "ID", required = true, description = "The app's id.")
+  private AppId app;
+
+  @Option(
+      names = "--algorithm",
+      paramLabel = "NAME",
+      description = "secp256k1 (default), p256 or ed25519.")
+  private SigningAlgorithm algorithm = SigningAlgorithm.SECP256K1;
+
+  @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy.")
+  private Path policyFile;
+
+  @Mixin private ClusterOptions cluster;
+  @Mixin private WalletOptions wallet;
+
+  @Override
+  protected ExitCode run() {
+    Optional<Policy> policy =
+        Optional.ofNullable(policyFile).map(path -> Policy.parse(JsonFile.read(input(), path)));
+    ObjectNode request =
+        Output.object().put("key", name).put("algorithm", algorithm.word()).put("proof", true);
+    policy.ifPresent(given -> request.set("policy", given.json()));
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      JsonNode response =
+          nodes
+              .asPerson(wallet.load())
+              .call("POST", "/apps/" + app + "/public-key", Optional.of(request));
+      PublishedKey key = PublishedKey.parse(response);
+      PublishedKey.require(isRequested(key.statement(), policy), "the node proved another key");
+      ProofVerifier.verify(key, cluster, nodes);
+      JsonNode publishable = response.<ObjectNode>deepCopy().without("bound");
+      output().result(publishable, () -> key.describe(output()));
+    }
+    return ExitCode.OK;
+  }
+
+  private boolean isRequested(AppKeyStatement statement, Optional<Policy> policy) {
+    return statement.app().equals(app)
+        && statement.name().equals(name)
+        && statement.algorithm() == algorithm
+        && statement.policyHash().equals(policy.map(Policy::hash));
+  }
+}

@@ -1,0 +1,107 @@
+package io.novakms.cli.keys;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.policy.Policy;
+import io.novakms.policy.PolicyDeniedException;
+import io.novakms.signing.EthereumTransaction;
+import io.novakms.signing.Signable;
+import io.novakms.signing.TypedData;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Explains a policy, and tests a request against it with the evaluator that nodes use. */
+@Command(
+    name = "check",
+    description = {
+      "Explain a policy, print its hash and warn about common mistakes.",
+      "It needs no cluster. A request to test is checked against the rules, not against 'callers';"
+          + " the exit code is 1 if it is denied."
+    },
+    footer = {
+      "  nova-kms policy check policy.json",
+      "  nova-kms policy check policy.json --transaction transfer.json"
+    })
+final class PolicyCheckCommand extends Subcommand {
+  @Parameters(paramLabel = "FILE", description = "The policy in JSON, or - for standard input.")
+  private Path file;
+
+  @ArgGroup private Request request;
+
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description = "The chain's time for the test, such as 2027-01-31T12:00:00Z. Default: now.")
+  private Instant time;
+
+  /** The request to test. */
+  private static final class Request {
+    @Option(names = "--transaction", paramLabel = "FILE", description = "Test this transaction.")
+    private Path transaction;
+
+    @Option(names = "--typed-data", paramLabel = "FILE", description = "Test this typed data.")
+    private Path typedData;
+
+    @Option(names = "--message", paramLabel = "TEXT", description = "Test this message.")
+    private String message;
+  }
+
+  @Override
+  protected ExitCode run() {
+    Policy policy = Policy.parse(JsonFile.read(input(), file));
+    List<String> explanation = PolicySentences.of(policy);
+    List<String> warnings = PolicyWarnings.of(policy);
+    Optional<String> denial = request == null ? Optional.empty() : denial(policy, signable());
+
+    ObjectNode json = Output.object().put("policy_hash", policy.hash().toString());
+    json.set("policy", policy.json());
+    explanation.forEach(json.putArray("explanation")::add);
+    warnings.forEach(json.putArray("warnings")::add);
+    if (request != null) {
+      json.put("allowed", denial.isEmpty());
+      denial.ifPresent(reason -> json.put("reason", reason));
+    }
+    Output output = output();
+    output.result(
+        json,
+        () -> {
+          explanation.forEach(output::line);
+          warnings.forEach(warning -> output.line("Warning: " + warning));
+          output.line("Policy hash: " + policy.hash());
+          if (request != null) {
+            output.line(denial.map(reason -> "Denied: " + reason).orElse("Allowed."));
+          }
+        });
+    return denial.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
+  }
+
+  private Signable signable() {
+    if (request.transaction != null) {
+      return EthereumTransaction.parse(JsonFile.read(input(), request.transaction));
+    }
+    if (request.typedData != null) {
+      return TypedData.parse(JsonFile.read(input(), request.typedData));
+    }
+    return Signable.message(
+        SigningAlgorithm.SECP256K1, request.message.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private Optional<String> denial(Policy policy, Signable signable) {
+    try {
+      policy.checkSignable(signable, time == null ? Instant.now() : time);
+      return Optional.empty();
+    } catch (PolicyDeniedException e) {
+      return Optional.of(e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package io.novakms.cli.keys;
+
+import static io.novakms.policy.PolicyVectors.SPECIFIED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.StrictJson;
+import io.novakms.crypto.WalletKey;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.model.Wallet;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code nova-kms key show} and {@code nova-kms key verify} against a real node. */
+class KeyCommandsTest {
+  private static DevCluster dev;
+  private static Path policyFile;
+  private static JsonNode published;
+
+  @BeforeAll
+  static void publishAProof(@TempDir Path directory) throws IOException {
+    dev = DevCluster.start(DevOptions.defaults());
+    policyFile =
+        Files.writeString(
+            directory.resolve("policy.json"), SPECIFIED.at("/policies/0/policy") + "");
+    published =
+        owner().run("key", "show", "treasury", "--app", 2, "--policy", policyFile, "--json").json();
+  }
+
+  @AfterAll
+  static void stop() {
+    dev.close();
+  }
+
+  @Test
+  void anyoneVerifiesWhatTheOwnerPublished() {
+    Result result =
+        outsider(published).run("key", "verify", "-", "--app", 2, "--policy", policyFile).ok();
+
+    assertThat(published.has("bound")).isFalse();
+    assertThat(result.out())
+        .contains(
+            "The proof is valid: 1 of 1 members",
+            published.get("address").asText(),
+            SPECIFIED.at("/policies/0/policy_hash").asText(),
+            "it may call transfer(address,uint256)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"secp256k1", "p256", "ed25519"})
+  void keyWithoutAPolicyIsShownAndVerified(String algorithm) {
+    JsonNode proof =
+        owner().run("key", "show", "k", "--app", 2, "--algorithm", algorithm, "--json").json();
+
+    assertThat(outsider(proof).run("key", "verify", "-", "--json").json().get("public_key"))
+        .isEqualTo(proof.get("public_key"));
+    assertThat(outsider(proof).run("key", "verify", "-").ok().out()).contains("has no policy");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{\"app_id\": 3} | its signature does not match",
+        "{\"key\": \"other\"} | its signature does not match",
+        "{\"generation\": 1} | its signature does not match",
+        "{\"address\": \"0x1111111111111111111111111111111111111111\"} | 'address' is not",
+        "{\"policy\": {\"policy\": 1, \"callers\": {\"min_version\": 1}}} | 'policy' is not",
+        "{\"public_key\": \"zz\"} | malformed",
+        "{\"proof\": null} | no member 'proof'"
+      })
+  void rejectsAnAlteredProof(String change, String reason) {
+    assertInvalid(published.<ObjectNode>deepCopy().setAll(StrictJson.object(change)), reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, false, only 0 of 1 members",
+    "1, false, is for chain",
+    "0, true, another cluster"
+  })
+  void rejectsAProofThatAnotherKeySigned(int chainOffset, boolean isElsewhere, String reason) {
+    PublishedKey genuine = PublishedKey.parse(published);
+    WalletKey other = WalletKey.generate(CryptoProviders.available());
+    BigInteger chainId = genuine.chainId().add(BigInteger.valueOf(chainOffset));
+    Wallet registry = isElsewhere ? other.wallet() : genuine.kmsRegistry();
+    ObjectNode forged = published.deepCopy();
+    forged
+        .withObject("/proof")
+        .put("chain_id", chainId)
+        .put("kms_registry", registry.address())
+        .put("signer", other.wallet().address())
+        .put("signature", other.sign(genuine.statement().digest(chainId, registry)).hex());
+
+    assertInvalid(forged, reason);
+  }
+
+  @Test
+  void rejectsAValidProofOfAnotherAppOrPolicy() {
+    JsonNode unrestricted = owner().run("key", "show", "treasury", "--app", 2, "--json").json();
+
+    assertThat(outsider(published).run("key", "verify", "-", "--app", 3).err())
+        .contains("it is for app 2");
+    assertThat(outsider(unrestricted).run("key", "verify", "-", "--policy", policyFile).status())
+        .isEqualTo(1);
+  }
+
+  private static void assertInvalid(JsonNode proof, String reason) {
+    Result result = outsider(proof).run("key", "verify", "-");
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("The proof is not valid", reason);
+  }
+
+  private static TestShell outsider(JsonNode proof) {
+    return new TestShell().with("NOVA_KMS_SETTINGS", dev.settingsFile()).piping(proof.toString());
+  }
+
+  private static TestShell owner() {
+    return new TestShell()
+        .with("NOVA_KMS_SETTINGS", dev.settingsFile())
+        .with("NOVA_KMS_KEY_FILE", dev.description().at("/owner/key_file").asText());
+  }
+}
