@@ -615,6 +615,23 @@ tests:
           - labels: 'ALERTS{alertname="KmsWritesRefusedForSpace",alertstate="firing",severity="warning",cluster="c"}'
             value: 1
 
+  - name: one denial by a key policy is reported for a quarter of an hour
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_policy_denied_total{cluster="c",instance="a",part="allow"}'
+        values: '0x5 1x30'
+      - series: 'nova_kms_policy_denied_total{cluster="c",instance="a",part="callers"}'
+        values: '0x35'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsPolicyDenied",alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsPolicyDenied",alertstate="firing",severity="warning",cluster="c",part="allow"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsPolicyDenied",alertstate="firing"}
+        eval_time: 30m
+        exp_samples: []
+
   - name: many more refusals than usual are a surge, as many as always are not
     interval: 1m
     input_series:

@@ -490,6 +490,19 @@ groups:
             an attempt to guess. The audit log has address and wallet of those that proved one.
           runbook: docs/audit.md
 
+      # Any denial matters: a correct app does not ask for what its own policy forbids.
+      - alert: KmsPolicyDenied
+        expr: sum by (cluster, part) (increase(nova_kms_policy_denied_total[15m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: A key policy's '{{ $labels.part }}' denied requests in {{ $labels.cluster }}.
+          description: >-
+            Nothing was signed or derived. An app has exhausted its budget, has a bug or is under
+            attack, or a new version asked for a restricted key. Search the audit log for
+            policy_denied to find the app and the key, and tell the app's team.
+          runbook: docs/policies.md#when-requests-are-denied
+
   - name: nova-kms-store
     rules:
       - alert: KmsAppNearlyFull

@@ -2195,7 +2195,7 @@ components:
     ConsoleResponse.SignaturesView:
       description: "How much was signed with keys of apps: never what, nor for whom."
       type: object
-      required: [messages, digests, typed_data, transactions]
+      required: [messages, digests, typed_data, transactions, authorizations]
       properties:
         messages: {description: Texts and bytes, type: integer, format: int64, minimum: 0}
         digests:
@@ -2205,6 +2205,7 @@ components:
           minimum: 0
         typed_data: {description: Typed data of EIP-712, type: integer, format: int64, minimum: 0}
         transactions: {description: Transactions, type: integer, format: int64, minimum: 0}
+        authorizations: {description: Of EIP-7702, type: integer, format: int64, minimum: 0}
     ConsoleResponse.StoreView:
       description: What is stored.
       type: object

@@ -24,6 +24,7 @@ const SIGNED = [
   ['messages', 'message'],
   ['transactions', 'transaction'],
   ['typed_data', 'piece of typed data', 'pieces of typed data'],
+  ['authorizations', 'authorization'],
   ['digests', 'digest'],
 ];
 

@@ -102,9 +102,9 @@ class ExampleClientTest extends ServedNode {
     assertThat(run("get", "ключ/1")).isEqualTo("(none)");
   }
 
-  /** The first code in {@code language} on the page about apps. */
+  /** The first code in {@code language} on the page about signing. */
   private static String example(String language) throws Exception {
-    String page = Files.readString(Path.of("docs", "app-api.md"));
+    String page = Files.readString(Path.of("docs", "signing.md"));
     return page.split("```" + language + "\n", 2)[1].split("```", 2)[0];
   }
 }

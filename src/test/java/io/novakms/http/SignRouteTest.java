@@ -326,7 +326,8 @@ class SignRouteTest extends ServedApp {
     String state = http.send("GET", "/console/state").body();
 
     assertThat(StrictJson.object(state).path("signatures").toString())
-        .isEqualTo("{\"messages\":2,\"digests\":0,\"typed_data\":1,\"transactions\":0}");
+        .isEqualTo(
+            "{\"messages\":2,\"digests\":0,\"typed_data\":1,\"transactions\":0,\"authorizations\":0}");
     assertThat(state).doesNotContain("recognisable", "\"k\"", app.wallet().address());
   }
 

@@ -96,8 +96,10 @@ final class PolicySentences {
             .growth()
             .map(
                 rising ->
-                    ", plus one for every %s since %s; an unused allowance accumulates"
-                        .formatted(duration(rising.everySeconds()), date(rising.since())))
+                    ", plus one every %s since %s; an unused allowance accumulates"
+                        .formatted(
+                            duration(rising.everySeconds()).replaceFirst("^1 ", ""),
+                            date(rising.since())))
             .orElse(", and that limit never rises");
     return "Its nonce may be at most " + limit.base() + growth + ".";
   }

@@ -155,6 +155,7 @@ final class ConsoleResponse {
         .with("messages", counts.of(Kind.MESSAGE))
         .with("digests", counts.of(Kind.DIGEST))
         .with("typed_data", counts.of(Kind.TYPED_DATA))
-        .with("transactions", counts.of(Kind.TRANSACTION));
+        .with("transactions", counts.of(Kind.TRANSACTION))
+        .with("authorizations", counts.of(Kind.AUTHORIZATION));
   }
 }

@@ -36,7 +36,7 @@ class PolicyCheckCommandTest {
             "On chain 8453, it may call transfer(address,uint256) at 0xfc67",
             "Argument 2 must be at most 50000000.",
             "sends no ether and pays at most 0.001 ether for gas",
-            "at most 10, plus one for every 1 hour since 2026-01-01T00:00:00Z",
+            "at most 10, plus one every hour since 2026-01-01T00:00:00Z",
             "'value' can be anything.",
             "messages that start with \"bücher.example wants you to sign in\"",
             "The key signs nothing else.")
