@@ -58,6 +58,7 @@ final class BenchNodes {
             .with("REGISTRY_CACHE_TTL_SECONDS", "60")
             .with("MAX_APP_STORAGE_BYTES", "1000000000")
             .with("RATE_LIMIT_PER_MINUTE", "10000000")
+            .with("PUBLIC_RATE_LIMIT_PER_MINUTE", "10000000")
             .with("NONCE_RATE_LIMIT_PER_MINUTE", "10000000")
             .withJavaOptions(
                 Stream.concat(

@@ -85,7 +85,12 @@ public final class HostileClient {
 
   /** As many requests at once as a server takes on a connection, whose answers are all read. */
   public Attack pipelined(int connections) {
-    String requests = get("/nonce").repeat(PIPELINED);
+    return pipelined(connections, "/nonce");
+  }
+
+  /** Like the above, with requests for {@code path}. */
+  public Attack pipelined(int connections, String path) {
+    String requests = get(path).repeat(PIPELINED);
     return Attack.of(
         connections,
         () -> {
