@@ -34,6 +34,11 @@ public final class AppKeys {
         crypto);
   }
 
+  /** Uses {@code keys}. */
+  public static AppKeys of(TeeKeys keys) {
+    return new AppKeys(keys.walletKey(), keys.envelopeKeys(), CryptoProviders.available());
+  }
+
   /** The address that the registry has to know. */
   public Wallet wallet() {
     return keys.wallet();

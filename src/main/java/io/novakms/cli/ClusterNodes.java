@@ -18,6 +18,7 @@ import io.novakms.tool.Machine;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** The nodes of the cluster that {@link ClusterOptions} locate, and the connections to them. */
 public final class ClusterNodes implements AutoCloseable {
@@ -76,22 +77,28 @@ public final class ClusterNodes implements AutoCloseable {
 
   /** Returns a caller that signs with a person's wallet and fails over between the members. */
   public ClusterCaller asPerson(WalletKey wallet) {
-    return callers(node -> NodeCaller.asPerson(node, wallet, transport));
+    return asPerson(wallet, UnaryOperator.identity());
+  }
+
+  /** Returns such a caller of only those members that {@code select} returns. */
+  public ClusterCaller asPerson(WalletKey wallet, UnaryOperator<List<NodeAddress>> select) {
+    return callers(select, node -> NodeCaller.asPerson(node, wallet, transport));
   }
 
   /** Returns a caller that uses an app instance's keys and fails over between the members. */
   public ClusterCaller asApp(CallerKeys keys) {
-    return callers(node -> NodeCaller.asApp(node, keys, transport));
+    return callers(UnaryOperator.identity(), node -> NodeCaller.asApp(node, keys, transport));
   }
 
-  private ClusterCaller callers(Function<NodeAddress, NodeCaller> caller) {
+  private ClusterCaller callers(
+      UnaryOperator<List<NodeAddress>> select, Function<NodeAddress, NodeCaller> caller) {
     List<NodeAddress> nodes = addresses();
     if (nodes.isEmpty()) {
       throw new CommandException(
           ExitCode.UNAVAILABLE,
           "The registry lists no usable node. Check KMS_APP_ID and the registry's address");
     }
-    return new ClusterCaller(nodes.stream().map(caller).toList());
+    return new ClusterCaller(select.apply(nodes).stream().map(caller).toList());
   }
 
   @Override

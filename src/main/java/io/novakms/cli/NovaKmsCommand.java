@@ -5,6 +5,9 @@ import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.SignCommand;
 import io.novakms.cli.keys.KeyCommand;
 import io.novakms.cli.keys.PolicyCommand;
+import io.novakms.cli.node.ClusterCommand;
+import io.novakms.cli.node.NodeCommand;
+import io.novakms.cli.secret.SecretCommand;
 import io.novakms.cli.setup.InitAppCommand;
 import io.novakms.cli.setup.InitCommand;
 import io.novakms.cli.setup.ServerCommand;
@@ -33,6 +36,9 @@ import picocli.CommandLine.ScopeType;
       SignCommand.class,
       PolicyCommand.class,
       KeyCommand.class,
+      SecretCommand.class,
+      NodeCommand.class,
+      ClusterCommand.class,
       CompletionCommand.class,
     },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})

@@ -153,6 +153,10 @@ public final class LiveAnswers implements Witness {
     if (path.startsWith("/kms/data/")) {
       return "/kms/data/{key}";
     }
+    if (path.startsWith("/apps/") || path.startsWith("/admin/")) {
+      return path.replaceFirst("^/apps/[^/]+", "/apps/{app}")
+          .replaceFirst("^/admin/[^/]+$", "/admin/{operation}");
+    }
     boolean isFile = path.matches("/console/[^/]+") && !document.path("paths").has(path);
     return isFile ? "/console/{name}" : path;
   }

@@ -8,6 +8,7 @@ import io.novakms.diagnostics.LogOutput;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.SnapshotRequest;
 import io.novakms.message.SyncJson;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
@@ -18,6 +19,7 @@ import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.registry.AppCaller;
 import io.novakms.registry.AppDirectory;
+import io.novakms.registry.AppOwners;
 import io.novakms.registry.ChainFacts;
 import io.novakms.store.ChangeFeed;
 import io.novakms.sync.Payload;
@@ -30,6 +32,7 @@ import io.novakms.tee.TeeKeys;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -68,6 +71,9 @@ public final class TestWorld extends OfflineWorld {
   /** What the registry says of each app's wallet, when it is asked. */
   public final Map<Wallet, Supplier<AppCaller>> registry = new ConcurrentHashMap<>();
 
+  /** The owners of the active apps. */
+  public final Map<AppId, Wallet> owners = new ConcurrentHashMap<>();
+
   /** How often the registry was asked. */
   public final AtomicInteger readings = new AtomicInteger();
 
@@ -95,6 +101,11 @@ public final class TestWorld extends OfflineWorld {
   @Override
   public AppDirectory apps(AppDirectory real) {
     return this::find;
+  }
+
+  @Override
+  public AppOwners.Source owners(AppOwners.Source real) {
+    return app -> Optional.ofNullable(owners.get(app));
   }
 
   @Override

@@ -1,0 +1,88 @@
+package io.novakms.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AdminOperation;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.tool.ToolException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Base64;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code nova-kms node backup}. */
+@Command(
+    name = "backup",
+    description = "Make an encrypted backup of all values, on the node's disk or as a download.",
+    footer = {
+      "  nova-kms node backup --dir node-1",
+      "  nova-kms node backup --download kms.backup --node https://kms-1.example.org"
+    })
+final class BackupCommand extends NodeSubcommand {
+  /** How often a transfer reports its progress. */
+  static final long PROGRESS_BYTES = 16 << 20;
+
+  @Option(
+      names = "--download",
+      paramLabel = "FILE",
+      description = "Save the backup in this new file. Needs --node, and no disk at the node.")
+  private Path target;
+
+  @Override
+  ExitCode run(NodeAccess node) {
+    output().progress("Making the backup.");
+    output()
+        .result(target == null ? node.call(AdminOperation.BACKUP, Output.object()) : save(node));
+    return ExitCode.OK;
+  }
+
+  /** The file gets its name only when it is complete, so a failure leaves no partial backup. */
+  private ObjectNode save(NodeAccess node) {
+    if (Files.exists(target)) {
+      throw new ToolException(target + " already exists. Name a new file");
+    }
+    try {
+      Path partial = Files.createTempFile(target.toAbsolutePath().getParent(), "backup", ".part");
+      partial.toFile().deleteOnExit();
+      try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
+        ObjectNode result = download(node, Channels.newOutputStream(file));
+        file.force(true);
+        Files.move(partial, target);
+        return result;
+      } finally {
+        Files.deleteIfExists(partial);
+      }
+    } catch (IOException e) {
+      throw new ToolException(
+          target
+              + " cannot be written. Check that its directory exists, is writable and has space");
+    }
+  }
+
+  private ObjectNode download(NodeAccess node, OutputStream file) throws IOException {
+    ObjectNode request = Output.object();
+    long offset = 0;
+    JsonNode chunk;
+    do {
+      chunk = node.call(AdminOperation.DOWNLOAD, request.put("offset", offset));
+      byte[] bytes = Base64.getDecoder().decode(chunk.path("data").asText());
+      file.write(bytes);
+      offset += bytes.length;
+      request.set("transfer", chunk.get("transfer"));
+      if (offset % PROGRESS_BYTES == 0) {
+        output().progress("Downloaded " + (offset >> 20) + " MiB.");
+      }
+    } while (!chunk.path("last").asBoolean());
+    return Output.object()
+        .put("file", target.toString())
+        .put("records", chunk.path("records").asLong())
+        .put("bytes", offset);
+  }
+}

@@ -1,0 +1,12 @@
+package io.novakms.cli.node;
+
+import picocli.CommandLine.Command;
+
+/** The group {@code nova-kms cluster}. */
+@Command(
+    name = "cluster",
+    description = "Inspect all nodes together, and replace one safely.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {ClusterStatusCommand.class, ReplaceCommand.class},
+    footer = "  nova-kms cluster status --settings cluster.env")
+public final class ClusterCommand {}

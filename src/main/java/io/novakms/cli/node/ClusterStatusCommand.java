@@ -1,0 +1,89 @@
+package io.novakms.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code nova-kms cluster status}. */
+@Command(
+    name = "status",
+    description =
+        "Show every member, and the registry records that should be removed. Succeeds if all"
+            + " members serve.",
+    footer = "  nova-kms cluster status --settings cluster.env")
+final class ClusterStatusCommand extends Subcommand {
+  private static final List<String> COLUMNS =
+      List.of("wallet", "url", "state", "version", "values", "caught_up");
+
+  @Mixin private ClusterOptions cluster;
+
+  @Override
+  protected ExitCode run() {
+    ClusterView view;
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      view = ClusterView.read(nodes);
+    }
+    long serving = view.members().stream().filter(MemberReport::serves).count();
+    ObjectNode json = Output.object().put("serving", serving).put("majority", view.majority());
+    ArrayNode members = json.putArray("members");
+    view.members().forEach(member -> members.add(json(member)));
+    ArrayNode remove = json.putArray("records_to_remove");
+    view.recordsToRemove()
+        .forEach(
+            (wallet, why) -> remove.addObject().put("wallet", wallet.address()).put("why", why));
+    output().result(json, () -> print(json));
+    return NodeSubcommand.okIf(serving > 0 && serving == view.members().size());
+  }
+
+  private static ObjectNode json(MemberReport member) {
+    JsonNode status = member.isRunning() ? member.status() : MissingNode.getInstance();
+    ObjectNode json =
+        Output.object()
+            .put("wallet", member.wallet().address())
+            .put("url", member.url())
+            .put("state", member.state())
+            .put("problem", member.problem().isEmpty() ? null : member.problem());
+    json.set("version", status.path("node").get("version"));
+    json.set("values", status.path("data_store").get("total_keys"));
+    return json.set("caught_up", status.path("node").get("vouches"));
+  }
+
+  private void print(JsonNode json) {
+    JsonNode members = json.path("members");
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
+    members.forEach(
+        member -> rows.add(COLUMNS.stream().map(name -> member.path(name).asText("?")).toList()));
+    output().table(rows);
+    output().line("");
+    String needed = " members serve. A write needs " + json.path("majority") + ".";
+    output().line(json.path("serving") + " of " + members.size() + needed);
+    for (JsonNode member : members) {
+      if (member.hasNonNull("problem")) {
+        output().line(member.path("url").asText() + ": " + member.path("problem").asText());
+      }
+    }
+    for (JsonNode record : json.path("records_to_remove")) {
+      String wallet = record.path("wallet").asText();
+      output()
+          .line(
+              "Record "
+                  + wallet
+                  + " counts in every majority, but "
+                  + record.path("why").asText()
+                  + ":");
+      output().line("  nova-kms registry remove " + wallet);
+    }
+  }
+}

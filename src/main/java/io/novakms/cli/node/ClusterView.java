@@ -1,0 +1,88 @@
+package io.novakms.cli.node;
+
+import io.novakms.cli.ClusterNodes;
+import io.novakms.model.Wallet;
+import io.novakms.registry.ChainSnapshot;
+import io.novakms.registry.Instance;
+import io.novakms.registry.Member;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * The members in the registry, and what each says about itself.
+ *
+ * @param members in the order of the registry
+ */
+record ClusterView(List<MemberReport> members) {
+  /** Reads the registry, and asks all members at once. */
+  static ClusterView read(ClusterNodes nodes) {
+    ChainSnapshot registry = nodes.read();
+    List<CompletableFuture<MemberReport>> asked =
+        registry.members().stream()
+            .filter(Member::isEligible)
+            .map(
+                member ->
+                    CompletableFuture.supplyAsync(
+                        () -> ask(member.instance(), nodes), task -> new Thread(task).start()))
+            .toList();
+    List<MemberReport> members = new ArrayList<>();
+    asked.forEach(report -> members.add(report.join()));
+    registry.unknown().forEach((wallet, why) -> members.add(MemberReport.silent(wallet, "?", why)));
+    return new ClusterView(members);
+  }
+
+  private static MemberReport ask(Instance instance, ClusterNodes nodes) {
+    return ClusterNodes.addressOf(instance)
+        .map(node -> MemberReport.ask(node.wallet(), node.url(), nodes.transport()))
+        .orElseGet(
+            () ->
+                MemberReport.silent(
+                    instance.wallet(), instance.url(), "its registered URL or key is invalid"));
+  }
+
+  /** Returns the members' wallets. */
+  Set<Wallet> wallets() {
+    return members.stream().map(MemberReport::wallet).collect(Collectors.toSet());
+  }
+
+  /** Returns the member with {@code wallet}. */
+  Optional<MemberReport> member(Wallet wallet) {
+    return members.stream().filter(member -> member.wallet().equals(wallet)).findFirst();
+  }
+
+  /** Returns the number of members that a write needs. */
+  int majority() {
+    return members.size() / 2 + 1;
+  }
+
+  /**
+   * Returns whether {@code member} is known to be down. That this machine cannot reach it is not
+   * enough: every running member must miss it, too.
+   */
+  boolean isDown(MemberReport member) {
+    List<MemberReport> running = members.stream().filter(MemberReport::isRunning).toList();
+    return member.isReplaced()
+        || !member.isRunning()
+            && !running.isEmpty()
+            && running.stream().allMatch(other -> other.misses(member.wallet()));
+  }
+
+  /** Returns the records that count in every majority although their nodes are down, and why. */
+  Map<Wallet, String> recordsToRemove() {
+    Map<Wallet, String> records = new LinkedHashMap<>();
+    for (MemberReport member : members) {
+      if (member.isReplaced()) {
+        records.put(member.wallet(), "the node at its URL now has another wallet");
+      } else if (isDown(member)) {
+        records.put(member.wallet(), "no member reaches it; remove it unless it will start again");
+      }
+    }
+    return records;
+  }
+}

@@ -1,0 +1,119 @@
+package io.novakms.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.novakms.caller.CallException;
+import io.novakms.caller.Transport;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
+import io.novakms.peer.PeerHttp;
+import io.novakms.peer.UrlPolicy;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the node at a registered URL says about itself.
+ *
+ * @param wallet the registered wallet
+ * @param url the registered URL
+ * @param status the response to {@code GET /status}; missing if there was none
+ * @param problem why there was none; otherwise empty
+ */
+record MemberReport(Wallet wallet, String url, JsonNode status, String problem) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Returns {@code url} in the form in which nodes compare URLs. */
+  static URI baseOf(URI url) {
+    try {
+      return new UrlPolicy(false, true).check(url.toString());
+    } catch (IllegalArgumentException e) {
+      throw new ToolException("The node's URL is invalid: " + e.getMessage());
+    }
+  }
+
+  /** Asks the node at {@code url}, for which the registry has {@code wallet}. */
+  static MemberReport ask(Wallet wallet, URI url, Transport transport) {
+    try {
+      PeerHttp.Answer response =
+          transport.send(PeerHttp.Request.get(URI.create(url + "/status")), TIMEOUT);
+      if (response.status() != PeerHttp.Head.OK) {
+        return silent(wallet, url.toString(), "HTTP " + response.status());
+      }
+      String body = new String(response.body(), StandardCharsets.UTF_8);
+      return new MemberReport(wallet, url.toString(), StrictJson.value(body), "");
+    } catch (CallException | KmsException e) {
+      return silent(wallet, url.toString(), e.getMessage());
+    }
+  }
+
+  /** Describes a member that gave no status. */
+  static MemberReport silent(Wallet wallet, String url, String problem) {
+    return new MemberReport(wallet, url, MissingNode.getInstance(), problem);
+  }
+
+  /** Returns the wallet of the node that answered. */
+  Optional<Wallet> answeredBy() {
+    try {
+      return Optional.of(Wallet.parse(status.at("/node/tee_wallet").asText()));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether the registered node itself answered. */
+  boolean isRunning() {
+    return answeredBy().filter(wallet::equals).isPresent();
+  }
+
+  /** Returns whether a node with another wallet answered, as it does after an enclave restarts. */
+  boolean isReplaced() {
+    return answeredBy().isPresent() && !isRunning();
+  }
+
+  /** Returns whether the node serves apps. */
+  boolean serves() {
+    return isRunning() && status.at("/node/service_available").asBoolean();
+  }
+
+  /** Returns whether it serves, has all data, and counts exactly {@code members} as members. */
+  boolean isSettledWith(Set<Wallet> members) {
+    JsonNode membership = status.at("/cluster/membership");
+    // Release 1.0.0 reports only the number of members.
+    boolean agrees =
+        membership.isMissingNode()
+            ? status.at("/cluster/total_instances").asInt() == members.size()
+            : membership.path("settled").asBoolean()
+                && texts(membership.path("members"))
+                    .equals(members.stream().map(Wallet::address).collect(Collectors.toSet()));
+    return serves() && status.at("/node/vouches").asBoolean() && agrees;
+  }
+
+  /** Returns whether this node says that it cannot reach {@code other}. */
+  boolean misses(Wallet other) {
+    JsonNode seen = status.at("/cluster/peers_seen");
+    return status.at("/cluster/unreachable_members").isArray()
+        ? status
+            .at("/cluster/unreachable_members")
+            .findValuesAsText("wallet")
+            .contains(other.address())
+        : seen.isArray() && !texts(seen).contains(other.address());
+  }
+
+  /** Returns the state in a few words. */
+  String state() {
+    if (isRunning()) {
+      return serves() ? "serving" : "closed: " + status.at("/node/reason").asText("unknown");
+    }
+    return isReplaced() ? "another node answers" : "unreachable";
+  }
+
+  private static Set<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,24 @@
+package io.novakms.cli.node;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AdminOperation;
+import java.time.Duration;
+
+/** A way to run a node's operations. Requests and results are the same over JMX and HTTP. */
+interface NodeAccess extends AutoCloseable {
+  /** Returns the time limit for {@code operation}, which is somewhat more than the node's own. */
+  static Duration timeLimit(AdminOperation operation) {
+    return switch (operation) {
+      case STATUS, TICK, RESUME, LOST, DOWNLOAD -> Duration.ofSeconds(30);
+      case PUSH, PULL -> Duration.ofSeconds(90);
+      case DRAIN, BACKUP, UPLOAD -> Duration.ofMinutes(6);
+      case RESTORE -> Duration.ofMinutes(11);
+    };
+  }
+
+  /** Runs {@code operation} and returns its result. */
+  ObjectNode call(AdminOperation operation, ObjectNode arguments);
+
+  @Override
+  void close();
+}

@@ -1,0 +1,136 @@
+package io.novakms.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AdminOperation;
+import io.novakms.caller.HttpTransport;
+import io.novakms.caller.NodeAddress;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Subcommand;
+import io.novakms.cli.WalletOptions;
+import io.novakms.config.TypedText;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.tool.NodeClient;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A subcommand of {@code nova-kms node}, with the options that say how to reach the node. */
+abstract class NodeSubcommand extends Subcommand {
+  @Option(
+      names = "--node",
+      paramLabel = "URL",
+      description = "Reach the node over HTTP. Needs --key with a wallet in its KMS_OPERATORS.")
+  private URI url;
+
+  @Mixin private WalletOptions wallet;
+  @Mixin private ClusterOptions cluster;
+
+  @Option(
+      names = "--unregistered",
+      description =
+          "With --node: take the node's identity from its /status, not from the registry.")
+  private boolean unregistered;
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Reach the node that runs in this directory on Payara Micro, over JMX.")
+  private Path directory;
+
+  @Option(
+      names = "--jmx",
+      paramLabel = "ADDRESS",
+      description =
+          "Reach the node over JMX: HOST:PORT, or for WildFly remote+http://HOST:PORT with"
+              + " WILDFLY_HOME set.")
+  private String jmx;
+
+  @Option(
+      names = "--user",
+      paramLabel = "NAME",
+      description = "The JMX user. The password comes from KMS_JMX_PASSWORD or a prompt.")
+  private String user;
+
+  /** Does the work at {@code node}. */
+  abstract ExitCode run(NodeAccess node);
+
+  @Override
+  protected final ExitCode run() {
+    try (NodeAccess node = open()) {
+      return run(node);
+    }
+  }
+
+  /** Runs an operation that reports a delivery, and succeeds if every member has everything. */
+  final ExitCode deliver(NodeAccess node, AdminOperation operation, ObjectNode arguments) {
+    JsonNode delivery = node.call(operation, arguments);
+    output().result(delivery, () -> printDelivery(delivery));
+    return okIf(delivery.path("complete").asBoolean());
+  }
+
+  /** Prints what each other member took, and what it may lack. */
+  final void printDelivery(JsonNode delivery) {
+    output().line(delivery.path("summary").asText());
+    delivery.path("delivered").forEach(member -> output().line("  sent     " + member.asText()));
+    delivery.path("lacking").forEach(member -> output().line("  missing  " + member.asText()));
+  }
+
+  static ExitCode okIf(boolean condition) {
+    return condition ? ExitCode.OK : ExitCode.REFUSED;
+  }
+
+  private NodeAccess open() {
+    if (Stream.of(url, directory, jmx).filter(Objects::nonNull).count() != 1) {
+      throw new ToolException("Name the node with exactly one of --node, --dir and --jmx");
+    }
+    if (url != null) {
+      return new SignedAccess(address(), wallet.load(), new HttpTransport(cluster.authorities()));
+    }
+    if (directory != null) {
+      return new JmxAccess(JmxServer.ofMicroIn(directory));
+    }
+    Optional<Path> library =
+        shell()
+            .variable("WILDFLY_HOME")
+            .map(home -> Path.of(home, "bin/client/jboss-cli-client.jar"));
+    return new JmxAccess(
+        new JmxServer(
+            TypedText.unquoted(jmx), Optional.ofNullable(user).map(this::login), library));
+  }
+
+  private String[] login(String name) {
+    return new String[] {name, new String(input().password(Optional.empty(), "KMS_JMX_PASSWORD"))};
+  }
+
+  /**
+   * A signature is valid at the node whose wallet it names. If the node itself could name that
+   * wallet, its TLS front could pass an operator's request on to another node.
+   */
+  private NodeAddress address() {
+    URI base = MemberReport.baseOf(url);
+    if (unregistered) {
+      NodeClient.ReportedIdentity claimed = new NodeClient(base, cluster.authorities()).status();
+      return new NodeAddress(base, claimed.wallet(), claimed.key());
+    }
+    String hint = ". Add --unregistered to rely on TLS and the node's own /status instead";
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      return nodes.addresses().stream()
+          .filter(node -> node.url().equals(base))
+          // After an enclave has restarted, the latest record at its URL is the valid one.
+          .reduce((earlier, later) -> later)
+          .orElseThrow(() -> new ToolException("The registry lists no node at " + base));
+    } catch (ToolException e) {
+      throw new ToolException(e.getMessage() + hint);
+    } catch (ChainException e) {
+      throw new ChainException(e.getMessage() + hint, e);
+    }
+  }
+}

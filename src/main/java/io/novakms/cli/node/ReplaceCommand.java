@@ -1,0 +1,105 @@
+package io.novakms.cli.node;
+
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import io.novakms.model.Wallet;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.tx.PatientRpc;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Machine;
+import io.novakms.tool.ToolException;
+import io.novakms.wiring.World;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms cluster replace}. */
+@Command(
+    name = "replace",
+    description =
+        "Guide the replacement of one node so that no write fails. It prints each step when it is"
+            + " safe, and waits until you have done it. It changes nothing itself.",
+    footer =
+        "  nova-kms cluster replace 0x70997970c51812dc3a010c7d01b50e0d17dc79c8"
+            + " --with https://kms-4.example.org")
+final class ReplaceCommand extends Subcommand {
+  private static final Duration POLL = Duration.ofSeconds(2);
+
+  @Parameters(paramLabel = "WALLET", description = "The wallet of the node to replace.")
+  private Wallet old;
+
+  @Option(
+      names = "--with",
+      required = true,
+      paramLabel = "URL",
+      description = "Where the new node will serve. It may be the old node's URL.")
+  private URI url;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "MINUTES",
+      description = "How long to keep guiding. With 0, print the next step and exit. Default: 60.")
+  private int minutes = 60;
+
+  @Mixin private ClusterOptions cluster;
+
+  @Override
+  protected ExitCode run() {
+    requireEverRegistered();
+    long deadline = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
+    Replacement.Step shown = null;
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      while (true) {
+        Replacement.Step step = next(nodes);
+        if (step.isDone() || System.nanoTime() - deadline >= 0) {
+          output()
+              .result(
+                  Output.object().put("step", step.name()).put("text", step.text()),
+                  () -> output().line(step.text()));
+          return NodeSubcommand.okIf(step.isDone());
+        }
+        if (!step.equals(shown)) {
+          output().progress(step.text());
+          shown = step;
+        }
+        Pause.of(POLL);
+      }
+    }
+  }
+
+  private Replacement.Step next(ClusterNodes nodes) {
+    URI base = MemberReport.baseOf(url);
+    try {
+      ClusterView view = ClusterView.read(nodes);
+      Optional<Wallet> atUrl = MemberReport.ask(old, base, nodes.transport()).answeredBy();
+      return new Replacement(old, base.toString()).next(view, atUrl);
+    } catch (ChainException e) {
+      return new Replacement.Step("wait", "Waiting for the chain: " + e.getMessage());
+    }
+  }
+
+  /** A mistyped wallet would otherwise look like a record that has already been removed. */
+  private void requireEverRegistered() {
+    ClusterSettings settings = cluster.settings();
+    World world = Machine.world(cluster.authorities());
+    try (JsonRpc provider = Machine.provider(world, settings.rpc())) {
+      PatientRpc rpc = new PatientRpc(provider, world.scheduler(), world.ticker());
+      new OwnedContracts(rpc, settings.appRegistry(), settings.kmsRegistry())
+          .instance(old)
+          .filter(instance -> instance.appId().equals(settings.app()))
+          .orElseThrow(
+              () ->
+                  new ToolException(
+                      old + " was never a node of this cluster. See 'nova-kms cluster status'"));
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.novakms.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.admin.AdminOperation;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+
+/** {@code nova-kms node status}. */
+@Command(
+    name = "status",
+    description = "Show the node's state. Succeeds if it serves. --json shows every attribute.",
+    footer = {
+      "  nova-kms node status --dir node-1",
+      "  nova-kms node status --jmx localhost:8686 --user admin",
+      "  nova-kms node status --node https://kms-1.example.org --key operator.json"
+    })
+final class StatusCommand extends NodeSubcommand {
+  private static final Pattern FIELD = Pattern.compile("\\{([a-z_/]+)}");
+
+  /** The label and the text of each line. A name in braces stands for that field. */
+  private static final List<List<String>> LINES =
+      List.of(
+          List.of("since", "{since}"),
+          List.of("wallet", "{wallet}"),
+          List.of("url", "{url}"),
+          List.of("version", "{version}"),
+          List.of("secret", "{secret_state}"),
+          List.of("chain", "block {chain_block}, read {chain_read_age_seconds} s ago"),
+          List.of("store", "{store/keys} values of {store/namespaces} apps, {store/bytes} bytes"),
+          List.of("caught up", "{vouching}"),
+          List.of("journal", "{journal/state}"));
+
+  @Override
+  ExitCode run(NodeAccess node) {
+    JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+    output().result(status, () -> output().table(rows(status)));
+    return okIf(status.path("serving").asBoolean());
+  }
+
+  /** Returns the texts of a JSON array, separated by commas. */
+  static String joined(JsonNode texts) {
+    return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+  }
+
+  private static List<List<String>> rows(JsonNode status) {
+    List<List<String>> rows = new ArrayList<>();
+    boolean serves = status.path("serving").asBoolean();
+    rows.add(List.of("gate", serves ? "open" : fill("closed: {reason} ({reason_detail})", status)));
+    LINES.forEach(line -> rows.add(List.of(line.get(0), fill(line.get(1), status))));
+    if (status.path("journal").hasNonNull("problem")) {
+      rows.add(List.of("", fill("{journal/problem}", status)));
+    }
+    if (!status.path("awaited_members").isEmpty()) {
+      rows.add(List.of("waits for", joined(status.path("awaited_members"))));
+    }
+    for (JsonNode peer : status.path("peers")) {
+      String failure = peer.hasNonNull("failure") ? ", {failure}" : "";
+      rows.add(List.of("peer", fill("{wallet} {url}: {connection}, lag {lag}" + failure, peer)));
+    }
+    status.path("rejected_instances").forEach(one -> rows.add(List.of("ignored", one.asText())));
+    return rows;
+  }
+
+  /** A field that is null, or that the node's release lacks, is shown as unknown. */
+  private static String fill(String template, JsonNode json) {
+    return FIELD
+        .matcher(template)
+        .replaceAll(
+            field -> Matcher.quoteReplacement(json.at("/" + field.group(1)).asText("unknown")));
+  }
+}

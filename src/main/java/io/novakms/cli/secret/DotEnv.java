@@ -1,0 +1,159 @@
+package io.novakms.cli.secret;
+
+import io.novakms.config.TypedText;
+import io.novakms.model.SecretName;
+import io.novakms.tool.ToolException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Parses a {@code .env} file. The format has no specification, so this accepts what the common
+ * readers (python-dotenv, dotenv for Node.js, Docker Compose) agree on and refuses what they read
+ * differently: a wrong secret is worse than an error. Errors name the line, never its content.
+ */
+final class DotEnv {
+  private static final String QUOTES = "\"'`";
+  private static final String TYPOGRAPHIC_QUOTES = "\u201c\u201e\u2018\u201a\u00ab";
+  private static final String ESCAPES = "nrt\"\\$";
+  private static final String ESCAPED = "\n\r\t\"\\$";
+  private static final char REPLACEMENT = 0xfffd;
+
+  private final String text;
+  private final Map<SecretName, String> values = new LinkedHashMap<>();
+  private final Map<SecretName, Integer> lines = new HashMap<>();
+  private int position;
+  private int line = 1;
+
+  private DotEnv(String text) {
+    this.text = text.replace("\r\n", "\n").replace('\r', '\n') + "\n";
+  }
+
+  /**
+   * Returns the values in the order of the file.
+   *
+   * @throws ToolException with the line number, if any part of the file is invalid or ambiguous
+   */
+  static Map<SecretName, String> parse(byte[] file) {
+    DotEnv parser = new DotEnv(SavedText.decode(file).orElseThrow(() -> notUtf8(file)));
+    if (parser.text.indexOf(0) >= 0) {
+      throw error(lineOf(parser.text, 0), "it has a NUL character. Save the file as UTF-8");
+    }
+    while (parser.position < parser.text.length()) {
+      parser.entry();
+    }
+    return parser.values;
+  }
+
+  private void entry() {
+    int start = position;
+    int first = line;
+    String content = TypedText.stripped(restOfLine());
+    if (content.isEmpty() || content.startsWith("#")) {
+      return;
+    }
+    int equals = content.indexOf('=');
+    if (equals < 0) {
+      throw error(first, "expected NAME=value. A value of several lines must be in quotes");
+    }
+    SecretName name = name(content.substring(0, equals), first);
+    position = text.indexOf('=', start) + 1;
+    line = first;
+    String earlier = values.put(name, value(first));
+    if (earlier != null && !earlier.equals(values.get(name))) {
+      throw error(first, name + " has another value in line " + lines.get(name) + ". Remove one");
+    }
+    lines.put(name, first);
+  }
+
+  private static SecretName name(String typed, int line) {
+    try {
+      return new SecretName(TypedText.stripped(typed.replaceFirst("^export\\s+(?=\\S)", "")));
+    } catch (IllegalArgumentException e) {
+      throw error(line, e.getMessage());
+    }
+  }
+
+  private String value(int first) {
+    int start = position;
+    while (text.charAt(position) == '\t' || Character.isSpaceChar(text.charAt(position))) {
+      position++;
+    }
+    char opening = text.charAt(position);
+    if (TYPOGRAPHIC_QUOTES.indexOf(opening) >= 0) {
+      throw error(first, "the value begins with a typographic quote. Use straight quotes");
+    }
+    if (QUOTES.indexOf(opening) < 0) {
+      position = start;
+      return unquoted(first);
+    }
+    String value = quoted(opening, first);
+    int last = line;
+    String rest = TypedText.stripped(restOfLine());
+    if (!rest.isEmpty() && !rest.startsWith("#")) {
+      throw last == first
+          ? error(first, "there is text after the closing quote")
+          : error(first, "the quote is closed in line " + last + ", and text follows it there");
+    }
+    return value;
+  }
+
+  private String unquoted(int first) {
+    String value = TypedText.stripped(restOfLine().replaceFirst("(?s)[\\s\\p{Z}]#.*", ""));
+    if (value.endsWith("\\")) {
+      throw error(first, "the value ends with a backslash. Put the value in single quotes");
+    }
+    if (value.contains("${")) {
+      throw variable(first);
+    }
+    return value;
+  }
+
+  private String quoted(char quote, int first) {
+    StringBuilder value = new StringBuilder();
+    for (position++; position < text.length(); position++) {
+      char c = text.charAt(position);
+      if (c == quote) {
+        position++;
+        return value.toString();
+      }
+      if (quote == '"' && text.startsWith("${", position)) {
+        throw variable(line);
+      }
+      int escape = quote == '"' && c == '\\' ? ESCAPES.indexOf(text.charAt(position + 1)) : -1;
+      value.append(escape < 0 ? c : ESCAPED.charAt(escape));
+      position += escape < 0 ? 0 : 1;
+      line += c == '\n' ? 1 : 0;
+    }
+    throw error(first, "the quote is never closed");
+  }
+
+  /** Returns the text up to the line break, and moves to the next line. */
+  private String restOfLine() {
+    int end = text.indexOf('\n', position);
+    String rest = text.substring(position, end);
+    position = end + 1;
+    line++;
+    return rest;
+  }
+
+  private static ToolException notUtf8(byte[] file) {
+    int line = lineOf(new String(file, StandardCharsets.UTF_8), REPLACEMENT);
+    return error(line, "it is not valid UTF-8. Save the file as UTF-8");
+  }
+
+  private static int lineOf(String text, int character) {
+    String before = text.substring(0, Math.max(0, text.indexOf(character)));
+    return 1 + (int) before.chars().filter(c -> c == '\n').count();
+  }
+
+  private static ToolException variable(int line) {
+    return error(
+        line, "variables such as ${NAME} are not expanded. Write the value out, in single quotes");
+  }
+
+  private static ToolException error(int line, String problem) {
+    return new ToolException("Line " + line + ": " + problem + ". Nothing was stored");
+  }
+}

@@ -1,0 +1,49 @@
+package io.novakms.cli.secret;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.CallException;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.model.SecretName;
+import io.novakms.tool.ToolException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code nova-kms secret import}. */
+@Command(
+    name = "import",
+    description =
+        "Store every NAME=value of a .env file as a secret. If any line is invalid, nothing is"
+            + " stored.",
+    footer = "  nova-kms secret import .env --app 2 --key owner.json")
+final class ImportCommand extends SecretSubcommand {
+  @Parameters(paramLabel = "FILE", description = "The .env file, or - for standard input.")
+  private Path file;
+
+  @Override
+  protected ExitCode run() {
+    Map<SecretName, String> values = DotEnv.parse(input().bytes(file, SetCommand.MAX_VALUE_BYTES));
+    if (values.isEmpty()) {
+      throw new ToolException("The file has no NAME=value line. Nothing was stored");
+    }
+    ObjectNode result = Output.object();
+    ArrayNode stored = result.putArray("secrets");
+    try (RemoteSecrets secrets = open()) {
+      for (Map.Entry<SecretName, String> entry : values.entrySet()) {
+        byte[] value = entry.getValue().getBytes(StandardCharsets.UTF_8);
+        stored.add(secrets.set(entry.getKey(), value, Output.object()));
+        output().progress("Stored " + entry.getKey() + (value.length == 0 ? " (empty)" : ""));
+      }
+    } catch (CallException e) {
+      String done = stored.size() + " of " + values.size();
+      output().progress("Stopped after " + done + " secrets. It is safe to import the file again.");
+      throw e;
+    }
+    output().result(result, () -> output().line("Secrets stored: " + stored.size()));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,38 @@
+package io.novakms.cli.secret;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.ExitCode;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code nova-kms secret list}. */
+@Command(
+    name = "list",
+    description = "List an app's secrets. No command shows their values.",
+    footer = "  nova-kms secret list --app 2 --key owner.json")
+final class ListCommand extends SecretSubcommand {
+  @Override
+  protected ExitCode run() {
+    JsonNode list;
+    try (RemoteSecrets secrets = open()) {
+      list = secrets.list();
+    }
+    if (!list.path("complete").asBoolean()) {
+      output().progress("The node is still catching up, so the list may be incomplete.");
+    }
+    List<List<String>> rows = new ArrayList<>(List.of(List.of("NAME", "UPDATED", "VERSION")));
+    for (JsonNode secret : list.path("secrets")) {
+      Instant updated = Instant.ofEpochMilli(secret.path("updated_at_ms").asLong());
+      rows.add(
+          List.of(
+              secret.path("name").asText(),
+              updated.truncatedTo(ChronoUnit.SECONDS).toString(),
+              secret.path("version").asText()));
+    }
+    output().result(list, () -> output().table(rows));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,80 @@
+package io.novakms.cli.secret;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.Output;
+import io.novakms.crypto.WalletKey;
+import io.novakms.model.AppId;
+import io.novakms.model.SecretName;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.UUID;
+
+/** One app's secrets, at whichever node answers. */
+final class RemoteSecrets implements AutoCloseable {
+  private final AppId app;
+  private final ClusterNodes nodes;
+  private final ClusterCaller caller;
+
+  RemoteSecrets(AppId app, WalletKey wallet, ClusterOptions cluster, AllowedImages images) {
+    this.app = app;
+    this.nodes = new ClusterNodes(cluster);
+    try {
+      this.caller = nodes.asPerson(wallet, images::select);
+    } catch (RuntimeException e) {
+      nodes.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Stores a secret, and returns its name, version and time.
+   *
+   * @param options further fields of the request, such as a condition
+   */
+  ObjectNode set(SecretName name, byte[] value, ObjectNode options) {
+    ObjectNode request = write(name, options);
+    request.put("value", Base64.getEncoder().encodeToString(value));
+    return call("set", request).retain("name", "version", "updated_at_ms");
+  }
+
+  /** Deletes a secret. */
+  ObjectNode delete(SecretName name, ObjectNode options) {
+    return call("delete", write(name, options)).retain("name", "deleted");
+  }
+
+  /** Returns all pages of the list as one. */
+  ObjectNode list() {
+    ObjectNode all = Output.object().put("app_id", app.value());
+    ArrayNode secrets = all.putArray("secrets");
+    boolean isComplete = true;
+    ObjectNode request = Output.object();
+    JsonNode page;
+    do {
+      page = call("list", request);
+      page.path("secrets").forEach(secrets::add);
+      isComplete &= page.path("complete").asBoolean();
+      request.set("after", page.get("next"));
+    } while (page.hasNonNull("next"));
+    return all.put("complete", isComplete);
+  }
+
+  /** The id makes the write take effect once, at however many nodes it is tried. */
+  private static ObjectNode write(SecretName name, ObjectNode options) {
+    return options.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
+  }
+
+  private ObjectNode call(String operation, ObjectNode request) {
+    String route = "/apps/" + app + "/secrets/" + operation;
+    return (ObjectNode) caller.call("POST", route, Optional.of(request));
+  }
+
+  @Override
+  public void close() {
+    nodes.close();
+  }
+}

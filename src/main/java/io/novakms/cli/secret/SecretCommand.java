@@ -1,0 +1,12 @@
+package io.novakms.cli.secret;
+
+import picocli.CommandLine.Command;
+
+/** The group {@code nova-kms secret}. */
+@Command(
+    name = "secret",
+    description = "Give an app secrets, such as API keys, that its host cannot read or replace.",
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {SetCommand.class, ImportCommand.class, ListCommand.class, DeleteCommand.class},
+    footer = "  nova-kms secret set openai.key --app 2 --key owner.json")
+public final class SecretCommand {}

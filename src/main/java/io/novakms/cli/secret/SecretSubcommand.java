@@ -1,0 +1,70 @@
+package io.novakms.cli.secret;
+
+import io.novakms.attestation.AttestationVerifier;
+import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.Subcommand;
+import io.novakms.cli.WalletOptions;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.AppId;
+import io.novakms.model.Measurement;
+import io.novakms.model.SecretName;
+import io.novakms.tool.AttestationCheck;
+import io.novakms.tool.ToolException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A subcommand of {@code nova-kms secret}, with the options that all of them have. */
+abstract class SecretSubcommand extends Subcommand {
+  @Option(
+      names = "--app",
+      required = true,
+      paramLabel = "ID",
+      description = "The app's id in the registry.")
+  private AppId app;
+
+  @Mixin private WalletOptions wallet;
+  @Mixin private ClusterOptions cluster;
+
+  @Option(
+      names = "--measurement",
+      paramLabel = "PCRS",
+      description =
+          "Use only nodes that prove that they run this enclave image: PCR0:PCR1:PCR2. Repeat the"
+              + " option to accept several images.")
+  private List<String> measurements = List.of();
+
+  @Option(
+      names = "--root",
+      paramLabel = "SHA256",
+      description = "The root certificate of attestations, for emulated enclaves. Default: AWS's.")
+  private String root;
+
+  /** Parses a secret's name. */
+  static SecretName parseName(String text) {
+    try {
+      return new SecretName(text);
+    } catch (IllegalArgumentException e) {
+      throw new ToolException("The name is invalid: " + e.getMessage());
+    }
+  }
+
+  /** Loads the wallet and finds the nodes. The caller closes the result. */
+  final RemoteSecrets open() {
+    try {
+      AttestationVerifier verifier =
+          Optional.ofNullable(root)
+              .map(AttestationVerifier::new)
+              .orElseGet(AttestationVerifier::new);
+      AllowedImages images =
+          new AllowedImages(
+              measurements.stream().map(Measurement::parse).toList(),
+              new AttestationCheck(verifier, CryptoProviders.available().random()),
+              cluster.authorities());
+      return new RemoteSecrets(app, wallet.load(), cluster, images);
+    } catch (IllegalArgumentException e) {
+      throw new ToolException("--measurement or --root is invalid: " + e.getMessage());
+    }
+  }
+}

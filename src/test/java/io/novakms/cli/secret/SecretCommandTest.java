@@ -1,0 +1,158 @@
+package io.novakms.cli.secret;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.DevApps;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.devnet.AppClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code nova-kms secret} against a real node. Each test has an app of its own. */
+class SecretCommandTest {
+  private static final AtomicInteger NEXT_APP = new AtomicInteger();
+  private static DevCluster cluster;
+
+  @TempDir private Path directory;
+  private final int index = NEXT_APP.getAndIncrement();
+  private final AppClient app = DevApps.app(cluster, index);
+
+  @BeforeAll
+  static void start() {
+    cluster = DevCluster.start(DevOptions.defaults().withApps(12));
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void appReadsASecretThatWasTypedAtThePrompt() {
+    Result result = run(owner().typing("sk-123"), "set", "openai.key").ok();
+
+    assertThat(secret("openai.key")).contains("sk-123");
+    assertThat(result.out() + result.err()).contains("openai.key").doesNotContain("sk-123");
+  }
+
+  @Test
+  void lineBreakOfASingleLineIsDroppedUnlessTheValueIsExact() {
+    run(owner().piping("\ufeffsk-123\r\n"), "set", "line").ok();
+    run(owner().piping("sk-123\n"), "set", "exact", "--exact").ok();
+    run(owner().piping("BEGIN\r\nEND\r\n"), "set", "pem").ok();
+
+    assertThat(secret("line")).contains("sk-123");
+    assertThat(secret("exact")).contains("sk-123\n");
+    assertThat(secret("pem")).contains("BEGIN\r\nEND\r\n");
+  }
+
+  @Test
+  void refusesAnEmptyValueAndAValueInAnArgument() {
+    Result empty = run(owner().piping("\n"), "set", "key");
+    Result argument = run(owner(), "set", "key", "sk-123");
+
+    assertThat(empty.err()).contains("The value is empty");
+    assertThat(argument.err()).contains("must not be an argument").doesNotContain("sk-123");
+    assertThat(secret("key")).isEmpty();
+  }
+
+  @Test
+  void conditionalSetKeepsTheExistingSecret() {
+    String version =
+        run(owner().piping("1"), "set", "key", "--json").json().path("version").asText();
+
+    assertThat(run(owner().piping("2"), "set", "key", "--if-absent").status()).isEqualTo(1);
+    assertThat(secret("key")).contains("1");
+    run(owner().piping("3"), "set", "key", "--if-version", version).ok();
+    assertThat(secret("key")).contains("3");
+  }
+
+  @Test
+  void deletedSecretIsGoneAndASecondDeleteSaysSo() {
+    run(owner().piping("1"), "set", "key").ok();
+
+    run(owner(), "delete", "key").ok();
+
+    assertThat(secret("key")).isEmpty();
+    assertThat(run(owner(), "delete", "key").status()).isEqualTo(4);
+  }
+
+  @Test
+  void importStoresEveryValueAndListShowsOnlyTheirNames() throws IOException {
+    app.put("private", new byte[1], 0);
+    Path file = Files.writeString(directory.resolve(".env"), "export B='x\r\ny'\r\nA=hunter2\r\n");
+
+    run(owner(), "import", file).ok();
+
+    assertThat(secret("B")).contains("x\ny");
+    JsonNode list = run(owner(), "list", "--json").ok().json();
+    assertThat(list.findValuesAsText("name")).containsExactly("A", "B");
+    assertThat(run(owner(), "list").out()).contains("VERSION").doesNotContain("hunter2");
+  }
+
+  @Test
+  void importOfAFileWithAMistakeStoresNothing() throws IOException {
+    Path file = Files.writeString(directory.resolve(".env"), "A=1\nB=\"2\n");
+
+    Result result = run(owner(), "import", file);
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.err()).startsWith("Line 2: ");
+    assertThat(app.keys()).isEmpty();
+  }
+
+  @Test
+  void anotherWalletIsRefusedAndToldWhoMay() throws IOException {
+    Path key = Files.writeString(directory.resolve("other.key"), "11".repeat(32));
+
+    Result result = run(owner().piping("1"), "set", "key", "--key", key);
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("not an admin", cluster.owner().wallet().address());
+    assertThat(secret("key")).isEmpty();
+  }
+
+  @Test
+  void appThatIsNotRegisteredIsRefused() {
+    Result result = owner().piping("1").run("secret", "set", "key", "--app", 999);
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("no active app with the id 999");
+  }
+
+  @Test
+  void nothingIsSentToANodeThatDoesNotProveTheImage() {
+    Result result = run(owner().piping("1"), "set", "key", "--measurement", "ab".repeat(144));
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("No node proves an allowed image", "not in an enclave");
+    assertThat(secret("key")).isEmpty();
+  }
+
+  private TestShell owner() {
+    return DevApps.ownerShell(cluster);
+  }
+
+  private Result run(TestShell shell, Object... arguments) {
+    Stream<Object> app = Stream.of("--app", cluster.apps().get(index).id());
+    return shell.run(
+        Stream.of(Stream.of("secret"), Stream.of(arguments), app).flatMap(s -> s).toArray());
+  }
+
+  private Optional<String> secret(String name) {
+    return app.get("nova-kms/secrets/" + name).map(value -> new String(value.bytes(), UTF_8));
+  }
+}

@@ -1,0 +1,352 @@
+package io.novakms.http;
+
+import static io.novakms.testing.TestApp.object;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.auth.CallerKind;
+import io.novakms.auth.ProofOfPossession;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.Sha256;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import io.novakms.policy.PolicyVectors;
+import io.novakms.quorum.Members;
+import io.novakms.tee.Envelope;
+import io.novakms.tee.KeystoreTee;
+import io.novakms.tee.Tee;
+import io.novakms.tee.TeeKeys;
+import io.novakms.testing.AuditLines;
+import io.novakms.testing.RawHttp.Answer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests that people sign with their wallets, built by hand from the specification. */
+class WalletRoutesTest extends ServedApp {
+  private static final Tee OPERATOR = person();
+  private static final String SET = "/apps/49/secrets/set";
+  private static final String LIST = "/apps/49/secrets/list";
+  private static final String ADMINS = "nova-kms/admins";
+  private static final AppId OTHER_APP = AppId.of(50);
+
+  private final Tee owner = person();
+  private final Tee other = person();
+  @AutoClose private final AuditLines audit = new AuditLines();
+
+  WalletRoutesTest() {
+    super(Map.of("KMS_OPERATORS", OPERATOR.wallet().address(), "KMS_WRITE_TIMEOUT_MS", "1000"));
+  }
+
+  @BeforeEach
+  void registerOwners() {
+    node.world.owners.putAll(Map.of(APP, owner.wallet(), OTHER_APP, other.wallet()));
+  }
+
+  @Test
+  void signedTextMatchesTheVector() {
+    JsonNode vector = PolicyVectors.SPECIFIED.path("wallet_auth").get(0);
+
+    String text =
+        ProofOfPossession.message(
+                CallerKind.PERSON,
+                vector.path("nonce").asText(),
+                Wallet.parse(vector.path("node_wallet").asText()),
+                vector.path("timestamp").asText())
+            + ProofOfPossession.coveredRequest(
+                vector.path("path").asText(), vector.path("body").asText().getBytes(UTF_8));
+
+    assertThat(text).isEqualTo(vector.path("text").asText());
+    assertThat(
+            new Eip191(CryptoProviders.available())
+                .recover(text, vector.path("signature").asText()))
+        .hasToString(vector.path("signer").asText());
+  }
+
+  @Test
+  void ownerSetsASecretThatTheAppReadsAndTheAuditLogNamesTheWallet() {
+    JsonNode response = open(owner, send(owner, SET, secret("api.key")));
+
+    assertThat(response.path("name").asText()).isEqualTo("api.key");
+    assertThat(response.has("key")).isFalse();
+    assertThat(response.at("/bound/route").asText()).isEqualTo(SET);
+    assertEvent("secret.set", "ok", owner);
+    assertThat(audit.last().path("by").asText()).isEqualTo("app_admin");
+    assertThat(read("nova-kms/secrets/api.key")).isEqualTo("hi");
+    assertThat(metrics().value("nova_kms_secret_operations_total", "operation", "set")).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "../admins", ".hidden", "a/b", "a b", "caf\u00e9"})
+  void nameThatCouldReachAnotherKeyIsRefused(String name) {
+    assertThat(send(owner, SET, secret(name)).status()).isEqualTo(400);
+    assertThat(storedKeys()).isEmpty();
+  }
+
+  @Test
+  void keyInTheRequestIsIgnored() {
+    open(owner, send(owner, SET, secret("a").put("key", ADMINS)));
+
+    assertThat(storedKeys()).containsExactly("nova-kms/secrets/a");
+  }
+
+  @Test
+  void listHasPagesWithoutValuesOrOtherKeys() {
+    write("private", "x");
+    List.of("c", "a", "b").forEach(name -> write("nova-kms/secrets/" + name, "hunter2"));
+
+    JsonNode first = open(owner, send(owner, LIST, object().put("limit", 2)));
+    JsonNode second = open(owner, send(owner, LIST, object().set("after", first.get("next"))));
+
+    assertThat(first.findValuesAsText("name")).containsExactly("a", "b");
+    assertThat(second.findValuesAsText("name")).containsExactly("c");
+    assertThat(second.has("next")).isFalse();
+    assertThat(first.findValues("value")).isEmpty();
+  }
+
+  @Test
+  void adminGetsTheSameAddressAsTheApp() {
+    ObjectNode key = object().put("key", "treasury");
+
+    assertThat(open(owner, send(owner, "/apps/49/public-key", key)).path("address"))
+        .isEqualTo(app.call("POST", "/kms/public-key", key).get("address"));
+  }
+
+  @Test
+  void ownerOfAnotherAppIsRefusedBeforeTheEnvelopeIsOpened() {
+    String body = seal(owner, SET, secret("a"));
+
+    assertRefusedAndAudited(post(SET, sign(other, SET, body), body), "secret.set");
+
+    // An envelope opens only once, so it had not been opened.
+    assertThat(post(SET, sign(owner, SET, body), body).status()).isEqualTo(200);
+  }
+
+  @Test
+  void listedAdminsReplaceTheOwnerAndARemovedOneIsRefusedAtOnce() {
+    write(ADMINS, "[\"" + other.wallet() + "\"]");
+    assertThat(send(other, LIST, object()).status()).isEqualTo(200);
+    assertThat(send(owner, LIST, object()).status()).isEqualTo(403);
+
+    write(ADMINS, "[\"" + person().wallet() + "\"]");
+
+    assertThat(send(other, LIST, object()).status()).isEqualTo(403);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"", "[]", "null", "{\"a\":\"OWNER\"}", "\"OWNER\"", "[\"OWNER\",1]", "[\"OWNER\""})
+  void emptyOrMalformedListAdmitsNobody(String list) {
+    write(ADMINS, list.replace("OWNER", owner.wallet().address()));
+
+    assertThat(send(owner, LIST, object()).status()).isEqualTo(403);
+  }
+
+  @Test
+  void ownerIsNotAdmittedWhileTheAdminsAreUnknown() {
+    node.catchUp.know(new Members(Set.of(joinPeer().wallet()), Set.of()));
+
+    Answer response = send(owner, SET, secret("a"));
+
+    ErrorShape.assertRefused(response, 503, "undecided");
+    assertThat(node.store.keys(APP)).isEmpty();
+  }
+
+  @Test
+  void formerOwnerIsRefusedOnceTheRegistryIsReadAgain() {
+    assertThat(send(owner, LIST, object()).status()).isEqualTo(200);
+    node.world.owners.remove(APP);
+
+    time.advance(node.config.chain().registryCacheTtl());
+    node.heart.open();
+
+    assertThat(send(owner, LIST, object()).body()).contains("no active app");
+  }
+
+  @Test
+  void someoneElsesEnvelopeSignedForOnesOwnAppStoresNothing() {
+    String route = "/apps/50/secrets/set";
+    for (String victimsRoute : List.of(SET, route)) {
+      String body = seal(owner, victimsRoute, secret("a"));
+
+      assertRefusedAndAudited(post(route, sign(other, route, body), body), "secret.set");
+    }
+    assertThat(node.store.keys(OTHER_APP)).isEmpty();
+  }
+
+  @Test
+  void envelopeForAnotherAppOfTheSameOwnerIsRefused() {
+    node.world.owners.put(OTHER_APP, owner.wallet());
+    String body = seal(owner, "/apps/50/secrets/set", secret("a"));
+
+    assertRefusedAndAudited(post(SET, sign(owner, SET, body), body), "secret.set");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"method", "route", "at_ms", "signer"})
+  void incompleteBindingIsRefused(String field) {
+    ObjectNode plain = secret("a").set("bound", bound(owner, SET).without(field));
+    String body = envelope(owner, plain);
+
+    assertRefusedAndAudited(post(SET, sign(owner, SET, body), body), "secret.set");
+  }
+
+  @Test
+  void envelopeThatWasHeldBackIsRefused() {
+    String body = seal(OPERATOR, "/admin/tick", object());
+    time.advance(node.config.auth().popTimeout().plus(Duration.ofSeconds(1)));
+
+    assertRefusedAndAudited(
+        post("/admin/tick", sign(OPERATOR, "/admin/tick", body), body), "admin.tick");
+  }
+
+  @Test
+  void replayedRequestIsRefused() {
+    for (String route : List.of(SET, "/admin/tick")) {
+      Tee signer = route.equals(SET) ? owner : OPERATOR;
+      String body = seal(signer, route, secret("a"));
+      List<String> headers = sign(signer, route, body);
+      assertThat(post(route, headers, body).status()).isEqualTo(200);
+
+      assertRefusedAndAudited(
+          post(route, headers, body), route.equals(SET) ? "secret.set" : "admin.tick");
+    }
+  }
+
+  @Test
+  void swappedBodyOrPathIsRefused() {
+    String drain = seal(OPERATOR, "/admin/drain", object().put("seconds", 0));
+    String harmless = seal(OPERATOR, "/admin/drain", object());
+    String evil = seal(owner, SET, secret("evil"));
+
+    assertRefusedAndAudited(
+        post("/admin/drain", sign(OPERATOR, "/admin/drain", harmless), drain), "admin.drain");
+    assertRefusedAndAudited(
+        post("/admin/drain", sign(OPERATOR, "/admin/tick", drain), drain), "admin.drain");
+    assertRefusedAndAudited(
+        post(SET, sign(owner, SET, seal(owner, SET, secret("a"))), evil), "secret.set");
+    assertThat(node.heart.gate().isDrained()).isFalse();
+    assertThat(storedKeys()).isEmpty();
+  }
+
+  @Test
+  void walletThatIsNotAnOperatorIsRefusedAndNamedInTheAuditLog() {
+    assertThat(send(owner, "/admin/drain", object().put("seconds", 0)).status()).isEqualTo(403);
+
+    assertEvent("admin.drain", "refused", owner);
+    assertThat(node.heart.gate().isDrained()).isFalse();
+  }
+
+  @Test
+  void operatorIsNotAnAdminOfAnApp() {
+    assertThat(send(OPERATOR, LIST, object()).status()).isEqualTo(403);
+  }
+
+  @Test
+  void operatorIsServedWhileTheGateIsClosedAndAnAdminIsNot() {
+    node.heart.close();
+
+    assertThat(open(OPERATOR, send(OPERATOR, "/admin/status", object())).get("serving").asBoolean())
+        .isFalse();
+    assertEvent("admin.status", "ok", OPERATOR);
+    assertThat(send(owner, LIST, object()).status()).isEqualTo(503);
+  }
+
+  @Test
+  void adminRoutesAreDisabledByDefault() {
+    restart(Map.of());
+
+    assertThat(send(OPERATOR, "/admin/status", object()).body()).contains("set KMS_OPERATORS");
+  }
+
+  @Test
+  void completedDownloadSetsTheTimeOfTheLastBackup() {
+    assertThat(metrics().value("nova_kms_backup_timestamp_seconds")).isNaN();
+
+    assertThat(open(OPERATOR, send(OPERATOR, "/admin/download", object())).get("last").asBoolean())
+        .isTrue();
+
+    assertThat(metrics().value("nova_kms_backup_timestamp_seconds"))
+        .isEqualTo(time.millis() / 1000.0);
+  }
+
+  private static Tee person() {
+    CryptoProviders crypto = CryptoProviders.available();
+    return new KeystoreTee(TeeKeys.generate(crypto), crypto);
+  }
+
+  private static ObjectNode secret(String name) {
+    return object().put("name", name).put("value", "aGk=");
+  }
+
+  private List<String> storedKeys() {
+    return node.store.keys(APP);
+  }
+
+  private Answer send(Tee person, String route, ObjectNode fields) {
+    String body = seal(person, route, fields);
+    return post(route, sign(person, route, body), body);
+  }
+
+  private ObjectNode bound(Tee person, String route) {
+    return object()
+        .put("method", "POST")
+        .put("route", route)
+        .put("at_ms", time.millis())
+        .put("signer", person.wallet().address());
+  }
+
+  private String seal(Tee person, String route, ObjectNode fields) {
+    return envelope(person, fields.deepCopy().set("bound", bound(person, route)));
+  }
+
+  private String envelope(Tee person, ObjectNode plain) {
+    var sealed = person.encrypt(node.tee.publicKey(), plain.toString());
+    return new Envelope(person.publicKey(), sealed, Envelope.FIELD).toJson().toString();
+  }
+
+  private List<String> sign(Tee person, String route, String body) {
+    String nonce = app.freshNonce();
+    String now = Long.toString(time.millis() / 1000);
+    String wallet = node.tee.wallet().address();
+    String hash = Sha256.hexOf(body.getBytes(UTF_8));
+    String text = String.join(":", "NovaKMS:WalletAuth", nonce, wallet, now, route, hash);
+    return List.of(
+        "x-wallet-signature: " + person.sign(text),
+        "x-wallet-nonce: " + nonce,
+        "x-wallet-timestamp: " + now);
+  }
+
+  private Answer post(String route, List<String> headers, String body) {
+    return http.send("POST", route, new ArrayList<>(headers), body.getBytes(UTF_8));
+  }
+
+  private JsonNode open(Tee person, Answer response) {
+    assertThat(response.status()).as(response.body()).isEqualTo(200);
+    Envelope envelope = Envelope.parse(StrictJson.object(response.body()));
+    return StrictJson.object(person.decrypt(node.tee.publicKey(), envelope.sealed()));
+  }
+
+  private void assertRefusedAndAudited(Answer response, String event) {
+    assertThat(response.status()).as(response.body()).isEqualTo(403);
+    assertThat(audit.last().path("event").asText()).isEqualTo(event);
+    assertThat(audit.last().path("outcome").asText()).isEqualTo("refused");
+  }
+
+  private void assertEvent(String event, String outcome, Tee person) {
+    JsonNode last = audit.last();
+    assertThat(List.of("event", "outcome", "wallet").stream().map(name -> last.path(name).asText()))
+        .containsExactly(event, outcome, person.wallet().address());
+  }
+}
