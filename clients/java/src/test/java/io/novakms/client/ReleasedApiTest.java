@@ -1,0 +1,37 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Code that was written against a release still compiles and links. */
+class ReleasedApiTest {
+  private static final List<String> RELEASED = Vectors.text("/released/api-1.0.0.txt").lines().toList();
+
+  private static Set<String> current;
+
+  @BeforeAll
+  static void describe() throws Exception {
+    URI classes = NovaKms.class.getProtectionDomain().getCodeSource().getLocation().toURI();
+    current = PublicApi.of(Path.of(classes));
+  }
+
+  @Test
+  void nothingOfTheReleaseIsRemovedOrChanged() {
+    assertThat(current).containsAll(RELEASED);
+  }
+
+  @Test
+  void implementersOfReleasedInterfacesNeedNoNewMethod() {
+    assertThat(current)
+        .filteredOn(fact -> fact.contains(PublicApi.REQUIRES))
+        .filteredOn(fact -> RELEASED.contains(fact.split(" ")[0] + " can be extended"))
+        .isNotEmpty()
+        .isSubsetOf(RELEASED);
+  }
+}
