@@ -361,7 +361,6 @@
             <configuration>
               <sources>
                 <source>src/devnet/java</source>
-                <source>clients/java/src/main/java</source>
               </sources>
             </configuration>
           </execution>
@@ -901,6 +900,11 @@
                   <localRepositoryPath>${settings.localRepository}</localRepositoryPath>
                   <logDirectory>${project.build.directory}/java-client</logDirectory>
                   <skipInvocation>${skipTests}</skipInvocation>
+                  <streamLogsOnFailures>true</streamLogsOnFailures>
+                  <properties>
+                    <!-- Enables the client's tests against target/bin/nova-kms and anvil. -->
+                    <kms.root>${project.basedir}</kms.root>
+                  </properties>
                   <goals>
                     <goal>install</goal>
                   </goals>
@@ -1020,7 +1024,6 @@
                 <configuration>
                   <compileSourceRoots>
                     <compileSourceRoot>${project.basedir}/src/devnet/java</compileSourceRoot>
-                    <compileSourceRoot>${project.basedir}/clients/java/src/main/java</compileSourceRoot>
                   </compileSourceRoots>
                 </configuration>
               </execution>

@@ -1,3 +1,8 @@
+import java.util.Optional;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import io.novakms.client.Signature;
+import io.novakms.client.Policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -44,7 +49,9 @@ public final class Conformance {
       JsonNode ask = JSON.readTree(line);
       ObjectNode answer = JSON.createObjectNode();
       if (ask.path("do").asText().equals("connect")) {
-        kms = connect(ask, List.of(args).contains("--registry"));
+        boolean isCapsule = text(ask, "mode").equals("capsule");
+        kms = isCapsule ? capsule(ask) : connect(ask, List.of(args).contains("--registry"));
+        answer.put("mode", isCapsule ? "capsule" : "direct");
       } else {
         // What is left of the time is for the way back.
         Duration deadline = Duration.ofMillis(ask.path("deadline_ms").asLong() * 4 / 5);
@@ -65,6 +72,13 @@ public final class Conformance {
     return NovaKms.nodes(
         isByRegistry ? registered(ask) : listed(ask.path("nodes")),
         InstanceKeys.of(text(app, "walletPrivateKey"), text(app, "teePrivateKeyPkcs8")));
+  }
+
+  private static NovaKms capsule(JsonNode ask) {
+    System.setProperty("nova-kms.client.via", "capsule");
+    System.setProperty("nova-kms.client.capsule-url", text(ask, "capsuleUrl"));
+    System.setProperty("nova-kms.client.trusts-absence", text(ask, "trustsAbsence"));
+    return NovaKms.configured();
   }
 
   private static Nodes registered(JsonNode ask) {
@@ -105,13 +119,47 @@ public final class Conformance {
         }
       }
       case "keys" -> answer.set("keys", JSON.valueToTree(kms.keys().names()));
-      case "public_key" -> answer.put("public_key", kms.publicKey(key, algorithm(ask)).hex());
-      case "sign" ->
+      case "secret" -> answer.put("value", kms.secret(text(ask, "name")).bytes());
+      case "list" -> kms.iterateKeys(text(ask, "prefix")).forEach(answer.putArray("keys")::add);
+      case "get_many" -> {
+        List<String> keys = new ArrayList<>();
+        ask.path("keys").forEach(name -> keys.add(name.asText()));
+        ObjectNode values = answer.putObject("values");
+        kms.getMany(keys)
+            .forEach((name, value) -> value.ifPresent(found -> values.put(name, found.bytes())));
+      }
+      case "put_many" -> {
+        Map<String, byte[]> values = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> value : ask.path("values").properties()) {
+          values.put(value.getKey(), Base64.getDecoder().decode(value.getValue().asText()));
+        }
+        kms.putMany(values);
+      }
+      case "public_key" ->
           answer.put(
-              "signature",
-              kms.sign(key, algorithm(ask), ToSign.message(text(ask, "message"))).signature());
+              "public_key",
+              policy(ask, answer)
+                  .map(policy -> kms.publicKey(key, algorithm(ask), policy))
+                  .orElseGet(() -> kms.publicKey(key, algorithm(ask)))
+                  .hex());
+      case "sign" -> {
+        ToSign message = ToSign.message(text(ask, "message"));
+        Signature signed =
+            policy(ask, answer)
+                .map(policy -> kms.sign(key, algorithm(ask), message, policy))
+                .orElseGet(() -> kms.sign(key, algorithm(ask), message));
+        answer.put("signature", signed.signature());
+      }
       default -> fail(answer, "unsupported", "this client has no such call");
     }
+  }
+
+  /** Returns the request's policy, and adds its hash to the answer. */
+  private static Optional<Policy> policy(JsonNode ask, ObjectNode answer) {
+    Optional<Policy> policy =
+        Optional.ofNullable(ask.get("policy")).map(json -> Policy.parse(json.toString()));
+    policy.ifPresent(given -> answer.put("policy_hash", given.hash()));
+    return policy;
   }
 
   private static Write write(JsonNode ask) {
@@ -131,6 +179,9 @@ public final class Conformance {
 
   /** {@code NotReplicated} is {@code not_replicated} there. */
   private static String name(NovaKmsException e) {
+    if (e instanceof NovaKmsException.SecretNotSet) {
+      return "not_found";
+    }
     return e.getClass().getSimpleName().replaceAll("(?<=.)([A-Z])", "_$1").toLowerCase(Locale.ROOT);
   }
 

@@ -1,11 +1,20 @@
 package io.novakms.acceptance;
 
+import org.jboss.shrinkwrap.api.asset.StringAsset;
+import javax.tools.ToolProvider;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.List;
+import java.util.HashMap;
+import java.util.Base64;
+import java.util.ArrayList;
+import java.io.File;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.novakms.acceptance.app.PasswordApp;
-import io.novakms.acceptance.app.PasswordPage;
 import io.novakms.devnet.FreePorts;
 import io.novakms.testing.ClientJars;
 import java.io.IOException;
@@ -45,11 +54,13 @@ interface ClientOnServerContract {
     int port = FreePorts.next();
     int runtime = FreePorts.next();
     Map<String, String> settings =
-        Map.of(
-            "NOVA_KMS_CLIENT_VIA",
-            "capsule",
-            "NOVA_KMS_CLIENT_CAPSULE_URL",
-            "http://127.0.0.1:" + runtime);
+        Map.of("NOVA_KMS_CLIENT_CAPSULE_URL", "http://127.0.0.1:" + runtime);
+    Map<String, String> values = new HashMap<>();
+    for (String value : awkwardValues()) {
+      values.put("value-" + values.size(), value);
+    }
+    Map<String, String> stored = new HashMap<>(values);
+    stored.putAll(Map.of("db.password", "hunter2", "nova-kms/secrets/openai.key", "sk-${1"));
     Process server = start(plan, war(plan), port, settings, log);
     try {
       await()
@@ -60,12 +71,14 @@ interface ClientOnServerContract {
       assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
           .contains("Nova KMS can't give nova-kms/db.password now");
 
-      HttpServer cluster = cluster(runtime);
+      HttpServer cluster = cluster(runtime, stored);
       try {
         await()
             .atMost(SingleNode.SOON)
             .untilAsserted(() -> assertThat(page(port, "configured")).isEqualTo("hunter2"));
         assertThat(page(port, "asked")).isEqualTo("hunter2");
+        assertThat(page(port, "secret")).isEqualTo("sk-${1");
+        values.forEach((key, value) -> assertThat(page(port, "values/" + key)).isEqualTo(value));
       } finally {
         cluster.stop(0);
       }
@@ -78,7 +91,9 @@ interface ClientOnServerContract {
   private static Path war(ServerPlan plan) throws IOException {
     Path war = plan.file("app.war");
     WebArchive app = ShrinkWrap.create(WebArchive.class);
-    app.addClasses(PasswordApp.class, PasswordPage.class);
+    app.addAsResource(compiled(plan).resolve("io").toFile(), "io");
+    app.addAsResource(
+        new StringAsset("nova-kms.client.via=capsule\n"), "META-INF/microprofile-config.properties");
     for (Path jar : ClientJars.all()) {
       app.addAsLibrary(jar.toFile());
     }
@@ -86,15 +101,45 @@ interface ClientOnServerContract {
     return war;
   }
 
+  /** Compiles the app against the packaged client, which this project does not depend on. */
+  private static Path compiled(ServerPlan plan) throws IOException {
+    Path classes = Files.createDirectories(plan.file("app-classes"));
+    String classPath =
+        Stream.concat(
+                ClientJars.all().stream().map(Path::toString),
+                Stream.of(System.getProperty("java.class.path")))
+            .collect(Collectors.joining(File.pathSeparator));
+    List<String> arguments = new ArrayList<>(List.of("--release", "17", "-proc:none"));
+    arguments.addAll(List.of("-cp", classPath, "-d", classes.toString()));
+    for (String name : List.of("PasswordApp", "PasswordPage")) {
+      arguments.add("src/test/resources/client-app/" + name + ".java");
+    }
+    String[] line = arguments.toArray(String[]::new);
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, line)).isZero();
+    return classes;
+  }
+
+  /** Returns values that MicroProfile Config would take for expressions or escapes. */
+  private static List<String> awkwardValues() throws IOException {
+    File file = new File("src/test/resources/vectors/config-values.json");
+    List<String> values = new ObjectMapper().readValue(file, new TypeReference<>() {});
+    values.addAll(List.of("a\\{b\\}", "\\\\${a}", "$", "${", "}$"));
+    return values;
+  }
+
   /** What the app gets of the cluster: the Capsule runtime's answer. */
-  private static HttpServer cluster(int port) throws IOException {
+  private static HttpServer cluster(int port, Map<String, String> stored) throws IOException {
     HttpServer runtime =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-    byte[] answer = "{\"found\":true,\"value\":\"aHVudGVyMg==\"}".getBytes(StandardCharsets.UTF_8);
     runtime.createContext(
         "/v1/kms/kv/get",
         exchange -> {
           try (exchange) {
+            String key = new ObjectMapper().readTree(exchange.getRequestBody()).path("key").asText();
+            byte[] value = stored.get(key).getBytes(StandardCharsets.UTF_8);
+            byte[] answer =
+                ("{\"found\":true,\"value\":\"" + Base64.getEncoder().encodeToString(value) + "\"}")
+                    .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, answer.length);
             exchange.getResponseBody().write(answer);
           }

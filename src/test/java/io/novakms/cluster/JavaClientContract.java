@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The Java client as apps get it: its jars, and the example of its README as it stands. */
 interface JavaClientContract {
   Path README = Path.of("clients", "java", "README.md");
-  Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
+  Pattern EXAMPLE = Pattern.compile("```java\n([^`]*class Greeting[^`]*)```");
 
   /** The cluster. */
   Devnet devnet();
@@ -30,7 +30,7 @@ interface JavaClientContract {
       throws IOException, InterruptedException {
     Matcher example = EXAMPLE.matcher(Files.readString(README));
     assertThat(example.find()).isTrue();
-    Files.writeString(empty.resolve("Example.java"), example.group(1));
+    Files.writeString(empty.resolve("Greeting.java"), example.group(1));
     for (Path jar : ClientJars.all()) {
       Files.copy(jar, empty.resolve(jar.getFileName()));
     }
@@ -39,7 +39,7 @@ interface JavaClientContract {
         Files.readAllLines(settings).stream()
             .map(line -> line.split("=", 2))
             .collect(Collectors.toMap(line -> line[0], line -> line[1]));
-    List<String> line = Jvm.line(List.of("-cp", "*", "Example.java"));
+    List<String> line = Jvm.line(List.of("-cp", "*", "Greeting.java"));
 
     assertThat(new Program(line, empty, environment).run(Clusters.DEADLINE).lines())
         .hasSize(2)

@@ -1,5 +1,7 @@
 package io.novakms.testing;
 
+import java.util.Optional;
+import java.util.Comparator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +17,12 @@ public final class ClientJars {
 
   /** All of them: what an app gets from its build. */
   public static List<Path> all() {
-    return Stream.concat(jarsIn(BUILT), jarsIn(BUILT.resolve("lib"))).toList();
+    return Stream.concat(newest(jarsIn(BUILT)).stream(), jarsIn(BUILT.resolve("lib"))).toList();
+  }
+
+  /** A build without {@code clean} leaves the jars of earlier versions in the directory. */
+  private static Optional<Path> newest(Stream<Path> jars) {
+    return jars.max(Comparator.comparingLong(jar -> jar.toFile().lastModified()));
   }
 
   private static Stream<Path> jarsIn(Path directory) {

@@ -14,4 +14,13 @@ public enum Algorithm {
   String wireName() {
     return name().toLowerCase(Locale.ROOT);
   }
+
+  static Algorithm of(Fields name) {
+    for (Algorithm algorithm : values()) {
+      if (algorithm.wireName().equals(name.text())) {
+        return algorithm;
+      }
+    }
+    throw name.invalid("must be secp256k1, p256 or ed25519");
+  }
 }

@@ -49,7 +49,13 @@ record Answer(HttpResponse<byte[]> http, String method, String route, String req
 
   /** How long to wait, by {@code Retry-After}; zero where it says nothing that is understood. */
   Duration retryAfter() {
-    return header("Retry-After")
+    return retryAfter(http);
+  }
+
+  static Duration retryAfter(HttpResponse<?> response) {
+    return response
+        .headers()
+        .firstValue("Retry-After")
         .filter(seconds -> seconds.matches("[0-9]{1,9}"))
         .map(seconds -> Duration.ofSeconds(Math.min(MAX_WAIT_SECONDS, Long.parseLong(seconds))))
         .orElse(Duration.ZERO);

@@ -57,7 +57,7 @@ final class AnswerCheck {
         return true;
       }
     } catch (IllegalArgumentException e) {
-      throw notBelieved(answer, "its signature is none", e);
+      throw notBelieved(answer, "its signature is malformed", e);
     }
     throw notBelieved(answer, "another wallet signed it", null);
   }
@@ -67,7 +67,7 @@ final class AnswerCheck {
     try {
       return opened(answer, answer.json());
     } catch (IllegalArgumentException e) {
-      throw notBelieved(answer, "its body is no JSON", e);
+      throw notBelieved(answer, "its body is not JSON", e);
     }
   }
 
@@ -83,6 +83,9 @@ final class AnswerCheck {
     }
     if (UNSEALED.contains(answer.status()) || !node.binds()) {
       return answer.refusal(isSigned);
+    }
+    if (answer.status() == 413) {
+      return notBelieved(answer, "the node or a proxy says that the request is too large", null);
     }
     return notBelieved(answer, "nothing proves that the node said so", null);
   }
@@ -102,7 +105,7 @@ final class AnswerCheck {
             // It has what no request has, and was not seen before.
             : content.has("app_id") && opened.add(envelope.nonce());
     if (!isOfThisRequest) {
-      throw notBelieved(answer, "it is to another request", null);
+      throw notBelieved(answer, "it is the response to another request", null);
     }
     return content;
   }

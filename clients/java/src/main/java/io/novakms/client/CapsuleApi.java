@@ -21,7 +21,10 @@ final class CapsuleApi {
               .proxy(HttpClient.Builder.NO_PROXY)
               .build());
 
+  private final Slots slots = new Slots();
+
   CapsuleApi(URI url) {
+    Http.requireWebUrl(url, "the Capsule API");
     this.url = URI.create(url.toString().replaceAll("/+$", ""));
   }
 
@@ -31,8 +34,9 @@ final class CapsuleApi {
    * @param status of HTTP
    * @param body empty where it is no JSON object
    * @param text the body as it came
+   * @param retryAfter how long the runtime asks to wait
    */
-  record Told(int status, ObjectNode body, String text) {
+  record Told(int status, ObjectNode body, String text, Duration retryAfter) {
     /** The runtime's words about an error. */
     String error() {
       return body.path("error").asText(text).strip();
@@ -59,6 +63,11 @@ final class CapsuleApi {
     } catch (IllegalArgumentException e) {
       answer = Json.object();
     }
-    return new Told(response.statusCode(), answer, text);
+    return new Told(response.statusCode(), answer, text, Answer.retryAfter(response));
+  }
+
+  /** Returns a place in the queue of calls to the KMS routes. */
+  Slots.Slot slot() {
+    return slots.forCall();
   }
 }

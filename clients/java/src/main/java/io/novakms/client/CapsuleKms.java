@@ -7,13 +7,16 @@ import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The cluster as the Capsule runtime gives it ({@code /v1/kms/*}). The runtime asks the nodes, and
- * checks what they give; but it takes one node's 404 for a missing value, which anyone on the way
- * could have written. So a missing value stays undecided here, unless the app says otherwise.
+ * The cluster through the Capsule runtime's {@code /v1/kms/*} routes.
+ *
+ * <p>The runtime takes a 404 from any one node, or from a proxy in front of it, as a missing value.
+ * A missing value is therefore undecided unless the app chooses to trust it. The runtime also gives
+ * writes no id, so a write whose outcome is unknown is never repeated here.
  */
 final class CapsuleKms implements NovaKms {
   private final CapsuleApi api;
@@ -25,7 +28,7 @@ final class CapsuleKms implements NovaKms {
     this(api, trustsAbsence, deadline, Pauses::new);
   }
 
-  /** One whose calls are repeated as {@code retries} says. */
+  /** Creates a client whose calls are repeated as {@code retries} says. */
   CapsuleKms(
       CapsuleApi api,
       boolean trustsAbsence,
@@ -34,7 +37,7 @@ final class CapsuleKms implements NovaKms {
     this.retries = retries;
     this.api = api;
     this.trustsAbsence = trustsAbsence;
-    this.deadline = deadline;
+    this.deadline = Deadline.positive(deadline);
   }
 
   @Override
@@ -47,103 +50,179 @@ final class CapsuleKms implements NovaKms {
     ObjectNode request =
         Json.object().put("path", path).put("context", context).put("length", length);
     return base64(
-        call("/v1/kms/derive", request).orElseThrow(() -> unknown("this derivation")), "key");
+        call("/v1/kms/derive", request, false, Deadline.in(deadline))
+            .orElseThrow(() -> new Unavailable("the Capsule runtime got 404 for derive", null)),
+        "key");
   }
 
   @Override
   public Optional<Value> get(String key) {
-    Optional<Value> value =
-        call("/v1/kms/kv/get", Json.object().put("key", key))
-            .filter(answer -> answer.path("found").asBoolean())
-            .map(answer -> new Value(base64(answer, "value"), 0, ""));
+    Optional<Value> value = read(readable(key), Deadline.in(deadline));
     if (value.isEmpty() && !trustsAbsence) {
-      throw new Undecided(
-          "the Capsule runtime found no value, and has no proof that there is none;"
-              + " NovaKms.nodes(...) asks the nodes for one",
-          null);
+      throw unproven("found no value, but cannot prove that there is none");
     }
     return value;
   }
 
+  private Optional<Value> read(String key, Deadline end) {
+    return call("/v1/kms/kv/get", Json.object().put("key", key), false, end)
+        .filter(response -> response.path("found").asBoolean(true))
+        .map(response -> new Value(base64(response, "value"), 0, ""));
+  }
+
   @Override
   public Optional<Value> getConsistent(String key) {
-    throw unknown("reads that miss nothing");
+    throw unsupported("consistent reads");
   }
 
   @Override
   public Written put(String key, byte[] value, Write write) {
-    if (!write.isPlain()) {
-      throw unknown("conditions, names and write concerns of writes");
-    }
-    ObjectNode request = Json.object().put("key", key).put("ttl_ms", write.ttlMs());
-    call("/v1/kms/kv/put", request.put("value", Base64.getEncoder().encodeToString(value)));
+    requirePlain(write);
+    ObjectNode request = Json.object().put("key", readable(key)).put("ttl_ms", write.ttlMs());
+    request.put("value", Base64.getEncoder().encodeToString(value));
+    requireSuccess(
+        call("/v1/kms/kv/put", request, true, Deadline.in(deadline))
+            .orElseThrow(
+                () ->
+                    new Unavailable(
+                        "the Capsule runtime got 404 for the write, so the value may not be stored;"
+                            + " write it again",
+                        null)));
     return new Written(0, "");
   }
 
   @Override
   public boolean delete(String key, Write write) {
-    if (!write.isPlain()) {
-      throw unknown("conditions, names and write concerns of writes");
+    requirePlain(write);
+    Deadline end = Deadline.in(deadline);
+    Optional<ObjectNode> response =
+        call("/v1/kms/kv/delete", Json.object().put("key", key), true, end);
+    if (response.isPresent()) {
+      requireSuccess(response.get());
+      return true;
     }
-    return call("/v1/kms/kv/delete", Json.object().put("key", key)).isPresent();
+    // The runtime reports a 404 in preference to every other failure.
+    if (!trustsAbsence || !isReadable(key)) {
+      throw unproven("got 404 for the deletion: either there was no value, or the deletion failed");
+    }
+    if (read(key, end).isPresent()) {
+      throw new Unavailable(
+          "the Capsule runtime got 404 for the deletion, but the value is still there", null);
+    }
+    return false;
   }
 
   @Override
   public Keys keys() {
-    throw unknown("lists of keys");
+    throw unsupported("lists of keys");
+  }
+
+  @Override
+  public PagedKeys iterateKeys(String prefix, int pageSize) {
+    throw unsupported("lists of keys");
   }
 
   @Override
   public PublicKey publicKey(String key, Algorithm algorithm) {
-    throw unknown("signing keys");
+    throw unsupported("signing keys");
   }
 
   @Override
   public Signature sign(String key, Algorithm algorithm, ToSign what) {
-    throw unknown("signing keys");
+    throw unsupported("signing keys");
   }
 
-  private static Refused unknown(String what) {
-    return new Refused(
-        "the Capsule runtime does not know " + what + "; NovaKms.nodes(...) does", null);
-  }
-
-  /**
-   * Asks the runtime until it did it, or says why it never will.
-   *
-   * @return its answer; empty where a node said that there is no such value
-   */
-  private Optional<ObjectNode> call(String path, ObjectNode request) {
+  @Override
+  public Results batch(List<? extends Operation<?>> operations) {
+    Results results = new Results(operations);
     Deadline end = Deadline.in(deadline);
+    for (Operation<?> operation : operations) {
+      if (end.hasPassed()) {
+        results.fail(
+            operation, new Unavailable("the batch's deadline passed before " + operation, null));
+      } else {
+        results.call(operation, within(end.left()));
+      }
+    }
+    return results;
+  }
+
+  /** The runtime form-encodes the key of a read into a URL path, so "a b" would read "a+b". */
+  private static boolean isReadable(String key) {
+    return !key.contains(" ") && !key.equals(".") && !key.equals("..");
+  }
+
+  private static String readable(String key) {
+    if (!isReadable(key)) {
+      throw unsupported("keys that contain a space or are '.' or '..'");
+    }
+    return key;
+  }
+
+  private static void requirePlain(Write write) {
+    if (!write.isPlain()) {
+      throw unsupported("conditions, names or write concerns");
+    }
+  }
+
+  private static void requireSuccess(ObjectNode response) {
+    if (!response.path("success").asBoolean()) {
+      throw new Unavailable("the Capsule runtime did not confirm the write", null);
+    }
+  }
+
+  private static Refused unsupported(String what) {
+    return new Refused(
+        "the Capsule runtime does not support " + what + "; use NovaKms.nodes(...) instead", null);
+  }
+
+  private static Undecided unproven(String what) {
+    return new Undecided(
+        "the Capsule runtime "
+            + what
+            + ". Use NovaKms.nodes(...) to get a proof, or set nova-kms.client.trusts-absence",
+        null);
+  }
+
+  /** Returns the runtime's response, or empty if it reports a 404 of a node. */
+  private Optional<ObjectNode> call(
+      String path, ObjectNode request, boolean isWrite, Deadline end) {
     Pauses pauses = retries.apply(end);
     while (true) {
       NovaKmsException failure;
-      boolean mayPass = true;
-      try {
+      boolean mayRepeat;
+      Duration wait = Duration.ZERO;
+      try (Slots.Slot slot = api.slot()) {
+        if (!slot.take(end)) {
+          throw Slots.notSent();
+        }
         Told told = api.call(path, Optional.of(request), end.left());
         if (told.status() == 200) {
           return Optional.of(told.body());
         }
         CapsuleFailure said = CapsuleFailure.of(told);
-        if (said.isAbsence()) {
+        if (said.isAbsence() || (told.status() == 404 && told.body().has("found"))) {
           return Optional.empty();
         }
-        mayPass = said.mayPass();
+        // With a 503 of its own, the runtime has not asked any node.
+        mayRepeat = isWrite ? !said.ofNode() && told.status() == 503 : said.mayPass();
         failure = said.exception();
+        wait = told.retryAfter();
       } catch (NodeException e) {
+        mayRepeat = !isWrite || !e.mayBeDone();
         failure = new Unavailable("the Capsule runtime does not answer: " + e.said(), e);
       }
-      if (!mayPass || !pauses.await(Duration.ZERO)) {
+      if (!mayRepeat || !pauses.await(wait)) {
         throw failure;
       }
     }
   }
 
-  private static byte[] base64(ObjectNode answer, String name) {
+  private static byte[] base64(ObjectNode response, String name) {
     try {
-      return Base64.getDecoder().decode(Json.text(answer, name));
+      return Base64.getDecoder().decode(Json.text(response, name));
     } catch (IllegalArgumentException e) {
-      throw new Unavailable("the Capsule runtime answered without a usable '" + name + "'", e);
+      throw new Unavailable("the Capsule runtime's response has no usable '" + name + "'", e);
     }
   }
 }

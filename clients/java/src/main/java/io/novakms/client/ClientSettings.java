@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import java.net.URISyntaxException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -36,10 +37,13 @@ final class ClientSettings {
 
   /** Those of this process. */
   static ClientSettings ofProcess() {
-    return new ClientSettings(
-        name ->
-            Optional.ofNullable(System.getProperty(name))
-                .orElseGet(() -> System.getenv(variable(name))));
+    return new ClientSettings(ClientSettings::ofProcess);
+  }
+
+  /** Returns a system property, or else its environment variable, or else null. */
+  static String ofProcess(String name) {
+    return Optional.ofNullable(System.getProperty(name))
+        .orElseGet(() -> System.getenv(variable(name)));
   }
 
   static String variable(String name) {
@@ -57,8 +61,8 @@ final class ClientSettings {
    * @throws IllegalStateException where a setting is missing or wrong; the message names it
    */
   NovaKms connect() {
-    URI capsule = setting("capsule-url", URI::create).orElse(CapsuleApi.LOCAL);
-    Duration deadline = setting("deadline", Duration::parse).orElse(NovaKms.DEADLINE);
+    URI capsule = setting("capsule-url", ClientSettings::url).orElse(CapsuleApi.LOCAL);
+    Duration deadline = setting("deadline", ClientSettings::deadline).orElse(NovaKms.DEADLINE);
     String via = needed("via", text -> text);
     return switch (via) {
       case "capsule" ->
@@ -67,14 +71,14 @@ final class ClientSettings {
               setting("trusts-absence", Boolean::valueOf).orElse(false),
               deadline);
       case "nodes" -> NovaKms.nodes(nodes(), keys(capsule), http()).within(deadline);
-      default -> throw wrong("via", "is 'capsule' or 'nodes', not '" + via + "'", null);
+      default -> throw wrong("via", "must be 'capsule' or 'nodes', not '" + via + "'", null);
     };
   }
 
   private Nodes nodes() {
     Nodes nodes =
         Nodes.registered(
-            needed("rpc-url", URI::create),
+            needed("rpc-url", ClientSettings::url),
             needed("registry", Wallets::normal),
             needed("kms-app-id", BigInteger::new));
     return setting("older-nodes", Boolean::valueOf).orElse(false) ? nodes.withOlderOnes() : nodes;
@@ -93,11 +97,30 @@ final class ClientSettings {
     return http.build();
   }
 
+  /** The message omits the URL, which may hold an API key. */
+  private static URI url(String text) {
+    try {
+      URI url = new URI(text);
+      Http.requireWebUrl(url, "this setting");
+      return url;
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException("it is not a URL; check character " + (e.getIndex() + 1));
+    }
+  }
+
+  private static Duration deadline(String text) {
+    try {
+      return Deadline.positive(Duration.parse(text));
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException("it must be a duration such as PT30S, not " + text, e);
+    }
+  }
+
   private static String read(String file) {
     try {
-      return Files.readString(Path.of(file)).strip();
+      return Json.withoutMark(Files.readString(Path.of(file))).strip();
     } catch (IOException e) {
-      throw new IllegalArgumentException("can't be read", e);
+      throw new IllegalArgumentException("the file cannot be read as UTF-8 text", e);
     }
   }
 
@@ -117,7 +140,7 @@ final class ClientSettings {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalArgumentException("has no certificates that can be read", e);
+      throw new IllegalArgumentException("the file has no readable PEM certificates", e);
     }
   }
 
@@ -127,10 +150,15 @@ final class ClientSettings {
 
   private <T> Optional<T> setting(String name, Function<String, T> reader) {
     try {
-      return find(name).map(String::strip).map(reader);
-    } catch (IllegalArgumentException | DateTimeParseException e) {
+      return find(name).map(ClientSettings::unquoted).map(reader);
+    } catch (IllegalArgumentException e) {
       throw wrong(name, "is not usable: " + e.getMessage(), e);
     }
+  }
+
+  /** Docker's --env-file and properties files keep the quotes that a shell would remove. */
+  private static String unquoted(String text) {
+    return text.strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
   }
 
   private <T> T needed(String name, Function<String, T> reader) {

@@ -1,7 +1,6 @@
 package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,15 +17,19 @@ import java.util.function.Function;
  * Asks one node after the other, until one gives an answer that decides, or the time is over. The
  * node that answered last is asked first.
  */
-final class Cluster {
+final class Cluster implements Requests {
   /** No node is waited for longer while there are others, or time for another try. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** How a node without batches, or with a lower size limit, answers one. */
+  private static final Set<Integer> NO_BATCH = Set.of(404, 405, 413);
 
   private final Nodes nodes;
   private final InstanceKeys keys;
   private final Http http;
   private final Function<Deadline, Pauses> retries;
   private final Map<Node, NodeClient> clients = new ConcurrentHashMap<>();
+  private final Slots slots = new Slots();
   private volatile Node answered;
 
   Cluster(Nodes nodes, InstanceKeys keys, Http http) {
@@ -41,53 +44,67 @@ final class Cluster {
     this.http = http;
   }
 
-  /** What is asked: as {@link NodeClient#call} takes it. */
-  record Request(String method, String route, Optional<ObjectNode> body) {
-    /** Whether it is a write that depends on what is there. */
-    boolean isConditional() {
-      return body.filter(fields -> fields.has("if_absent") || fields.has("if_version")).isPresent();
+  @Override
+  public Outcome ask(Request request, Deadline deadline) {
+    Failures failures = new Failures(request);
+    Pauses pauses = retries.apply(deadline);
+    try (Slots.Slot slot = slots.forCall()) {
+      if (!slot.take(deadline)) {
+        throw Slots.notSent();
+      }
+      do {
+        List<Node> round = inTurn(nodes.now(deadline));
+        Optional<Outcome> outcome = askEach(round, request, deadline, failures);
+        if (outcome.isPresent()) {
+          return outcome.get();
+        }
+        nodes.noneAnswers();
+        // After an upgrade each node has other keys, and refuses what was signed for its old ones.
+        if (failures.isHopeless() && Set.copyOf(nodes.now(deadline)).equals(Set.copyOf(round))) {
+          break;
+        }
+        // A call that waits for one key must not hold up others, but after a 429 all have to wait.
+        if (!failures.isRateLimited()) {
+          slot.release();
+        }
+      } while (pauses.await(failures.retryAfter())
+          && slot.take(deadline)
+          && !new Once(request).isTooOldToRetry(System.currentTimeMillis()));
     }
+    throw failures.exception();
   }
 
-  /**
-   * What was answered.
-   *
-   * @param content of the answer; empty where the cluster proved that there is no such value
-   * @param isRepeated whether a node may have carried out the request before, without an answer
-   */
-  record Outcome(Optional<JsonNode> content, boolean isRepeated) {}
-
-  /** Asks until there is an outcome, for {@code limit} at most. */
-  Outcome ask(Request request, Duration limit) {
-    Deadline deadline = Deadline.in(limit);
-    Failures failures = new Failures(request.isConditional());
-    Pauses pauses = retries.apply(deadline);
-    while (true) {
-      List<Node> round = inTurn(nodes.now(deadline));
-      failures.begin(round.size());
-      for (int i = 0; i < round.size() && !deadline.hasPassed(); i++) {
-        Node node = round.get(i);
-        Duration patience = patience(deadline, round.size() - i);
-        try {
-          JsonNode answer =
-              client(node).call(request.method(), request.route(), request.body(), patience);
-          answered = node;
-          return new Outcome(Optional.of(answer), failures.mayHaveDoneIt());
-        } catch (NodeException e) {
-          if (failures.provesAbsence(node, e)) {
-            return new Outcome(Optional.empty(), failures.mayHaveDoneIt());
-          }
-          failures.add(node, e);
+  private Optional<Outcome> askEach(
+      List<Node> round, Request request, Deadline deadline, Failures failures) {
+    failures.begin(round.size());
+    for (int i = 0; i < round.size() && !deadline.hasPassed(); i++) {
+      Node node = round.get(i);
+      try {
+        JsonNode answer = client(node).call(request, patience(deadline, round.size() - i));
+        if (!request.isHonoured().test(answer)) {
+          throw NodeException.unsupported();
         }
-      }
-      nodes.noneAnswers();
-      // After an upgrade each node has other keys, and refuses what was signed for its old ones.
-      boolean isFinal =
-          failures.isRefusedByAll() && Set.copyOf(nodes.now(deadline)).equals(Set.copyOf(round));
-      if (isFinal || !pauses.await(failures.retryAfter())) {
-        throw failures.exception();
+        answered = node;
+        return Optional.of(new Outcome(Optional.of(answer), failures.mayHaveDoneIt()));
+      } catch (NodeException e) {
+        if (request.isBatch() && NO_BATCH.contains(e.status())) {
+          return Optional.of(new Outcome(Optional.empty(), failures.mayHaveDoneIt()));
+        }
+        if (failures.provesAbsence(node, e)) {
+          if (e.isProven()) {
+            answered = node;
+          }
+          // A node with "once" repeats the result of an earlier attempt, so its 404 is exact.
+          boolean mayHaveDeleted =
+              request.isWrite()
+                  && failures.mayHaveDoneIt()
+                  && !client(node).announces("once", patience(deadline, 2));
+          return Optional.of(new Outcome(Optional.empty(), mayHaveDeleted));
+        }
+        failures.add(node, e);
       }
     }
+    return Optional.empty();
   }
 
   private NodeClient client(Node node) {

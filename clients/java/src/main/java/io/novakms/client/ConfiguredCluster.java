@@ -1,22 +1,32 @@
 package io.novakms.client;
 
+import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The one client of a process that its settings describe, made when it is first asked for. */
+/** The client that the app's settings describe, created when it is first needed. */
 final class ConfiguredCluster implements Supplier<Optional<NovaKms>> {
   private final ClientSettings settings;
   private NovaKms kms;
+  private boolean hasWarned;
 
   ConfiguredCluster(ClientSettings settings) {
     this.settings = settings;
   }
 
-  /** Empty where there are no settings. */
+  /** Returns empty if there are no settings, and logs that once. */
   @Override
   public synchronized Optional<NovaKms> get() {
     if (kms == null && settings.areThere()) {
       kms = settings.connect();
+    }
+    if (kms == null && !hasWarned) {
+      hasWarned = true;
+      System.getLogger(NovaKmsConfigSource.class.getName())
+          .log(
+              Level.WARNING,
+              "A property of Nova KMS was requested, but the config source is off. Set"
+                  + " nova-kms.client.via (NOVA_KMS_CLIENT_VIA) to nodes or capsule.");
     }
     return Optional.ofNullable(kms);
   }

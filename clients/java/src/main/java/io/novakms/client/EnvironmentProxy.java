@@ -1,5 +1,9 @@
 package io.novakms.client;
 
+import java.util.Base64;
+import java.nio.charset.StandardCharsets;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -18,6 +22,15 @@ import java.util.Optional;
  * reached directly.
  */
 final class EnvironmentProxy extends ProxySelector {
+  private static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
+
+  /** Explains a 407. */
+  static final String REJECTED =
+      "the proxy answered 407. Check the user and password in https_proxy or http_proxy. If they"
+          + " are right, start Java with -D"
+          + DISABLED_SCHEMES
+          + "= so that it may send them";
+
   private static final List<Proxy> DIRECT = List.of(Proxy.NO_PROXY);
   private static final int DEFAULT_PORT = 80;
 
@@ -35,13 +48,44 @@ final class EnvironmentProxy extends ProxySelector {
 
   @Override
   public List<Proxy> select(URI uri) {
-    if (isDirect(uri.getHost().toLowerCase(Locale.ROOT))) {
-      return DIRECT;
+    return setting(uri).map(EnvironmentProxy::proxy).map(List::of).orElse(DIRECT);
+  }
+
+  /** Returns the {@code Proxy-Authorization} header for a request to {@code uri}. */
+  Optional<String> authorization(URI uri) {
+    return setting(uri)
+        .flatMap(EnvironmentProxy::userInfo)
+        .map(info -> info.contains(":") ? info : info + ":")
+        .map(info -> "Basic " + Base64.getEncoder().encodeToString(decoded(info)));
+  }
+
+  /**
+   * Lets the JDK send the password in {@code https_proxy}. By default it removes Basic credentials
+   * from {@code CONNECT} requests. A value that the user chose for the property stays.
+   */
+  void allowPassword() {
+    if (variable("https_proxy").flatMap(EnvironmentProxy::userInfo).isPresent()
+        && System.getProperty(DISABLED_SCHEMES) == null) {
+      System.setProperty(DISABLED_SCHEMES, "");
     }
-    return variable(uri.getScheme().toLowerCase(Locale.ROOT) + "_proxy")
-        .map(EnvironmentProxy::proxy)
-        .map(List::of)
-        .orElse(DIRECT);
+  }
+
+  private Optional<String> setting(URI uri) {
+    return isDirect(uri.getHost().toLowerCase(Locale.ROOT))
+        ? Optional.empty()
+        : variable(uri.getScheme().toLowerCase(Locale.ROOT) + "_proxy")
+            .map(text -> text.replaceFirst("^[A-Za-z0-9]+://", ""));
+  }
+
+  /** Splits at the last '@', since passwords are often written without percent-encoding. */
+  private static Optional<String> userInfo(String setting) {
+    int at = setting.lastIndexOf('@');
+    return at <= 0 ? Optional.empty() : Optional.of(setting.substring(0, at));
+  }
+
+  private static byte[] decoded(String userInfo) {
+    String escaped = userInfo.replaceAll("%(?![0-9a-fA-F]{2})", "%25").replace("+", "%2B");
+    return URLDecoder.decode(escaped, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
   }
 
   private boolean isDirect(String host) {
@@ -57,9 +101,12 @@ final class EnvironmentProxy extends ProxySelector {
   }
 
   private static Proxy proxy(String text) {
-    URI uri = URI.create(text.contains("://") ? text : "http://" + text);
-    if (uri.getHost() == null) {
-      throw new IllegalArgumentException("http_proxy and https_proxy have to name a host");
+    URI uri;
+    try {
+      uri = new URI("http://" + text.substring(text.lastIndexOf('@') + 1)).parseServerAuthority();
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(
+          "http_proxy and https_proxy must have the form http://[user:password@]host:port");
     }
     int port = uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort();
     return new Proxy(Proxy.Type.HTTP, new InetSocketAddress(uri.getHost(), port));

@@ -1,5 +1,7 @@
 package io.novakms.client;
 
+import io.novakms.client.NovaKmsException.PolicyDenied;
+import java.util.Optional;
 import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.NotReplicated;
 import io.novakms.client.NovaKmsException.Refused;
@@ -19,14 +21,15 @@ final class Failures {
   private static final Set<Integer> CALLER_REFUSED = Set.of(401, 403);
 
   private final boolean isConditional;
+  private final boolean isWrite;
   private final Map<Node, NodeException> latest = new LinkedHashMap<>();
   private final Set<Node> withoutValue = new HashSet<>();
   private int nodes;
   private boolean doubtful;
 
-  /** Of a call that is a write with a condition, or none. */
-  Failures(boolean isConditional) {
-    this.isConditional = isConditional;
+  Failures(Requests.Request request) {
+    this.isConditional = request.isConditional();
+    this.isWrite = request.isWrite();
   }
 
   /** Another round of {@code nodes} nodes begins. */
@@ -64,15 +67,27 @@ final class Failures {
     if (!isNodesWord) {
       return;
     }
-    String message = node + " says " + failure.getMessage();
-    switch (failure.status()) {
-      case 409 -> throw new Conflict(message, failure.proven("version"), failure);
-      case 507 -> throw new StorageFull(message, failure);
-      case 400, 405, 413, 414, 415, 431 -> throw new Refused(message, failure);
-      default -> {
-        // The next node may be open, know more, or have a better clock.
-      }
+    Optional<NovaKmsException> refusal = finalRefusal(node.toString(), failure);
+    if (refusal.isPresent()) {
+      // Another node may have had room for an earlier attempt.
+      throw doubtful && refusal.get() instanceof StorageFull ? exception() : refusal.get();
     }
+  }
+
+  /** Returns the exception for a refusal that any other node would repeat, or else empty. */
+  static Optional<NovaKmsException> finalRefusal(String node, NodeException failure) {
+    String message = node + " says " + failure.getMessage();
+    if (failure.isProven() && failure.code().equals("policy_denied")) {
+      return Optional.of(new PolicyDenied(message, failure));
+    }
+    boolean isExpired = failure.code().equals("expired");
+    return switch (failure.status()) {
+      case 409 -> Optional.of(new Conflict(message, failure.proven("version"), isExpired, failure));
+      case 507 -> Optional.of(new StorageFull(message, failure));
+      case 400, 405, 413, 414, 415, 431 -> Optional.of(new Refused(message, failure));
+      // The next node may be open, know more, or have a better clock.
+      default -> Optional.empty();
+    };
   }
 
   /** Whether a node may have done what was asked, though no answer told so. */
@@ -80,10 +95,20 @@ final class Failures {
     return doubtful;
   }
 
-  /** Whether every node refuses this caller, which no waiting changes. */
-  boolean isRefusedByAll() {
+  /** Returns whether every node failed in a way that waiting does not change. */
+  boolean isHopeless() {
     return latest.size() >= nodes
-        && latest.values().stream().allMatch(e -> CALLER_REFUSED.contains(e.status()));
+        && latest.values().stream().allMatch(e -> isRefusal(e) || e.isPermanent());
+  }
+
+  private static boolean isRefusal(NodeException failure) {
+    return CALLER_REFUSED.contains(failure.status())
+        || failure.code().equals(NodeException.UNSUPPORTED);
+  }
+
+  /** Returns whether a node asked this client to slow down. */
+  boolean isRateLimited() {
+    return latest.values().stream().anyMatch(e -> e.status() == 429);
   }
 
   /** How long each of the nodes asks to wait at least. */
@@ -106,15 +131,21 @@ final class Failures {
         !withoutValue.isEmpty()
             || (isConditional && doubtful)
             || all.stream().anyMatch(e -> e.code().equals("undecided"));
+    String unknown = "the outcome of the write is unknown, and it may still take effect: ";
     if (isUndecided) {
-      return new Undecided("the cluster can't say: " + message, cause);
+      return new Undecided((isWrite ? unknown : "the cluster can't say: ") + message, cause);
     }
     if (all.stream().anyMatch(e -> e.code().equals("not_replicated"))) {
       return new NotReplicated("too few nodes hold it: " + message, cause);
     }
-    if (isRefusedByAll()) {
-      return new Refused("each node refuses this instance: " + message, cause);
+    if (isWrite && doubtful) {
+      return new Unavailable(unknown + message, cause);
     }
-    return new Unavailable("no node answered in time: " + message, cause);
+    if (!isHopeless()) {
+      return new Unavailable("no node answered in time: " + message, cause);
+    }
+    return all.stream().allMatch(Failures::isRefusal)
+        ? new Refused("each node refuses this instance or request: " + message, cause)
+        : new Unavailable("no node can be used: " + message, cause);
   }
 }

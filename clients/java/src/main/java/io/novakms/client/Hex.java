@@ -10,6 +10,10 @@ final class Hex {
     return HexFormat.of().formatHex(bytes);
   }
 
+  static String prefixed(byte[] bytes) {
+    return "0x" + encode(bytes);
+  }
+
   /**
    * Reads {@code text}.
    *

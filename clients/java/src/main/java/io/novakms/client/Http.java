@@ -1,5 +1,12 @@
 package io.novakms.client;
 
+import javax.net.ssl.SSLException;
+import java.util.Optional;
+import java.security.cert.CertificateException;
+import java.nio.charset.StandardCharsets;
+import java.net.URLEncoder;
+import java.net.URI;
+import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -14,7 +21,21 @@ final class Http {
   /** The longest answer: a list of many keys. */
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
+  static {
+    // Before the first HttpClient of this library, which makes the JDK read the property.
+    new EnvironmentProxy(System.getenv()).allowPassword();
+  }
+
   private final HttpClient client;
+
+  /** A failure that lasts until someone changes a setting. */
+  static final class Misconfigured extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    Misconfigured(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
 
   Http(HttpClient client) {
     this.client = client;
@@ -34,26 +55,80 @@ final class Http {
    *     within {@code limit}
    */
   HttpResponse<byte[]> send(HttpRequest request, Duration limit) {
+    // Without the query: a key may tell something.
+    return send(request, request.method() + " " + request.uri().getPath(), limit);
+  }
+
+  /** Sends {@code request}, which error messages call {@code label}. */
+  HttpResponse<byte[]> send(HttpRequest request, String label, Duration limit) {
     CompletableFuture<HttpResponse<byte[]>> answer =
-        client.sendAsync(request, head -> new BoundedBody(MAX_ANSWER_BYTES));
+        client.sendAsync(withProxyPassword(request), head -> new BoundedBody(MAX_ANSWER_BYTES));
     try {
-      return answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      HttpResponse<byte[]> response = answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+      if (response.statusCode() == 407) {
+        throw misconfigured(label, EnvironmentProxy.REJECTED, null);
+      }
+      return response;
     } catch (ExecutionException e) {
-      String kind = e.getCause().getClass().getSimpleName();
-      throw none(request, "the exchange failed (" + kind + ")", e.getCause());
+      throw failed(label, e.getCause());
     } catch (TimeoutException e) {
       answer.cancel(true);
-      throw none(request, "not within " + limit.toMillis() + " ms", e);
+      throw NodeException.noAnswer(label + ": no response within " + limit.toMillis() + " ms", e);
     } catch (InterruptedException e) {
       answer.cancel(true);
       Thread.currentThread().interrupt();
-      throw none(request, "interrupted", e);
+      throw NodeException.noAnswer(label + ": interrupted", e);
     }
   }
 
-  private static NodeException none(HttpRequest request, String why, Throwable cause) {
-    // Without the query: a key may tell something.
-    String what = request.method() + " " + request.uri().getPath();
-    return NodeException.noAnswer(what + ": " + why, cause);
+  private HttpRequest withProxyPassword(HttpRequest request) {
+    Optional<String> authorization =
+        client.proxy().orElse(null) instanceof EnvironmentProxy proxy
+            ? proxy.authorization(request.uri())
+            : Optional.empty();
+    return authorization.isEmpty()
+        ? request
+        : HttpRequest.newBuilder(request, (name, value) -> true)
+            .header("Proxy-Authorization", authorization.get())
+            .build();
+  }
+
+  private static NodeException failed(String label, Throwable failure) {
+    String detail = "";
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return misconfigured(
+            label,
+            "the TLS certificate was rejected ("
+                + cause.getMessage()
+                + "); for a private CA, set nova-kms.client.ca-file or use a trust store",
+            failure);
+      }
+      if (cause instanceof SSLException) {
+        detail = ": " + cause.getMessage();
+      }
+    }
+    String kind = failure.getClass().getSimpleName();
+    return NodeException.noAnswer(label + ": the exchange failed (" + kind + detail + ")", failure);
+  }
+
+  private static NodeException misconfigured(String label, String why, Throwable cause) {
+    return NodeException.noAnswer(label + ": " + why, new Misconfigured(why, cause));
+  }
+
+  /** Encodes the value of a query parameter. */
+  static String encoded(String value) {
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
+      throw new IllegalArgumentException("a key must not contain half of a surrogate pair");
+    }
+    return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** Rejects a URL that cannot be called. The message omits it, since it may hold an API key. */
+  static void requireWebUrl(URI url, String what) {
+    if (url.getHost() == null || !String.valueOf(url.getScheme()).matches("(?i)https?")) {
+      throw new IllegalArgumentException(
+          "the URL of " + what + " must start with http:// or https:// and name a host");
+    }
   }
 }

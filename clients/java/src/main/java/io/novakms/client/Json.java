@@ -1,5 +1,8 @@
 package io.novakms.client;
 
+import com.fasterxml.jackson.core.JsonLocation;
+import java.util.TreeSet;
+import java.util.StringJoiner;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -61,5 +64,55 @@ final class Json {
       throw new IllegalArgumentException("'" + name + "' is not the text that it has to be");
     }
     return value.textValue();
+  }
+
+  /** Reads an object that the user supplied, perhaps from a file with a byte order mark. */
+  static ObjectNode usersObject(String what, String text) {
+    try {
+      if (READER.readTree(withoutMark(text)) instanceof ObjectNode object) {
+        return object;
+      }
+    } catch (JsonProcessingException e) {
+      JsonLocation at = e.getLocation();
+      throw new IllegalArgumentException(
+          what
+              + " must be valid JSON without duplicate members"
+              + (at == null ? "" : "; see line " + at.getLineNr() + ", column " + at.getColumnNr()));
+    }
+    throw new IllegalArgumentException(what + " must be a JSON object");
+  }
+
+  static String withoutMark(String text) {
+    return text.startsWith("\uFEFF") ? text.substring(1) : text;
+  }
+
+  /** Writes JSON without blanks, with sorted members, and with the escapes of RFC 8785. */
+  static String canonical(JsonNode json) {
+    if (json.isObject()) {
+      TreeSet<String> names = new TreeSet<>();
+      json.fieldNames().forEachRemaining(names::add);
+      StringJoiner members = new StringJoiner(",", "{", "}");
+      names.forEach(name -> members.add(quoted(name) + ":" + canonical(json.get(name))));
+      return members.toString();
+    }
+    if (json.isArray()) {
+      StringJoiner elements = new StringJoiner(",", "[", "]");
+      json.forEach(element -> elements.add(canonical(element)));
+      return elements.toString();
+    }
+    return json.isTextual() ? quoted(json.textValue()) : json.toString();
+  }
+
+  private static String quoted(String text) {
+    StringBuilder quoted = new StringBuilder("\"");
+    for (char c : text.toCharArray()) {
+      int escape = "\"\\\b\t\n\f\r".indexOf(c);
+      if (escape >= 0) {
+        quoted.append('\\').append("\"\\btnfr".charAt(escape));
+      } else {
+        quoted.append(c < ' ' ? "\\u%04x".formatted((int) c) : String.valueOf(c));
+      }
+    }
+    return quoted.append('"').toString();
   }
 }

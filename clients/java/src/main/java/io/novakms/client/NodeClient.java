@@ -1,5 +1,7 @@
 package io.novakms.client;
 
+import java.util.stream.StreamSupport;
+import io.novakms.client.Requests.Request;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URI;
@@ -56,11 +58,16 @@ public final class NodeClient {
    *     that class's own
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
+    return call(new Request(method, route, body.map(ObjectNode::deepCopy)), limit);
+  }
+
+  /** Sends one attempt of {@code request}, and updates its {@link Once} members. */
+  JsonNode call(Request request, Duration limit) {
     Deadline deadline = Deadline.in(limit);
     Optional<String> kept = nonces.take();
     if (kept.isPresent()) {
       try {
-        return send(method, route, body, kept.get(), deadline);
+        return attempt(request, kept.get(), deadline);
       } catch (NodeException e) {
         // A nonce has its time, and a node that restarted knows none of those it gave before.
         if (e.status() != 403 || !e.code().equals("unauthorized")) {
@@ -74,7 +81,34 @@ public final class NodeClient {
     } catch (NodeException e) {
       throw e.beforeRequest();
     }
-    return send(method, route, body, fresh, deadline);
+    return attempt(request, fresh, deadline);
+  }
+
+  private JsonNode attempt(Request request, String nonce, Deadline deadline) {
+    Once once = new Once(request);
+    once.beforeAttempt(clock.millis());
+    try {
+      JsonNode response = send(request.method(), request.route(), request.body(), nonce, deadline);
+      once.afterAttempt();
+      return response;
+    } catch (NodeException e) {
+      if (e.wasSent()) {
+        once.afterAttempt();
+      }
+      throw e;
+    }
+  }
+
+  /** Returns whether the node's unsigned status lists a protocol extension; false if unknown. */
+  boolean announces(String extension, Duration limit) {
+    try {
+      HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + "/status")).build();
+      JsonNode status = new Answer(http.send(request, limit), "GET", "/status", "").error();
+      return StreamSupport.stream(status.at("/node/protocol").spliterator(), false)
+          .anyMatch(name -> name.asText().equals(extension));
+    } catch (NodeException e) {
+      return false;
+    }
   }
 
   /** A nonce of {@code GET /nonce}, which {@link #call} fetches for itself. */
@@ -88,7 +122,7 @@ public final class NodeClient {
     try {
       return Json.text(answer.json(), "nonce");
     } catch (IllegalArgumentException e) {
-      throw NodeException.notBelieved(200, "what came is no nonce", e);
+      throw NodeException.notBelieved(200, "the response does not contain a nonce", e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import javax.net.ssl.SSLHandshakeException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.net.ConnectException;
@@ -16,6 +17,12 @@ public final class NodeException extends RuntimeException {
 
   /** The code where an answer came that can't be the node's. */
   public static final String NOT_BELIEVED = "not_believed";
+
+  /** The code if a node ignored an extension of the request. */
+  static final String UNSUPPORTED = "unsupported";
+
+  /** Statuses that a node or its front gives to a request that is too large to be read. */
+  private static final Set<Integer> TOO_LARGE = Set.of(413, 414, 431);
 
   /** Codes of 503 after which nothing has changed. */
   private static final Set<String> NOTHING_DONE = Set.of("service_unavailable", "undecided");
@@ -48,7 +55,10 @@ public final class NodeException extends RuntimeException {
   }
 
   static NodeException noAnswer(String why, Throwable cause) {
-    boolean sent = !(cause instanceof ConnectException);
+    boolean sent =
+        !(cause instanceof ConnectException
+            || cause instanceof SSLHandshakeException
+            || cause instanceof Http.Misconfigured);
     return new NodeException(
         0, NO_ANSWER, why, MissingNode.getInstance(), false, Duration.ZERO, sent, cause);
   }
@@ -56,6 +66,12 @@ public final class NodeException extends RuntimeException {
   static NodeException notBelieved(int status, String why, Throwable cause) {
     return new NodeException(
         status, NOT_BELIEVED, why, MissingNode.getInstance(), false, Duration.ZERO, true, cause);
+  }
+
+  static NodeException unsupported() {
+    String why = "the node ignored the request's policy or proof; upgrade it to 1.1.0 or later";
+    return new NodeException(
+        200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
   }
 
   /** A refusal with the fields of {@code error}, which the node sealed for this request. */
@@ -102,9 +118,21 @@ public final class NodeException extends RuntimeException {
         || getCause() instanceof NodeException former && former.isLate();
   }
 
+  /** Returns whether a retry at this node is pointless until a setting or the request changes. */
+  boolean isPermanent() {
+    return TOO_LARGE.contains(status)
+        || getCause() instanceof Http.Misconfigured
+        || (getCause() instanceof NodeException former && former.isPermanent());
+  }
+
+  /** Returns whether the request may have reached the node. */
+  boolean wasSent() {
+    return sent;
+  }
+
   /** Whether the node may have done what was asked all the same. */
   boolean mayBeDone() {
-    boolean isRefusal = status < 500 || NOTHING_DONE.contains(code);
+    boolean isRefusal = status < 500 || status == 507 || NOTHING_DONE.contains(code);
     return sent && (status == 0 || code.equals(NOT_BELIEVED) || !isRefusal);
   }
 

@@ -1,5 +1,10 @@
 package io.novakms.client;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.List;
+import java.util.Collection;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Optional;
@@ -84,6 +89,21 @@ public interface NovaKms {
   }
 
   /**
+   * Derives a key that is bound to {@code policy}, which may only restrict its {@code callers}. It
+   * differs from the key without the policy.
+   *
+   * @throws NovaKmsException.PolicyDenied if this version of the app may not have it
+   */
+  default byte[] derive(String path, String context, int length, Policy policy) {
+    throw unsupported("policies");
+  }
+
+  /** Derives the 32-byte key for {@code path} and {@code policy} without a context. */
+  default byte[] derive(String path, Policy policy) {
+    return derive(path, "", 32, policy);
+  }
+
+  /**
    * Reads a value. It may miss what others wrote in the last moments.
    *
    * @return empty only where the cluster proved that there is none
@@ -143,4 +163,146 @@ public interface NovaKms {
 
   /** Signs with the signing key of this name, whose private half nobody is ever given. */
   Signature sign(String key, Algorithm algorithm, ToSign what);
+
+  /** Returns the public half of the signing key with this name and policy. */
+  default PublicKey publicKey(String key, Algorithm algorithm, Policy policy) {
+    throw unsupported("policies");
+  }
+
+  /** Returns the Ethereum address of the signing key with this name and policy, in lower case. */
+  default String address(String key, Policy policy) {
+    return publicKey(key, Algorithm.SECP256K1, policy).address().orElseThrow();
+  }
+
+  /** Signs with the secp256k1 key of this name and policy. */
+  default Signature sign(String key, ToSign what, Policy policy) {
+    return sign(key, Algorithm.SECP256K1, what, policy);
+  }
+
+  /**
+   * Signs with the signing key of this name and policy. The response of a node that ignores
+   * policies is discarded.
+   *
+   * @throws NovaKmsException.PolicyDenied if the policy forbids it
+   */
+  default Signature sign(String key, Algorithm algorithm, ToSign what, Policy policy) {
+    throw unsupported("policies");
+  }
+
+  /** Returns a proof for others that the signing key with this name belongs to this app. */
+  default KeyProof keyProof(String key, Algorithm algorithm) {
+    throw unsupported("key proofs");
+  }
+
+  /** Returns a proof for others that a signing key belongs to this app and has this policy. */
+  default KeyProof keyProof(String key, Algorithm algorithm, Policy policy) {
+    throw unsupported("key proofs");
+  }
+
+  /**
+   * Reads a secret that the app's owner or an admin has set with {@code nova-kms secret set}.
+   *
+   * @throws NovaKmsException.SecretNotSet if the cluster proved that it is not set
+   * @throws NovaKmsException.Undecided if the cluster could not say
+   */
+  default Value secret(String name) {
+    return Secrets.read(this, name);
+  }
+
+  /**
+   * Reads a secret, and waits until it is set and the cluster is available. The wait replaces the
+   * client's deadline, and the last attempt can exceed it by two seconds.
+   *
+   * @throws NovaKmsException the failure of the last attempt, as for {@link #secret(String)}
+   */
+  default Value secret(String name, Duration wait) {
+    return Secrets.await(this, name, wait);
+  }
+
+  /**
+   * Names the wallets that may set this app's secrets. They replace the app's owner and any earlier
+   * admins. An empty collection admits nobody.
+   *
+   * @throws IllegalArgumentException if an address is malformed or has a wrong EIP-55 checksum
+   */
+  default Written setAdmins(Collection<String> wallets) {
+    return put(Secrets.ADMINS_KEY, Secrets.admins(wallets));
+  }
+
+  /** Returns all keys that start with {@code prefix}, collected from as many pages as it takes. */
+  default Keys keys(String prefix) {
+    PagedKeys pages = iterateKeys(prefix);
+    List<String> names = new ArrayList<>();
+    pages.forEach(names::add);
+    return new Keys(names, pages.isComplete());
+  }
+
+  /** Iterates over the keys that start with {@code prefix}, fetching 1,000 at a time. */
+  default PagedKeys iterateKeys(String prefix) {
+    return iterateKeys(prefix, PagedKeys.DEFAULT_PAGE_SIZE);
+  }
+
+  /**
+   * Iterates over the keys that start with {@code prefix}. A node without paging sends its whole
+   * list, which is filtered here.
+   *
+   * @param pageSize the maximum number of keys per request, 1 to 10,000
+   */
+  default PagedKeys iterateKeys(String prefix, int pageSize) {
+    return new PagedKeys(pageSize, after -> PagedKeys.Page.last(keys(), prefix, after));
+  }
+
+  /**
+   * Reads many values in few requests.
+   *
+   * @return an entry for each key, in the order given; it is empty if the key has no value
+   * @throws NovaKmsException the first failure, if any read failed
+   */
+  default Map<String, Optional<Value>> getMany(Collection<String> keys) {
+    Map<String, Operation<Optional<Value>>> reads = new LinkedHashMap<>();
+    keys.forEach(key -> reads.put(key, Operation.get(key)));
+    return all(reads);
+  }
+
+  /** Writes many values in few requests, without a condition or a lifetime. */
+  default Map<String, Written> putMany(Map<String, byte[]> values) {
+    return putMany(values, Write.always());
+  }
+
+  /**
+   * Writes many values in few requests, each as {@code write} says. This is not a transaction.
+   *
+   * @throws NovaKmsException the first failure; other values may have been written. Use {@link
+   *     #batch} to learn the result of each write
+   */
+  default Map<String, Written> putMany(Map<String, byte[]> values, Write write) {
+    Map<String, Operation<Written>> writes = new LinkedHashMap<>();
+    values.forEach((key, value) -> writes.put(key, Operation.put(key, value, write)));
+    return all(writes);
+  }
+
+  /**
+   * Carries out any number of operations in few requests, within one deadline and in no particular
+   * order. A batch is not a transaction: each operation succeeds or fails like its single call.
+   * With older nodes and in Capsule mode the operations are sent one by one.
+   *
+   * @throws IllegalArgumentException if a write and another operation have the same stored key
+   */
+  default Results batch(List<? extends Operation<?>> operations) {
+    Results results = new Results(operations);
+    operations.forEach(operation -> results.call(operation, this));
+    return results;
+  }
+
+  private <T> Map<String, T> all(Map<String, Operation<T>> operations) {
+    Results results = batch(List.copyOf(operations.values()));
+    Map<String, T> all = new LinkedHashMap<>();
+    operations.forEach((key, operation) -> all.put(key, results.get(operation)));
+    return all;
+  }
+
+  private static NovaKmsException unsupported(String what) {
+    return new NovaKmsException.Refused(
+        "this client does not support " + what + "; use NovaKms.nodes(...) instead", null);
+  }
 }

@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import java.util.stream.Stream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -12,15 +13,20 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * Values of the cluster as configuration: {@code nova-kms/db.password} is the value under the key
- * {@code db.password}, read as UTF-8.
+ * {@code db.password}, and {@code nova-kms-secret/openai.key} is the {@link NovaKms#secret secret}
+ * {@code openai.key}. Both are read as UTF-8 and reach the app unchanged, even if they contain
+ * {@code $}.
  *
- * <p>Off until {@code nova-kms.client.via} is set. Only names that begin with {@code nova-kms/}
+ * <p>Off until {@code nova-kms.client.via} is set. Only names with one of these prefixes
  * ever reach the cluster, and only when they are asked for, so a server starts without it. Values
  * are kept for five minutes, and longer while the cluster is away.
  */
 public final class NovaKmsConfigSource implements ConfigSource {
   /** What the names of values begin with. */
   public static final String PREFIX = "nova-kms/";
+
+  /** What the names of secrets begin with. */
+  public static final String SECRET_PREFIX = "nova-kms-secret/";
 
   /** Below environment variables (300), above the files in an app (100). */
   private static final int ORDINAL = 250;
@@ -44,11 +50,12 @@ public final class NovaKmsConfigSource implements ConfigSource {
 
   private final Supplier<Optional<NovaKms>> cluster;
   private final Map<String, Known> known = new ConcurrentHashMap<>();
+  private final Map<String, Away> failedNames = new ConcurrentHashMap<>();
   private volatile Away away;
 
-  /** As the process's settings say. */
+  /** Uses the app's {@code nova-kms.client.*} settings, from any of its config sources. */
   public NovaKmsConfigSource() {
-    this(new ConfiguredCluster(ClientSettings.ofProcess()));
+    this(new ConfiguredCluster(new ClientSettings(AppConfig::lookup)));
   }
 
   NovaKmsConfigSource(Supplier<Optional<NovaKms>> cluster) {
@@ -72,38 +79,76 @@ public final class NovaKmsConfigSource implements ConfigSource {
   }
 
   /**
-   * The value; null where the cluster proved that there is none, and for all other names.
+   * Returns the value as an expression that MicroProfile Config expands to the stored text. Returns
+   * null if the cluster proved that there is no value, and for all other names.
    *
    * @throws NovaKmsException where the cluster can't say. Another source's value, or a default,
    *     would then stand in for one that exists
    */
   @Override
   public String getValue(String name) {
-    if (name == null || !name.startsWith(PREFIX) || name.length() == PREFIX.length()) {
+    if (name == null) {
       return null;
     }
-    return cluster.get().flatMap(kms -> read(kms, name)).orElse(null);
+    Optional<String> key = key(name);
+    if (key.isEmpty()) {
+      return ConfigExpressions.LITERALS.get(name);
+    }
+    return cluster
+        .get()
+        .flatMap(kms -> read(kms, name, key.get()))
+        .map(NovaKmsConfigSource::protect)
+        .orElse(null);
   }
 
-  private Optional<String> read(NovaKms kms, String name) {
+  private static Optional<String> key(String name) {
+    if (name.startsWith(SECRET_PREFIX)) {
+      return Optional.of(name.substring(SECRET_PREFIX.length())).filter(Secrets::isName).map(Secrets::key);
+    }
+    return name.startsWith(PREFIX) && name.length() > PREFIX.length()
+        ? Optional.of(name.substring(PREFIX.length()))
+        : Optional.empty();
+  }
+
+  private static String protect(String text) {
+    String expression = ConfigExpressions.protect(text);
+    if (expression.equals(text)) {
+      return text;
+    }
+    String isExpanded = AppConfig.lookup("mp.config.property.expressions.enabled");
+    return isExpanded == null || isExpanded.strip().matches("(?i)true|1|yes|y|on")
+        ? expression
+        : text;
+  }
+
+  private Optional<String> read(NovaKms kms, String name, String key) {
     Known before = known.get(name);
     if (before != null && !before.freshUntil().hasPassed()) {
       return before.text();
     }
-    Away last = away;
+    Away last =
+        Stream.of(away, failedNames.get(name))
+            .filter(earlier -> earlier != null && !earlier.until().hasPassed())
+            .findFirst()
+            .orElse(null);
     NovaKmsException failure;
-    if (last != null && !last.until().hasPassed()) {
+    if (last != null) {
       failure = last.why();
     } else {
       try {
         Optional<String> text =
-            kms.within(PATIENCE).get(name.substring(PREFIX.length())).map(Value::text);
+            kms.within(PATIENCE).get(key).map(Value::text);
         known.put(name, new Known(text, Deadline.in(text.isPresent() ? KEPT : BETWEEN_TRIES)));
         away = null;
         return text;
       } catch (NovaKmsException e) {
         LOG.log(Level.WARNING, "Nova KMS can''t give {0} now: {1}", name, e.getMessage());
-        away = new Away(e, Deadline.in(BETWEEN_TRIES));
+        if (e instanceof NovaKmsException.Unavailable) {
+          away = new Away(e, Deadline.in(BETWEEN_TRIES));
+        } else {
+          // This failure may concern only one key, and must not hide the others.
+          failedNames.put(name, new Away(e, Deadline.in(BETWEEN_TRIES)));
+        }
         failure = e;
       }
     }

@@ -37,10 +37,24 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String version;
+    private final boolean isExpired;
 
     Conflict(String message, String version, Throwable cause) {
+      this(message, version, false, cause);
+    }
+
+    Conflict(String message, String version, boolean isExpired, Throwable cause) {
       super(message, cause);
       this.version = version;
+      this.isExpired = isExpired;
+    }
+
+    /**
+     * Returns true if an earlier attempt of this write took effect, but its value has since expired
+     * or been replaced. A caller that wrote a lock does not hold it.
+     */
+    public boolean isExpired() {
+      return isExpired;
     }
 
     /** The {@link Value#version} of what is there; empty where there is nothing. */
@@ -62,7 +76,7 @@ public abstract sealed class NovaKmsException extends RuntimeException {
    * The cluster does not do this for this instance, now or later: the request is wrong, or the
    * registry lists the instance as one that may not call. The message says what to change.
    */
-  public static final class Refused extends NovaKmsException {
+  public static sealed class Refused extends NovaKmsException {
     private static final long serialVersionUID = 1L;
 
     Refused(String message, Throwable cause) {
@@ -70,9 +84,36 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     }
   }
 
+  /** The key's {@link Policy} forbids the request. The message names the field that failed. */
+  public static final class PolicyDenied extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    PolicyDenied(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
+  /** The cluster confirmed that nobody has set the {@link NovaKms#secret secret}. */
+  public static final class SecretNotSet extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    SecretNotSet(String message) {
+      super(message, null);
+    }
+  }
+
+  /** A {@link KeyProof} is malformed, altered, or not signed by the cluster's key. */
+  public static final class InvalidProof extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    InvalidProof(String message) {
+      super(message, null);
+    }
+  }
+
   /**
-   * No node gave an answer that can be believed in time. A write may have been carried out; to send
-   * it again does no harm.
+   * No node gave an answer that can be believed in time. The outcome of a write is unknown: it may have
+   * taken effect, or may still do so.
    */
   public static final class Unavailable extends NovaKmsException {
     private static final long serialVersionUID = 1L;

@@ -4,7 +4,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 
 /**
- * Lets beans write {@code @Inject NovaKms}: the cluster that the process's settings describe. It is
+ * Lets beans write {@code @Inject NovaKms}: the cluster that the app's settings describe. It is
  * not asked for anything before the first call.
  */
 @ApplicationScoped
@@ -17,6 +17,6 @@ public class NovaKmsProducer {
   @Produces
   @ApplicationScoped
   public NovaKms cluster() {
-    return NovaKms.configured();
+    return new ClientSettings(AppConfig::lookup).connect();
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import java.util.concurrent.TimeUnit;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,7 @@ final class RegisteredNodes extends Nodes {
     while (true) {
       RuntimeException failure;
       try {
-        read(deadline);
+        readUnlessKnown(deadline);
         if (!known.isEmpty()) {
           return known;
         }
@@ -68,10 +69,30 @@ final class RegisteredNodes extends Nodes {
       } catch (NodeException | IllegalArgumentException e) {
         failure = e;
       }
-      if (!pauses.await(Duration.ZERO)) {
+      boolean isPermanent = failure instanceof NodeException e && e.isPermanent();
+      if (isPermanent || !pauses.await(Duration.ZERO)) {
         throw new NovaKmsException.Unavailable(
-            "the registry names no node: " + failure.getMessage(), failure);
+            "no node was found in the registry: " + failure.getMessage(), failure);
       }
+    }
+  }
+
+  /** The first calls of a burst share one read. */
+  private void readUnlessKnown(Deadline deadline) {
+    try {
+      if (!reading.tryLock(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
+        throw NodeException.noAnswer("the chain provider did not answer in time", null);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw NodeException.noAnswer("interrupted", e);
+    }
+    try {
+      if (known.isEmpty()) {
+        read(deadline);
+      }
+    } finally {
+      reading.unlock();
     }
   }
 

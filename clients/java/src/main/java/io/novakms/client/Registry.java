@@ -1,5 +1,9 @@
 package io.novakms.client;
 
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.LinkedHashMap;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.http.HttpResponse;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.net.URI;
@@ -20,13 +24,43 @@ final class Registry {
   /** Of VersionStatus. */
   private static final BigInteger REVOKED = BigInteger.TWO;
 
+  private static final int MIN_KEY_CHARS = 6;
+  private static final int MAX_ERROR_CHARS = 300;
+
   private final URI rpc;
   private final String contract;
-  private final Http http = new Http(Http.client().build());
+  private final Http http;
 
   Registry(URI rpc, String contract) {
+    this(rpc, contract, new Http(Http.client().build()));
+  }
+
+  private Registry(URI rpc, String contract, Http http) {
+    Http.requireWebUrl(rpc, "the chain provider");
     this.rpc = rpc;
     this.contract = Wallets.normal(contract);
+    this.http = http;
+  }
+
+  /**
+   * A cluster as the chain describes it.
+   *
+   * @param secretHash the hash of its master secret; zero if none is set
+   * @param size the number of members, including those without a usable URL or key
+   */
+  record Membership(BigInteger chainId, BigInteger secretHash, int size, List<Node> reachable) {}
+
+  /** Reads the cluster whose {@code KMSRegistry} this contract is. Fails as {@link #nodes} does. */
+  Membership membership(Deadline deadline) {
+    String apps = address(call("novaAppRegistry()", deadline).number(0));
+    BigInteger appId = call("kmsAppId()", deadline).number(0);
+    List<ContractAnswer> members = new Registry(rpc, apps, http).members(appId, deadline);
+    JsonNode chainId = result("eth_chainId", "eth_chainId", List.of(), deadline);
+    return new Membership(
+        new Fields("eth_chainId", chainId).unsigned(256),
+        call("masterSecretHash()", deadline).number(0),
+        members.size(),
+        usable(members));
   }
 
   /**
@@ -36,7 +70,19 @@ final class Registry {
    * @throws IllegalArgumentException where its answer is an error, or not as the contract has it
    */
   List<Node> nodes(BigInteger appId, Deadline deadline) {
-    List<Node> nodes = new ArrayList<>();
+    return usable(members(appId, deadline));
+  }
+
+  private static List<Node> usable(List<ContractAnswer> members) {
+    return members.stream().flatMap(member -> node(member).stream()).distinct().toList();
+  }
+
+  private static String address(BigInteger word) {
+    return String.format("0x%040x", word);
+  }
+
+  private List<ContractAnswer> members(BigInteger appId, Deadline deadline) {
+    Map<BigInteger, ContractAnswer> byWallet = new LinkedHashMap<>();
     Map<BigInteger, Boolean> revoked = new HashMap<>();
     for (ContractAnswer instance : instances(appId, deadline)) {
       // id, appId, versionId, operator, instanceUrl, teePubkey, wallet, zkVerified, status, ...
@@ -48,10 +94,10 @@ final class Registry {
       if (isMember
           && !revoked.computeIfAbsent(
               instance.number(2), version -> isRevoked(appId, version, deadline))) {
-        node(instance).ifPresent(nodes::add);
+        byWallet.put(instance.number(6), instance);
       }
     }
-    return List.copyOf(nodes);
+    return List.copyOf(byWallet.values());
   }
 
   private List<ContractAnswer> instances(BigInteger appId, Deadline deadline) {
@@ -87,7 +133,7 @@ final class Registry {
   /** Empty where the registry has a URL or a key that nobody can use: the others count. */
   private static Optional<Node> node(ContractAnswer instance) {
     String url = new String(instance.bytesAt(4), StandardCharsets.UTF_8);
-    String wallet = String.format("0x%040x", instance.number(6));
+    String wallet = address(instance.number(6));
     try {
       return Optional.of(new Node(URI.create(url), wallet, Hex.encode(instance.bytesAt(5))));
     } catch (IllegalArgumentException e) {
@@ -108,22 +154,39 @@ final class Registry {
     for (BigInteger argument : arguments) {
       data.append(String.format("%064x", argument));
     }
-    ObjectNode request = Json.object().put("jsonrpc", "2.0").put("id", 1).put("method", "eth_call");
-    request
-        .putArray("params")
-        .add(Json.object().put("to", contract).put("data", data.toString()))
-        .add("latest");
+    JsonNode call = Json.object().put("to", contract).put("data", data.toString());
+    JsonNode result =
+        result("eth_call", function, List.of(call, TextNode.valueOf("latest")), deadline);
+    return new ContractAnswer(Hex.decode(result.textValue()));
+  }
+
+  /** Messages name only the provider's host: its path and query often hold an API key. */
+  private JsonNode result(
+      String method, String what, List<JsonNode> parameters, Deadline deadline) {
+    ObjectNode request = Json.object().put("jsonrpc", "2.0").put("id", 1).put("method", method);
+    request.putArray("params").addAll(parameters);
     HttpRequest post =
         HttpRequest.newBuilder(rpc)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(request.toString()))
             .build();
-    byte[] body = http.send(post, deadline.left()).body();
-    ObjectNode answer = Json.object(new String(body, StandardCharsets.UTF_8));
+    String provider = "the provider at " + rpc.getHost();
+    HttpResponse<byte[]> response = http.send(post, provider, deadline.left());
+    ObjectNode answer = new Answer(response, "POST", "", "").error();
     if (!answer.path("result").isTextual()) {
+      String error = answer.has("error") ? " and " + redacted(answer.get("error").toString()) : "";
       throw new IllegalArgumentException(
-          "the provider answers " + function + " with " + answer.path("error"));
+          provider + " answers " + what + " with HTTP " + response.statusCode() + error);
     }
-    return new ContractAnswer(Hex.decode(answer.get("result").textValue()));
+    return answer.get("result");
+  }
+
+  /** Providers may quote the key that they reject. */
+  private String redacted(String error) {
+    String text = error;
+    for (String part : (rpc.getRawUserInfo() + "/" + rpc.getRawPath() + "/" + rpc.getRawQuery()).split("[/&=:]")) {
+      text = part.length() >= MIN_KEY_CHARS ? text.replace(part, "...") : text;
+    }
+    return text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS));
   }
 }

@@ -11,6 +11,11 @@ import java.util.Optional;
  */
 public record Signature(
     String signature, Optional<String> digest, Optional<SignedTransaction> transaction) {
+  /** Returns the signature's bytes, as {@code java.security.Signature} verifies them. */
+  public byte[] bytes() {
+    return Hex.decode(signature);
+  }
+
   /**
    * A transaction that is ready to be sent.
    *

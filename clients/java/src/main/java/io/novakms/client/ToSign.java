@@ -1,5 +1,7 @@
 package io.novakms.client;
 
+import java.math.BigInteger;
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.util.Base64;
@@ -36,7 +38,15 @@ public final class ToSign {
    * @param json with {@code types}, {@code primaryType}, {@code domain} and {@code message}
    */
   public static ToSign typedData(String json) {
-    return new ToSign("typed_data", Json.object(json));
+    return converted("typed_data", Json.usersObject("typed data", json));
+  }
+
+  /**
+   * Typed data as a map. Its values are maps, lists, arrays, strings, booleans, whole numbers such
+   * as {@link BigInteger}, and byte arrays.
+   */
+  public static ToSign typedData(Map<String, ?> data) {
+    return converted("typed_data", data);
   }
 
   /**
@@ -45,7 +55,32 @@ public final class ToSign {
    * @param json the fields that docs/app-api.md names, such as {@code chain_id} and {@code nonce}
    */
   public static ToSign transaction(String json) {
-    return new ToSign("transaction", Json.object(json));
+    return converted("transaction", Json.usersObject("a transaction", json));
+  }
+
+  /**
+   * A transaction as a map, with the field names of {@code eth_signTransaction} or of
+   * docs/app-api.md. Amounts may be {@link BigInteger}s, and data may be a byte array.
+   */
+  public static ToSign transaction(Map<String, ?> fields) {
+    return converted("transaction", fields);
+  }
+
+  /**
+   * An EIP-7702 authorization, which hands control of the key's account to a contract. For
+   * secp256k1 only.
+   *
+   * @param chainId the chain; 0 makes it valid on every chain
+   * @param delegate the contract's address
+   * @param nonce the account's nonce when the authorization is applied
+   */
+  public static ToSign authorization(BigInteger chainId, String delegate, BigInteger nonce) {
+    return converted(
+        "authorization", Map.of("chainId", chainId, "address", delegate, "nonce", nonce));
+  }
+
+  private static ToSign converted(String field, Object value) {
+    return new ToSign(field, JavaValues.json(field, value));
   }
 
   String field() {

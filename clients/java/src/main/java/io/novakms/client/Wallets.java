@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import java.util.stream.IntStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -45,9 +46,31 @@ final class Wallets {
   static String normal(String wallet) {
     String normal = wallet.toLowerCase(Locale.ROOT);
     if (!ADDRESS.matcher(normal).matches()) {
-      throw new IllegalArgumentException("a wallet is 0x and 40 hex digits, not " + wallet);
+      throw new IllegalArgumentException("an address must be 0x and 40 hex digits, but this one has " + wallet.length() + " characters or other digits");
     }
     return normal;
+  }
+
+  /** Returns an address that a user typed in lower case, after checking its EIP-55 checksum. */
+  static String checked(String wallet) {
+    String normal = normal(wallet.strip());
+    if (!hasValidCase(wallet.strip())) {
+      throw new IllegalArgumentException(wallet + " has a wrong EIP-55 checksum; check for a typo");
+    }
+    return normal;
+  }
+
+  /** Returns whether a well-formed address is in one case, or has the mixed case of EIP-55. */
+  static boolean hasValidCase(String address) {
+    String digits = address.substring(2);
+    String lower = digits.toLowerCase(Locale.ROOT);
+    String upper = digits.toUpperCase(Locale.ROOT);
+    if (digits.equals(lower) || digits.equals(upper)) {
+      return true;
+    }
+    String hash = Hex.encode(keccak256(lower.getBytes(StandardCharsets.US_ASCII)));
+    return IntStream.range(0, digits.length())
+        .allMatch(i -> digits.charAt(i) == (hash.charAt(i) >= '8' ? upper : lower).charAt(i));
   }
 
   /**
@@ -58,7 +81,7 @@ final class Wallets {
   static BigInteger privateKey(String hex) {
     BigInteger key = new BigInteger(1, Hex.decode(hex));
     if (key.signum() == 0 || key.compareTo(CURVE.getN()) >= 0) {
-      throw new IllegalArgumentException("that is no private key of a wallet");
+      throw new IllegalArgumentException("the wallet key is not a secp256k1 private key");
     }
     return key;
   }
@@ -70,12 +93,22 @@ final class Wallets {
 
   private static String address(ECPoint publicKey) {
     byte[] point = publicKey.getEncoded(false);
-    byte[] hash = keccak256(Arrays.copyOfRange(point, 1, point.length));
+    return addressOfPoint(Arrays.copyOfRange(point, 1, point.length));
+  }
+
+  /** Returns the address of a public key that is given as x and y. */
+  static String addressOfPoint(byte[] coordinates) {
+    byte[] hash = keccak256(coordinates);
     return "0x" + Hex.encode(Arrays.copyOfRange(hash, 12, hash.length));
   }
 
   /** Signs {@code text}: {@code 0x}, r, s in the lower half, and v as 0 or 1. */
   static String sign(String text, BigInteger privateKey) {
+    return Hex.prefixed(sign(hash(text.getBytes(StandardCharsets.UTF_8)), privateKey));
+  }
+
+  /** Signs a 32-byte hash: r, s in the lower half, and v as 0 or 1. */
+  static byte[] sign(byte[] hash, BigInteger privateKey) {
     SeenPoint seen = new SeenPoint();
     ECDSASigner signer =
         new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest())) {
@@ -85,18 +118,17 @@ final class Wallets {
           }
         };
     signer.init(true, new ECPrivateKeyParameters(privateKey, CURVE));
-    BigInteger[] signature = signer.generateSignature(hash(text));
+    BigInteger[] signature = signer.generateSignature(hash);
     BigInteger s = signature[1];
     int v = seen.isOdd() ? 1 : 0;
     if (s.compareTo(CURVE.getN().shiftRight(1)) > 0) {
       s = CURVE.getN().subtract(s);
       v ^= 1;
     }
-    return "0x"
-        + Hex.encode(BigIntegers.asUnsignedByteArray(NUMBER_BYTES, signature[0]))
-        + Hex.encode(BigIntegers.asUnsignedByteArray(NUMBER_BYTES, s))
-        + "0"
-        + v;
+    return TeeKeys.concat(
+        BigIntegers.asUnsignedByteArray(NUMBER_BYTES, signature[0]),
+        BigIntegers.asUnsignedByteArray(NUMBER_BYTES, s),
+        new byte[] {(byte) v});
   }
 
   /** Remembers the point of a signature, half of which v tells. */
@@ -121,9 +153,13 @@ final class Wallets {
    * @throws IllegalArgumentException where {@code signature} is none
    */
   static String signer(String text, String signature) {
-    byte[] bytes = Hex.decode(signature);
+    return signer(hash(text.getBytes(StandardCharsets.UTF_8)), Hex.decode(signature));
+  }
+
+  /** Returns the wallet that signed a 32-byte hash. */
+  static String signer(byte[] hash, byte[] bytes) {
     if (bytes.length != SIGNATURE_BYTES) {
-      throw new IllegalArgumentException("a signature has 65 bytes");
+      throw new IllegalArgumentException("a signature must have 65 bytes");
     }
     int v = bytes[SIGNATURE_BYTES - 1];
     int parity = v >= V_OFFSET ? v - V_OFFSET : v;
@@ -133,7 +169,7 @@ final class Wallets {
     boolean isInRange =
         r.signum() > 0 && s.signum() > 0 && r.compareTo(n) < 0 && s.compareTo(n) < 0;
     if (!isInRange || parity < 0 || parity > 1) {
-      throw new IllegalArgumentException("that is no signature");
+      throw new IllegalArgumentException("the signature is not a valid secp256k1 signature");
     }
     // SEC 1, section 4.1.6, without the points whose x is over the order: nobody finds one.
     byte[] compressed = new byte[1 + NUMBER_BYTES];
@@ -141,19 +177,19 @@ final class Wallets {
     System.arraycopy(bytes, 0, compressed, 1, NUMBER_BYTES);
     ECPoint point = CURVE.getCurve().decodePoint(compressed);
     BigInteger inverse = BigIntegers.modOddInverse(n, r);
-    BigInteger minusHash = new BigInteger(1, hash(text)).negate().mod(n);
+    BigInteger minusHash = new BigInteger(1, hash).negate().mod(n);
     ECPoint publicKey =
         ECAlgorithms.sumOfTwoMultiplies(
                 CURVE.getG(), minusHash.multiply(inverse).mod(n), point, s.multiply(inverse).mod(n))
             .normalize();
     if (publicKey.isInfinity()) {
-      throw new IllegalArgumentException("that is no signature");
+      throw new IllegalArgumentException("the signature is not a valid secp256k1 signature");
     }
     return address(publicKey);
   }
 
-  private static byte[] hash(String text) {
-    byte[] message = text.getBytes(StandardCharsets.UTF_8);
+  /** Returns the EIP-191 hash of a message. */
+  static byte[] hash(byte[] message) {
     String head = "\u0019Ethereum Signed Message:\n" + message.length;
     return keccak256(head.getBytes(StandardCharsets.UTF_8), message);
   }

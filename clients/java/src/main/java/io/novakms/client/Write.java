@@ -49,7 +49,7 @@ public final class Write {
   /** The value ends after {@code time}; without it, it is there for ever. */
   public Write lasting(Duration time) {
     if (time.toMillis() <= 0) {
-      throw new IllegalArgumentException("a value lasts a millisecond at least");
+      throw new IllegalArgumentException("a lifetime must be at least one millisecond, not " + time);
     }
     return new Write(ifAbsent, ifVersion, time.toMillis(), concern, id);
   }
@@ -72,7 +72,7 @@ public final class Write {
    */
   public Write named(String id) {
     if (id.isEmpty() || id.length() > 64) {
-      throw new IllegalArgumentException("the name of a write has 1 to 64 characters");
+      throw new IllegalArgumentException("the name of a write must have 1 to 64 characters");
     }
     return new Write(ifAbsent, ifVersion, ttlMs, concern, id);
   }
@@ -102,7 +102,7 @@ public final class Write {
   /** Adds its fields to the body of a {@code DELETE}. */
   void describeDelete(ObjectNode body) {
     if (ifAbsent || ttlMs != 0) {
-      throw new IllegalArgumentException("a deletion can depend on a version only");
+      throw new IllegalArgumentException("a deletion must not have ifAbsent or a lifetime");
     }
     describe(body);
   }
@@ -112,9 +112,13 @@ public final class Write {
     concern.ifPresent(held -> body.put("write_concern", held));
     if (!id.isEmpty()) {
       body.put("id", id);
-    } else if (isConditional()) {
-      // So that a repetition meets no conflict with what the first attempt wrote.
-      body.put("id", UUID.randomUUID().toString());
+      return;
+    }
+    String drawn = UUID.randomUUID().toString();
+    body.putObject("once").put("id", drawn);
+    if (isConditional()) {
+      // Nodes that ignore "once" recognize a repeated conditional write by this field.
+      body.put("id", drawn);
     }
   }
 }

@@ -1,5 +1,16 @@
 package io.novakms.client;
 
+import java.util.function.Supplier;
+import java.io.IOException;
+import java.net.URLClassLoader;
+import java.net.URL;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Collectors;
+import java.util.Random;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.stream.Stream;
+import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,10 +99,79 @@ class NovaKmsConfigSourceTest {
 
   @Test
   void serverFindsIt() throws Exception {
-    Path resources = Path.of("clients/java/src/main/resources/META-INF");
+    Path resources = Path.of("src/main/resources/META-INF");
     assertThat(Files.readString(resources.resolve("services/" + ConfigSource.class.getName())))
         .isEqualToIgnoringNewLines(NovaKmsConfigSource.class.getName());
     assertThat(resources.resolve("beans.xml")).exists();
+  }
+
+  static Stream<String> awkwardValues() {
+    String alphabet = "$${{}}\\\\:,a ";
+    Random random = new Random(1);
+    Supplier<String> drawn =
+        () ->
+            random
+                .ints(8, 0, alphabet.length())
+                .mapToObj(i -> alphabet.substring(i, i + 1))
+                .collect(Collectors.joining());
+    return Stream.concat(
+        Vectors.cases("config-values", "").map(JsonNode::textValue), Stream.generate(drawn).limit(50));
+  }
+
+  @ParameterizedTest
+  @MethodSource("awkwardValues")
+  void valuesAndSecretsArriveUnchanged(String text) {
+    FakeKms kms = new FakeKms("seed").setSecret("openai.key", text);
+    kms.put("db.password", text.getBytes(StandardCharsets.UTF_8));
+    SmallRyeConfig config =
+        new SmallRyeConfigBuilder()
+            .addDefaultInterceptors()
+            .withSources(new NovaKmsConfigSource(() -> Optional.of(kms)))
+            .withDefaultValue("url", "db://app:${nova-kms/db.password}@host")
+            .build();
+
+    assertThat(config.getValue(NAME, String.class)).isEqualTo(text);
+    assertThat(config.getValue("nova-kms-secret/openai.key", String.class)).isEqualTo(text);
+    assertThat(config.getValue("url", String.class)).isEqualTo("db://app:" + text + "@host");
+  }
+
+  @Test
+  void undecidedKeyDoesNotHideTheOthers() {
+    FakeKms kms = new FakeKms("seed").setSecret("set", "yes").failNext(FakeKms.Failure.UNDECIDED);
+    NovaKmsConfigSource overFake = new NovaKmsConfigSource(() -> Optional.of(kms));
+
+    assertThatThrownBy(() -> overFake.getValue(NAME))
+        .isInstanceOf(NovaKmsException.Undecided.class);
+    assertThat(overFake.getValue("nova-kms-secret/set")).isEqualTo("yes");
+  }
+
+  @Test
+  void readsItsSettingsFromTheAppsPropertiesFile(@TempDir Path app) throws IOException {
+    assertThatThrownBy(
+            () -> inApp(app, "nova-kms.client.via=nodes", () -> new NovaKmsConfigSource().getValue(NAME)))
+        .hasMessage("nova-kms.client.rpc-url (NOVA_KMS_CLIENT_RPC_URL) is missing");
+  }
+
+  @Test
+  void valueIsNotProtectedIfTheAppTurnsExpressionsOff(@TempDir Path app) throws IOException {
+    value("a${b");
+
+    assertThat(inApp(app, "mp.config.property.expressions.enabled=false", () -> source.getValue(NAME)))
+        .isEqualTo("a${b");
+  }
+
+  /** Runs {@code call} in an app with this {@code microprofile-config.properties}. */
+  private static String inApp(Path app, String properties, Supplier<String> call)
+      throws IOException {
+    Path folder = Files.createDirectory(app.resolve("META-INF"));
+    Files.writeString(folder.resolve("microprofile-config.properties"), properties);
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    try (URLClassLoader loader = new URLClassLoader(new URL[] {app.toUri().toURL()}, before)) {
+      Thread.currentThread().setContextClassLoader(loader);
+      return call.get();
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
   }
 
   private void value(String text) {

@@ -1,5 +1,7 @@
 package io.novakms.client;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import io.novakms.client.NovaKmsException.Unavailable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,11 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The Capsule runtime's answers, as its version 1.8 words them. */
+/** The responses are those of the KMS proxy in nova-enclave-capsule 1.8.1. */
 class CapsuleKmsTest {
   private final Map<String, JsonNode> asked = new ConcurrentHashMap<>();
   private volatile int status = 200;
   private volatile String answer = "{}";
+  private final AtomicInteger requests = new AtomicInteger();
   private HttpServer runtime;
   private CapsuleApi api;
   private NovaKms kms;
@@ -37,6 +40,7 @@ class CapsuleKmsTest {
         "/v1/kms/",
         exchange -> {
           try (exchange) {
+            requests.incrementAndGet();
             asked.put(
                 exchange.getRequestURI().getPath(),
                 new ObjectMapper().readTree(exchange.getRequestBody()));
@@ -74,6 +78,7 @@ class CapsuleKmsTest {
 
   @Test
   void whatTheRuntimeDidNotFindMayBeThere() {
+    status = 404;
     answer = "{\"found\":false,\"value\":null}";
 
     assertThatThrownBy(() -> kms.get("wallet")).isInstanceOf(Undecided.class);
@@ -81,11 +86,41 @@ class CapsuleKmsTest {
   }
 
   @Test
-  void deletionOfNothingIsNoFailure() {
+  void writeThatGot404IsNotReportedAsDone() {
     status = 400;
     answer = "KMS HTTP 404: {\"code\":\"not_found\",\"message\":\"no such key\"}";
 
-    assertThat(kms.delete("k")).isFalse();
+    assertThatThrownBy(() -> kms.put("k", new byte[1])).isInstanceOf(Unavailable.class);
+    assertThatThrownBy(() -> kms.delete("k")).isInstanceOf(Undecided.class);
+  }
+
+  @Test
+  void missingRouteIsNotAMissingValue() {
+    status = 404;
+    answer = "Not Found";
+
+    assertThatThrownBy(() -> new CapsuleKms(api, true, NovaKms.DEADLINE).get("k"))
+        .isInstanceOf(Refused.class);
+  }
+
+  @Test
+  void keyWithASpaceIsRefusedBeforeAnythingIsWritten() {
+    assertThatThrownBy(() -> kms.put("a b", new byte[1])).isInstanceOf(Refused.class);
+    assertThatThrownBy(() -> kms.get("a b")).isInstanceOf(Refused.class);
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void writeIsRepeatedOnlyIfTheRuntimeAskedNoNode() {
+    status = 400;
+    answer = "KMS HTTP 502: <html>";
+    assertThatThrownBy(() -> kms.put("k", new byte[1])).isInstanceOf(Unavailable.class);
+    assertThat(requests).hasValue(1);
+
+    status = 503;
+    answer = "registry discovery failed";
+    assertThatThrownBy(() -> kms.put("k", new byte[1])).isInstanceOf(Unavailable.class);
+    assertThat(requests).hasValue(4);
   }
 
   @ParameterizedTest

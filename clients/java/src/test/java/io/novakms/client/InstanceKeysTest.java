@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.Vectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,14 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Signatures and envelopes, held against the protocol's known answers. */
 class InstanceKeysTest {
   private static final String OTHER_TEE_KEY =
-      Vectors.section("envelope").get(0).path("sender_private_pkcs8").asText();
+      envelopes().findFirst().orElseThrow().path("sender_private_pkcs8").asText();
 
   static Stream<JsonNode> proofs() {
-    return Vectors.cases("proof_of_possession");
+    return Vectors.cases("protocol", "proof_of_possession");
   }
 
   static Stream<JsonNode> envelopes() {
-    return Vectors.cases("envelope");
+    return Vectors.cases("protocol", "envelope");
   }
 
   @ParameterizedTest

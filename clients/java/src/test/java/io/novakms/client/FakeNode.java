@@ -1,5 +1,9 @@
 package io.novakms.client;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ConcurrentHashMap;
+import org.bouncycastle.crypto.digests.SHA256Digest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -7,14 +11,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.novakms.auth.Binding;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -51,6 +53,10 @@ final class FakeNode implements AutoCloseable {
   /** Adds to what an error says. */
   volatile UnaryOperator<ObjectNode> moreOfErrors = UnaryOperator.identity();
 
+  /** Whether it answers a batch as release 1.0.0 does. */
+  volatile boolean lacksBatches;
+
+  volatile String status = "{}";
   volatile int errorStatus;
   volatile String errorCode = "a_code";
   volatile String rawBody;
@@ -59,7 +65,8 @@ final class FakeNode implements AutoCloseable {
 
   private final String app;
   private final HttpServer server;
-  private final Set<String> nonces = new HashSet<>();
+  private final Set<String> nonces = ConcurrentHashMap.newKeySet();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger counter = new AtomicInteger();
 
   /** A node for the app whose public key is {@code app}. */
@@ -72,6 +79,8 @@ final class FakeNode implements AutoCloseable {
     }
     server.createContext("/nonce", exchange -> send(exchange, 200, nonceAnswer()));
     server.createContext("/kms/", this::kms);
+    server.createContext("/status", exchange -> send(exchange, 200, status));
+    server.setExecutor(threads);
     server.start();
   }
 
@@ -83,6 +92,7 @@ final class FakeNode implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+    threads.shutdown();
   }
 
   private String nonceAnswer() {
@@ -101,6 +111,10 @@ final class FakeNode implements AutoCloseable {
     byte[] sent = exchange.getRequestBody().readAllBytes();
     Headers headers = exchange.getRequestHeaders();
     beforeAnswer.run();
+    if (lacksBatches && exchange.getRequestURI().getPath().equals("/kms/batch")) {
+      send(exchange, 404, "{\"code\":\"not_found\",\"message\":\"no such route\"}");
+      return;
+    }
     if (forgetsNonces) {
       nonces.clear();
     }
@@ -147,7 +161,7 @@ final class FakeNode implements AutoCloseable {
             .put("method", exchange.getRequestMethod())
             .put("route", exchange.getRequestURI().toString())
             .put("status", errorStatus == 0 ? 200 : errorStatus)
-            .put("request", Binding.of("", "", signature).request())
+            .put("request", Hex.encode(FakeKeys.digest(new SHA256Digest(), signature.getBytes(StandardCharsets.UTF_8))))
             .put("at_ms", 1));
   }
 

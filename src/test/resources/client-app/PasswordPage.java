@@ -7,7 +7,9 @@ import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
 import java.time.Duration;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** What an app does with the client library on a Jakarta EE server. */
@@ -18,6 +20,12 @@ public class PasswordPage {
   @ConfigProperty(name = "nova-kms/db.password")
   Provider<String> password;
 
+  @Inject
+  @ConfigProperty(name = "nova-kms-secret/openai.key")
+  Provider<String> secret;
+
+  @Inject Config config;
+
   @Inject NovaKms kms;
 
   /** The password as configuration. */
@@ -25,6 +33,20 @@ public class PasswordPage {
   @Path("configured")
   public String configured() {
     return shown(password::get);
+  }
+
+  /** A secret as configuration. */
+  @GET
+  @Path("secret")
+  public String secret() {
+    return shown(secret::get);
+  }
+
+  /** The value of any key as configuration. */
+  @GET
+  @Path("values/{key}")
+  public String value(@PathParam("key") String key) {
+    return shown(() -> config.getValue("nova-kms/" + key, String.class));
   }
 
   /** The same, asked of the cluster. */

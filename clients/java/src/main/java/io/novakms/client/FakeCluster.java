@@ -1,0 +1,112 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.client.FakeKms.Failure;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Queue;
+
+/** Answers the protocol's requests from memory, so that the fake shares the real client's code. */
+final class FakeCluster implements Requests {
+  private record Injected(Failure failure, boolean isAfterEffect) {}
+
+  private final FakeKeyRoutes keys;
+  private final FakeStore store = new FakeStore();
+  private final Queue<Injected> injected = new ArrayDeque<>();
+  private Instant now = Instant.now();
+  private PolicyCheck.Caller caller =
+      new PolicyCheck.Caller(1, now.getEpochSecond(), "0x" + "0".repeat(64));
+
+  FakeCluster(FakeKeys keys) {
+    this.keys = new FakeKeyRoutes(keys);
+  }
+
+  @Override
+  public synchronized Outcome ask(Request request, Deadline deadline) {
+    if (request.isBatch()) {
+      // The client falls back to single requests, which have the same results.
+      return new Outcome(Optional.empty(), false);
+    }
+    Injected failure = injected.poll();
+    if (failure != null && !failure.isAfterEffect()) {
+      throw exception(failure.failure());
+    }
+    Optional<JsonNode> response;
+    try {
+      response = answer(request);
+    } catch (IllegalArgumentException e) {
+      throw new NovaKmsException.Refused("the fake says 400 bad_request: " + e.getMessage(), e);
+    }
+    if (failure != null) {
+      throw exception(failure.failure());
+    }
+    return new Outcome(response, false);
+  }
+
+  private Optional<JsonNode> answer(Request request) {
+    Fields body = new Fields("", request.body().orElseGet(() -> query(request.route())));
+    PolicyCheck check = new PolicyCheck(caller, now.getEpochSecond());
+    long millis = now.toEpochMilli();
+    return switch (request.method() + " " + request.route().split("\\?")[0]) {
+      case "POST /kms/derive" -> Optional.of(keys.derive(body, check));
+      case "POST /kms/public-key" -> Optional.of(keys.publicKey(body));
+      case "POST /kms/sign" -> Optional.of(keys.sign(body, check));
+      case "PUT /kms/data" -> store.put(body, millis);
+      case "DELETE /kms/data" -> store.delete(body, millis);
+      case "GET /kms/data" ->
+          body.json().has("key") ? store.get(body, millis) : Optional.of(store.list(body, millis));
+      default -> throw new IllegalStateException("the fake has no route " + request.route());
+    };
+  }
+
+  private static ObjectNode query(String route) {
+    ObjectNode parameters = Json.object();
+    for (String parameter : route.substring(route.indexOf('?') + 1).split("&")) {
+      String[] parts = parameter.split("=", 2);
+      parameters.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
+    }
+    return parameters;
+  }
+
+  private static NovaKmsException exception(Failure failure) {
+    String message = "the test injected this failure into the fake";
+    return switch (failure) {
+      case UNDECIDED -> new NovaKmsException.Undecided(message, null);
+      case UNAVAILABLE -> new NovaKmsException.Unavailable(message, null);
+      case NOT_REPLICATED -> new NovaKmsException.NotReplicated(message, null);
+      case STORAGE_FULL -> new NovaKmsException.StorageFull(message, null);
+      case REFUSED -> new NovaKmsException.Refused(message, null);
+    };
+  }
+
+  synchronized void failNext(Failure failure, boolean isAfterEffect) {
+    injected.add(new Injected(failure, isAfterEffect));
+  }
+
+  synchronized void store(String key, byte[] value) {
+    ObjectNode body = Json.object().put("key", key);
+    body.put("value", Base64.getEncoder().encodeToString(value));
+    store.put(new Fields("", body), now.toEpochMilli());
+  }
+
+  synchronized Instant now() {
+    return now;
+  }
+
+  synchronized void advance(Duration time) {
+    if (time.isNegative()) {
+      throw new IllegalArgumentException("the fake's time can only move forward, not by " + time);
+    }
+    now = now.plus(time);
+  }
+
+  synchronized void setCaller(PolicyCheck.Caller caller) {
+    this.caller = caller;
+  }
+}

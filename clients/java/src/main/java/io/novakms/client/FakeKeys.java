@@ -1,0 +1,143 @@
+package io.novakms.client;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.bouncycastle.crypto.Digest;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.ec.CustomNamedCurves;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.params.ECDomainParameters;
+import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
+import org.bouncycastle.crypto.params.HKDFParameters;
+import org.bouncycastle.crypto.signers.ECDSASigner;
+import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
+import org.bouncycastle.crypto.signers.StandardDSAEncoding;
+import org.bouncycastle.math.ec.FixedPointCombMultiplier;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
+
+/** Derives one app's keys from a master secret exactly as a node does. */
+final class FakeKeys {
+  private static final int SECRET_BYTES = 32;
+  private static final int MATERIAL_BYTES = 48;
+
+  private final byte[] masterSecret;
+  private final BigInteger appId;
+
+  FakeKeys(byte[] masterSecret, BigInteger appId) {
+    if (masterSecret.length != SECRET_BYTES || appId.signum() <= 0) {
+      throw new IllegalArgumentException(
+          "the master secret must have 32 bytes, and the app id must be at least 1");
+    }
+    this.masterSecret = masterSecret.clone();
+    this.appId = appId;
+  }
+
+  BigInteger appId() {
+    return appId;
+  }
+
+  byte[] derive(String info, int length, Optional<Policy> policy) {
+    return hkdf(salt("app", policy), info, length);
+  }
+
+  SigningKey signingKey(Algorithm algorithm, String name, Optional<Policy> policy) {
+    int length = algorithm == Algorithm.ED25519 ? SECRET_BYTES : MATERIAL_BYTES;
+    return new SigningKey(
+        algorithm, hkdf(salt("signing", policy), algorithm.wireName() + ":" + name, length));
+  }
+
+  SigningKey clusterKey() {
+    return new SigningKey(Algorithm.SECP256K1, hkdf("nova-kms:cluster", "proofs", MATERIAL_BYTES));
+  }
+
+  private String salt(String purpose, Optional<Policy> policy) {
+    return "nova-kms:"
+        + (purpose + ":" + appId)
+        + policy.map(rules -> ":policy:" + rules.hash().substring(2)).orElse("");
+  }
+
+  private byte[] hkdf(String salt, String info, int length) {
+    HKDFBytesGenerator generator = new HKDFBytesGenerator(new SHA256Digest());
+    generator.init(
+        new HKDFParameters(
+            masterSecret,
+            salt.getBytes(StandardCharsets.UTF_8),
+            info.getBytes(StandardCharsets.UTF_8)));
+    byte[] key = new byte[length];
+    generator.generateBytes(key, 0, length);
+    return key;
+  }
+
+  static byte[] digest(Digest digest, byte[] input) {
+    byte[] hash = new byte[digest.getDigestSize()];
+    digest.update(input, 0, input.length);
+    digest.doFinal(hash, 0);
+    return hash;
+  }
+
+  /** A signing key. Its signatures are deterministic (RFC 6979 and RFC 8032). */
+  static final class SigningKey {
+    private final Algorithm algorithm;
+    private final byte[] material;
+
+    private SigningKey(Algorithm algorithm, byte[] material) {
+      this.algorithm = algorithm;
+      this.material = material;
+    }
+
+    PublicKey publicKey() {
+      if (algorithm == Algorithm.ED25519) {
+        byte[] point = new byte[Ed25519.PUBLIC_KEY_SIZE];
+        Ed25519.generatePublicKey(material, 0, point, 0);
+        return new PublicKey(algorithm, Hex.encode(point), Optional.empty());
+      }
+      byte[] point =
+          new FixedPointCombMultiplier().multiply(curve().getG(), scalar()).getEncoded(false);
+      return new PublicKey(
+          algorithm,
+          Hex.encode(point),
+          algorithm == Algorithm.P256 ? Optional.empty() : Optional.of(Wallets.address(scalar())));
+    }
+
+    /** Signs a 32-byte hash, or for Ed25519 the whole message. For secp256k1, v is 27 or 28. */
+    byte[] sign(byte[] input) {
+      return switch (algorithm) {
+        case SECP256K1 -> {
+          byte[] signature = Wallets.sign(input, scalar());
+          signature[64] += 27;
+          yield signature;
+        }
+        case P256 -> signP256(input);
+        case ED25519 -> {
+          byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
+          Ed25519.sign(material, 0, input, 0, input.length, signature, 0);
+          yield signature;
+        }
+      };
+    }
+
+    private byte[] signP256(byte[] hash) {
+      ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest()));
+      signer.init(true, new ECPrivateKeyParameters(scalar(), curve()));
+      BigInteger[] rs = signer.generateSignature(hash);
+      try {
+        return StandardDSAEncoding.INSTANCE.encode(curve().getN(), rs[0], rs[1]);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    private ECDomainParameters curve() {
+      return new ECDomainParameters(
+          CustomNamedCurves.getByName(algorithm == Algorithm.P256 ? "secp256r1" : "secp256k1"));
+    }
+
+    private BigInteger scalar() {
+      BigInteger range = curve().getN().subtract(BigInteger.ONE);
+      return new BigInteger(1, material).mod(range).add(BigInteger.ONE);
+    }
+  }
+}

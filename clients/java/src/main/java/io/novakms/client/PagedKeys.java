@@ -1,0 +1,106 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The keys of an app's values, sorted by their UTF-8 bytes. An iterator fetches one page at a time,
+ * each within the client's deadline, so {@code hasNext} can throw a {@link NovaKmsException}. Keys
+ * that are written or deleted during the iteration may or may not appear.
+ */
+public final class PagedKeys implements Iterable<String> {
+  static final int DEFAULT_PAGE_SIZE = 1000;
+  static final Comparator<String> ORDER =
+      Comparator.comparing(key -> key.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
+
+  private static final int MAX_PAGE_SIZE = 10_000;
+
+  private final Function<String, Page> pageAfter;
+  private volatile boolean isComplete = true;
+
+  /** Lists what {@code pageAfter} returns; the first page is the one after the empty key. */
+  PagedKeys(int pageSize, Function<String, Page> pageAfter) {
+    if (pageSize < 1 || pageSize > MAX_PAGE_SIZE) {
+      throw new IllegalArgumentException("pageSize must be from 1 to 10000, not " + pageSize);
+    }
+    this.pageAfter = pageAfter;
+  }
+
+  /**
+   * Returns false if any page so far came from a node that has not caught up with the others. A key
+   * that was not listed may then exist.
+   */
+  public boolean isComplete() {
+    return isComplete;
+  }
+
+  @Override
+  public Iterator<String> iterator() {
+    return new Iterator<>() {
+      private Iterator<String> names = Collections.emptyIterator();
+      private Optional<String> after = Optional.of("");
+
+      @Override
+      public boolean hasNext() {
+        while (!names.hasNext() && after.isPresent()) {
+          Page page = pageAfter.apply(after.get());
+          if (!page.isComplete()) {
+            isComplete = false;
+          }
+          names = page.names().iterator();
+          after = page.next();
+        }
+        return names.hasNext();
+      }
+
+      @Override
+      public String next() {
+        if (!hasNext()) {
+          throw new NoSuchElementException();
+        }
+        return names.next();
+      }
+    };
+  }
+
+  /** One page; {@code next} is empty on the last one. */
+  record Page(List<String> names, boolean isComplete, Optional<String> next) {
+    /** Reads a response. Without the echoed prefix, it is the whole list of an older node. */
+    static Page of(JsonNode response, String prefix, String after) {
+      if (!response.path("keys").isArray()) {
+        throw Responses.malformed("keys", null);
+      }
+      List<String> names = new ArrayList<>();
+      response.path("keys").forEach(name -> names.add(name.asText()));
+      boolean isComplete = response.path("complete").asBoolean();
+      if (!response.has("prefix")) {
+        return last(new Keys(names, isComplete), prefix, after);
+      }
+      Optional<String> next =
+          Responses.optional(Responses.echoing(response, "prefix", prefix), "next");
+      if (next.isPresent() && ORDER.compare(next.get(), after) <= 0) {
+        throw Responses.malformed("next", null);
+      }
+      return new Page(List.copyOf(names), isComplete, next);
+    }
+
+    /** Returns the rest of an unpaged list as one page. */
+    static Page last(Keys all, String prefix, String after) {
+      List<String> names =
+          all.names().stream()
+              .filter(name -> name.startsWith(prefix) && ORDER.compare(name, after) > 0)
+              .sorted(ORDER)
+              .toList();
+      return new Page(names, all.isComplete(), Optional.empty());
+    }
+  }
+}

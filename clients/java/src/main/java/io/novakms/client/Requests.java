@@ -1,0 +1,58 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Carries out the protocol's requests: the real cluster, or the in-memory node of the fake. */
+interface Requests {
+  String DATA = "/kms/data";
+  String BATCH = "/kms/batch";
+
+  /**
+   * A request.
+   *
+   * @param route the encoded path and query
+   * @param isHonoured whether a response echoes the request's extensions, which older nodes ignore
+   */
+  record Request(
+      String method, String route, Optional<ObjectNode> body, Predicate<JsonNode> isHonoured) {
+    Request(String method, String route, Optional<ObjectNode> body) {
+      this(method, route, body, response -> true);
+    }
+
+    /** Returns whether this is a write that depends on the stored value. */
+    boolean isConditional() {
+      return body.filter(fields -> fields.has("if_absent") || fields.has("if_version")).isPresent();
+    }
+
+    /** Returns whether this request, or an entry of this batch, changes a stored value. */
+    boolean isWrite() {
+      return method.equals("PUT")
+          || method.equals("DELETE")
+          || (isBatch()
+              && body.orElseThrow().findValuesAsText("op").stream()
+                  .anyMatch(op -> op.equals("put") || op.equals("delete")));
+    }
+
+    boolean isBatch() {
+      return route.equals(BATCH);
+    }
+  }
+
+  /**
+   * A verified response.
+   *
+   * @param content empty if the key is proven to have no value, or if a node does not take a batch
+   * @param isRepeated whether an earlier attempt without a response may have been carried out
+   */
+  record Outcome(Optional<JsonNode> content, boolean isRepeated) {}
+
+  /**
+   * Repeats {@code request} until it has an outcome.
+   *
+   * @throws NovaKmsException if it is refused, or has no outcome by {@code deadline}
+   */
+  Outcome ask(Request request, Deadline deadline);
+}

@@ -1,0 +1,86 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.novakms.client.NovaKmsException.SecretNotSet;
+import io.novakms.client.NovaKmsException.Unavailable;
+import io.novakms.client.NovaKmsException.Undecided;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/** An app's secrets and admins, which are ordinary values under reserved keys. */
+final class Secrets {
+  static final String ADMINS_KEY = "nova-kms/admins";
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}");
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
+  private static final Duration MIN_ATTEMPT = Duration.ofSeconds(2);
+
+  private Secrets() {}
+
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /** Returns the key under which the secret {@code name} is stored. */
+  static String key(String name) {
+    if (!isName(name)) {
+      throw new IllegalArgumentException(
+          "a secret's name must have 1 to 128 letters, digits, '_', '.' or '-', and must not start"
+              + " with '.' or '-'");
+    }
+    return "nova-kms/secrets/" + name;
+  }
+
+  static Value read(NovaKms kms, String name) {
+    return kms.get(key(name))
+        .orElseThrow(
+            () ->
+                new SecretNotSet(
+                    "the secret '%s' is not set; the app's owner sets it with: nova-kms secret set %s"
+                        .formatted(name, name)));
+  }
+
+  static Value await(NovaKms kms, String name, Duration wait) {
+    if (wait.isNegative()) {
+      throw new IllegalArgumentException("the time to wait must not be negative: " + wait);
+    }
+    Deadline end = Deadline.in(wait);
+    for (Duration pause = FIRST_PAUSE; ; pause = min(pause.multipliedBy(2), MAX_PAUSE)) {
+      try {
+        // The last attempt gets enough time to tell "not set" from "unavailable".
+        return read(kms.within(Collections.max(List.of(end.left(), MIN_ATTEMPT))), name);
+      } catch (SecretNotSet | Undecided | Unavailable e) {
+        if (end.hasPassed() || !sleep(min(pause, end.left()))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Returns the value of {@link #ADMINS_KEY} that admits these wallets. */
+  static byte[] admins(Collection<String> wallets) {
+    ArrayNode list = Json.object().arrayNode();
+    wallets.stream().map(Wallets::checked).distinct().forEach(list::add);
+    return list.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static Duration min(Duration first, Duration second) {
+    return first.compareTo(second) < 0 ? first : second;
+  }
+
+  private static boolean sleep(Duration time) {
+    try {
+      TimeUnit.NANOSECONDS.sleep(time.toNanos());
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

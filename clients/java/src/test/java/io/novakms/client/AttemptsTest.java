@@ -1,0 +1,214 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.client.NovaKmsException.Conflict;
+import io.novakms.client.NovaKmsException.Refused;
+import io.novakms.client.NovaKmsException.StorageFull;
+import io.novakms.client.NovaKmsException.Unavailable;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What the client sends when it repeats a call, queues one, or meets an older node. */
+class AttemptsTest {
+  private static final byte[] ONE = {1};
+
+  private final InstanceKeys keys = TestKeys.random();
+  private final FakeNode node = new FakeNode(keys.teePubkey());
+  private final NovaKms kms =
+      new ClusterKms(
+          new Cluster(
+              Nodes.listed(node.node()), keys, new Http(HttpClient.newHttpClient()), FewRounds::new),
+          Duration.ofMinutes(2));
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void attemptsOfOneWriteShareIdAndTimeAndLaterOnesAreMarked() {
+    node.answer = AttemptsTest::written;
+    loseFirstResponse();
+
+    kms.put("k", ONE);
+    kms.put("k", ONE);
+
+    ObjectNode first = node.bodies.get(0).get("once").deepCopy();
+    assertThat(first.fieldNames()).toIterable().containsExactly("id", "sent_at_ms");
+    assertThat(node.bodies.get(1).get("once")).isEqualTo(first.put("retry", true));
+    assertThat(node.bodies.get(2).at("/once/id")).isNotEqualTo(first.get("id"));
+    assertThat(node.bodies).noneMatch(body -> body.has("id"));
+  }
+
+  @Test
+  void conditionalWriteAlsoSendsItsIdForOlderNodesAndNamedWriteOnlyItsName() {
+    node.answer = AttemptsTest::written;
+
+    kms.put("k", ONE, Write.ifAbsent());
+    kms.put("k", ONE, Write.always().named("mine"));
+
+    assertThat(node.bodies.get(0).get("id")).isEqualTo(node.bodies.get(0).at("/once/id"));
+    assertThat(node.bodies.get(1).path("id").asText()).isEqualTo("mine");
+    assertThat(node.bodies.get(1).has("once")).isFalse();
+  }
+
+  @Test
+  void attemptAfterAnUnsignedRefusalOfTheNonceIsMarked() {
+    node.answer = AttemptsTest::written;
+    kms.put("k", ONE);
+    node.beforeAnswer = () -> node.forgetsNonces = node.requests.size() == 3;
+
+    kms.put("k", ONE);
+
+    assertThat(node.bodies.get(1).at("/once/retry").asBoolean()).isTrue();
+  }
+
+  @Test
+  void expiredLockIsAFinalConflict() {
+    refuse(409, "expired");
+
+    Conflict conflict = catchThrowableOfType(Conflict.class, () -> kms.put("k", ONE, Write.ifAbsent()));
+
+    assertThat(conflict.isExpired()).isTrue();
+    assertThat(node.bodies).hasSize(1);
+  }
+
+  @Test
+  void refusalAfterALostResponseLeavesTheOutcomeUnknown() {
+    refuse(507, "storage_full");
+    loseFirstResponse();
+
+    assertThatThrownBy(() -> kms.put("k", ONE))
+        .isInstanceOf(Unavailable.class)
+        .hasMessageContaining("unknown");
+  }
+
+  @Test
+  void notFoundIsExactAfterALostResponseIfTheNodeHonoursOnce() {
+    refuse(404, "not_found");
+    node.status = "{\"node\":{\"protocol\":[\"once\"]}}";
+    loseFirstResponse();
+
+    assertThat(kms.delete("k")).isFalse();
+  }
+
+  @Test
+  void undecidedEntryOfABatchIsRepeatedAloneAsTheSameWrite() {
+    node.answer =
+        body -> {
+          if (!body.has("operations")) {
+            return written(body);
+          }
+          ArrayNode results = Json.object().arrayNode();
+          results.add(written(body.at("/operations/0")).put("status", 200));
+          results.addObject().put("status", 503).put("code", "undecided");
+          return Json.object().set("results", results);
+        };
+
+    Results results = kms.batch(List.of(Operation.put("a", ONE), Operation.put("b", ONE)));
+
+    assertThat(results.failed()).isEmpty();
+    assertThat(node.bodies).hasSize(2);
+    ObjectNode inBatch = node.bodies.get(0).at("/operations/1/once").deepCopy();
+    assertThat(node.bodies.get(1).get("once")).isEqualTo(inBatch.put("retry", true));
+  }
+
+  @Test
+  void olderNodeGetsSingleRequestsAndIsAskedForABatchOnlyOnce() {
+    node.lacksBatches = true;
+    refuse(507, "storage_full");
+    assertThatThrownBy(() -> kms.putMany(Map.of("a", ONE, "b", ONE))).isInstanceOf(StorageFull.class);
+    node.errorStatus = 0;
+    node.answer = AttemptsTest::written;
+
+    assertThat(kms.putMany(Map.of("a", ONE, "b", ONE))).containsOnlyKeys("a", "b");
+    assertThat(node.requests).containsOnlyOnce("POST /kms/batch");
+  }
+
+  @Test
+  void wholeListOfAnOlderNodeIsFilteredAndSorted() {
+    node.answer = none -> Json.object("{\"keys\": [\"a/2\", \"b\", \"a/1\"]}");
+
+    assertThat(kms.keys("a/")).isEqualTo(new Keys(List.of("a/1", "a/2"), false));
+  }
+
+  @Test
+  void pagesThatDoNotAdvanceEndTheIteration() {
+    node.answer = none -> Json.object("{\"keys\": [\"a\"], \"prefix\": \"\", \"next\": \"a\"}");
+
+    assertThatThrownBy(kms::keys).isInstanceOf(Unavailable.class);
+  }
+
+  @Test
+  void keyFromANodeThatIgnoresThePolicyOrProofIsDiscarded() {
+    Policy policy = SigningContract.SMALL_PAYMENTS;
+    ObjectNode key = Json.object().put("status", 200).put("key", "k").put("public_key", "04");
+    node.answer =
+        body ->
+            body.has("operations")
+                ? Json.object().set("results", Json.object().arrayNode().add(key).add(key))
+                : key;
+    var restricted = Operation.publicKey("k", Algorithm.SECP256K1, policy);
+
+    assertThatThrownBy(() -> kms.address("k", policy))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("upgrade");
+    assertThatThrownBy(() -> kms.keyProof("k", Algorithm.P256)).isInstanceOf(Refused.class);
+    assertThat(kms.batch(List.of(restricted, Operation.publicKey("k", Algorithm.P256))).failed())
+        .containsExactly(restricted);
+  }
+
+  @Test
+  void callsBeyondTheLimitWaitInTheClientWithinTheirDeadline() throws InterruptedException {
+    Semaphore arrived = new Semaphore(0);
+    CompletableFuture<Void> open = new CompletableFuture<>();
+    node.answer = AttemptsTest::written;
+    node.beforeAnswer =
+        () -> {
+          arrived.release();
+          open.join();
+        };
+    List<CompletableFuture<Written>> calls =
+        Stream.generate(
+                () -> CompletableFuture.supplyAsync(() -> kms.put("k", ONE), task -> new Thread(task).start()))
+            .limit(2 * Slots.COUNT)
+            .toList();
+    try {
+      assertThat(arrived.tryAcquire(Slots.COUNT, 1, TimeUnit.MINUTES)).isTrue();
+      assertThatThrownBy(() -> kms.within(Duration.ofMillis(50)).put("k", ONE))
+          .isInstanceOf(Unavailable.class)
+          .hasMessageContaining("not sent");
+    } finally {
+      open.complete(null);
+    }
+
+    assertThat(calls).allSatisfy(call -> assertThat(call.join().updatedAtMs()).isEqualTo(1));
+  }
+
+  private void loseFirstResponse() {
+    node.beforeAnswer = () -> node.signer = node.bodies.isEmpty() ? keys : node.keys;
+  }
+
+  private void refuse(int status, String code) {
+    node.errorStatus = status;
+    node.errorCode = code;
+  }
+
+  private static ObjectNode written(JsonNode body) {
+    return Json.object().put("key", body.path("key").asText()).put("updated_at_ms", 1);
+  }
+}

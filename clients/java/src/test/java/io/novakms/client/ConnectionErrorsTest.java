@@ -1,0 +1,115 @@
+package io.novakms.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.novakms.client.NovaKmsException.Unavailable;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Faults of the setup end a call at once, long before its deadline, and name their cause. */
+@Timeout(300)
+class ConnectionErrorsTest {
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+  @TempDir private Path folder;
+
+  /** Runs in a JVM of its own, because the proxy comes from the environment. */
+  public static void main(String[] args) {
+    try {
+      clientOf("https://node.invalid").derive("p");
+    } catch (Unavailable e) {
+      e.printStackTrace(System.out);
+    }
+  }
+
+  @Test
+  void proxyGetsThePasswordAndItsRejectionIsNamed() throws Exception {
+    try (ServerSocket proxy = new ServerSocket(0, 1, LOOPBACK)) {
+      CompletableFuture<List<String>> head = CompletableFuture.supplyAsync(() -> reject(proxy));
+      String url = "http://app:p%40ss+w#rd@127.0.0.1:" + proxy.getLocalPort();
+
+      String printed =
+          Programs.run(
+              folder,
+              Map.of("https_proxy", url, "no_proxy", ""),
+              List.of(
+                  Programs.JDK.resolve("java").toString(),
+                  "-XX:TieredStopAtLevel=1",
+                  "-cp",
+                  System.getProperty("java.class.path"),
+                  getClass().getName()));
+
+      String credentials = Base64.getEncoder().encodeToString("app:p@ss+w#rd".getBytes(UTF_8));
+      assertThat(head.join())
+          .contains("CONNECT node.invalid:443 HTTP/1.1", "Proxy-Authorization: Basic " + credentials);
+      assertThat(printed).contains("the proxy answered 407").doesNotContain("w#rd");
+    }
+  }
+
+  @Test
+  void untrustedCertificateIsNamed() throws Exception {
+    String keytool = Programs.JDK.resolve("keytool").toString();
+    String options = " -genkeypair -keyalg EC -dname CN=node -keystore node.p12 -storepass secret";
+    Programs.run(folder, Map.of(), List.of("sh", "-c", "\"$0\"" + options, keytool));
+    char[] password = "secret".toCharArray();
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(KeyStore.getInstance(folder.resolve("node.p12").toFile(), password), password);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), null, null);
+    HttpsServer node = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+    node.setHttpsConfigurator(new HttpsConfigurator(tls));
+    node.start();
+    try {
+      NovaKms kms = clientOf("https://127.0.0.1:" + node.getAddress().getPort());
+
+      assertThatThrownBy(() -> kms.derive("p"))
+          .isInstanceOf(Unavailable.class)
+          .hasMessageContainingAll("TLS certificate", "nova-kms.client.ca-file");
+    } finally {
+      node.stop(0);
+    }
+  }
+
+  private static NovaKms clientOf(String url) {
+    InstanceKeys keys = TestKeys.random();
+    Node node = new Node(URI.create(url), keys.wallet(), keys.teePubkey());
+    return NovaKms.nodes(Nodes.listed(node), keys).within(Duration.ofDays(1));
+  }
+
+  private static List<String> reject(ServerSocket proxy) {
+    try (Socket client = proxy.accept()) {
+      BufferedReader in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+      List<String> head = in.lines().takeWhile(line -> !line.isEmpty()).toList();
+      String response =
+          "HTTP/1.1 407 Proxy Authentication Required\r\n"
+              + "Proxy-Authenticate: Basic realm=\"proxy\"\r\nContent-Length: 0\r\n\r\n";
+      client.getOutputStream().write(response.getBytes(UTF_8));
+      return head;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A real node: {@code nova-kms dev} of the checkout that {@code kms.root} names, or the command in
+ * {@code NOVA_KMS_COMMAND}. It has production's limits, and ends with this JVM at the latest.
+ */
+final class DevNode implements AutoCloseable {
+  static final Path ROOT = Path.of(System.getProperty("kms.root", "../..")).toAbsolutePath();
+
+  private final Process process;
+  private final JsonNode description;
+
+  DevNode() throws IOException {
+    String given = System.getenv("NOVA_KMS_COMMAND");
+    List<String> command =
+        new ArrayList<>(
+            given == null
+                ? List.of(ROOT.resolve("target/bin/nova-kms").toString())
+                : List.of(given.split(" ")));
+    command.addAll(List.of("dev", "--port", "0", "--json", "--exit-with-stdin"));
+    Path log = Files.createDirectories(Path.of("target")).resolve("nova-kms-dev.log");
+    process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
+    String line = CompletableFuture.supplyAsync(this::readLine).orTimeout(5, TimeUnit.MINUTES).join();
+    description = Json.object(Objects.requireNonNull(line, "nova-kms dev ended; see " + log));
+  }
+
+  /** Returns what the command printed about itself. */
+  JsonNode description() {
+    return description;
+  }
+
+  /** Returns the environment of an app whose keys are in its emulated enclave. */
+  Map<String, String> environment() {
+    Map<String, String> environment = new HashMap<>();
+    JsonNode given = description.path("env");
+    given.fieldNames().forEachRemaining(name -> environment.put(name, given.get(name).asText()));
+    return environment;
+  }
+
+  /** Returns a client that calls the node with keys from files. */
+  NovaKms direct() {
+    return client(
+        Map.of(
+            "NOVA_KMS_CLIENT_WALLET_KEY_FILE", description.at("/apps/0/wallet_key_file").asText(),
+            "NOVA_KMS_CLIENT_TEE_KEY_FILE", description.at("/apps/0/tee_key_file").asText()));
+  }
+
+  /** Returns a client with these variables on top of {@link #environment}. */
+  NovaKms client(Map<String, String> variables) {
+    Map<String, String> environment = environment();
+    environment.putAll(variables);
+    return new ClientSettings(name -> environment.get(ClientSettings.variable(name)))
+        .connect()
+        .within(Duration.ofMinutes(5));
+  }
+
+  private String readLine() {
+    try {
+      return process.inputReader().readLine();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    process.onExit().completeOnTimeout(process, 30, TimeUnit.SECONDS).join().destroyForcibly();
+  }
+}

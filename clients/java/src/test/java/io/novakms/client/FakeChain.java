@@ -1,0 +1,161 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.web3j.abi.FunctionEncoder;
+import org.web3j.abi.datatypes.Address;
+import org.web3j.abi.datatypes.Bool;
+import org.web3j.abi.datatypes.DynamicArray;
+import org.web3j.abi.datatypes.DynamicBytes;
+import org.web3j.abi.datatypes.DynamicStruct;
+import org.web3j.abi.datatypes.Type;
+import org.web3j.abi.datatypes.Utf8String;
+import org.web3j.abi.datatypes.generated.Bytes32;
+import org.web3j.abi.datatypes.generated.Uint256;
+import org.web3j.crypto.Hash;
+
+/** A provider for chain 8453. web3j encodes its results, with the structs of the two contracts. */
+final class FakeChain implements AutoCloseable {
+  static final String CONTRACT = "0x8f67cb636ac9a06b8e053c5aa61885daffe57570";
+  static final String API_KEY = "secret-api-key";
+
+  /** Changes each response. */
+  volatile UnaryOperator<String> tamper = UnaryOperator.identity();
+
+  private final Map<String, String> results = new ConcurrentHashMap<>();
+  private final Map<Long, Address> wallets = new ConcurrentSkipListMap<>();
+  private final HttpServer server;
+
+  FakeChain() throws IOException {
+    answer(new Address(CONTRACT), "novaAppRegistry()");
+    answer(new Uint256(1), "kmsAppId()");
+    version(0);
+    server = serve(this::respond);
+  }
+
+  /** A handler that returns the body of a 200. */
+  interface Responder {
+    String respond(HttpExchange exchange) throws IOException;
+  }
+
+  static HttpServer serve(Responder responder) throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            byte[] body = responder.respond(exchange).getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+          }
+        });
+    server.start();
+    return server;
+  }
+
+  URI url() {
+    return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/v2/" + API_KEY);
+  }
+
+  /** Registers or changes an instance of version 1 of app 1. Status 0 is ACTIVE. */
+  void instance(long id, InstanceKeys keys, String url, boolean isVerified, int status) {
+    Address wallet = new Address(keys.wallet());
+    Type<?> instance =
+        new DynamicStruct(
+            new Uint256(id),
+            new Uint256(1),
+            new Uint256(1),
+            new Address(CONTRACT),
+            new Utf8String(url),
+            new DynamicBytes(Hex.decode(keys.teePubkey())),
+            wallet,
+            new Bool(isVerified),
+            new Uint256(status),
+            new Uint256(1));
+    wallets.put(id, wallet);
+    answer(instance, "getInstanceByWallet(address)", wallet.toUint().getValue());
+    answer(instance, "getInstance(uint256)", BigInteger.valueOf(id));
+    answer(
+        new DynamicArray<>(Address.class, List.copyOf(wallets.values())),
+        "getActiveInstances(uint256)",
+        BigInteger.ONE);
+  }
+
+  /** Sets the status of version 1; 2 is REVOKED. */
+  void version(int status) {
+    Type<?> text = new Utf8String("text");
+    Type<?> one = new Uint256(1);
+    answer(
+        new DynamicStruct(one, text, one, text, text, text, text, new Uint256(status), one, one),
+        "getVersion(uint256,uint256)",
+        BigInteger.ONE,
+        BigInteger.ONE);
+  }
+
+  void masterSecretHash(byte[] hash) {
+    answer(new Bytes32(hash), "masterSecretHash()");
+  }
+
+  /** Removes {@code getActiveInstances}, which older registries lack. */
+  void becomeOlder() {
+    results.remove(callData("getActiveInstances(uint256)", BigInteger.ONE));
+    Type<?> one = new Uint256(1);
+    answer(
+        new DynamicStruct(one, one, one, one, new Utf8String("uri"), one, one, one),
+        "getApp(uint256)",
+        BigInteger.ONE);
+    answer(
+        new DynamicArray<>(
+            Uint256.class, LongStream.rangeClosed(1, wallets.size()).mapToObj(Uint256::new).toList()),
+        "getInstancesForVersion(uint256,uint256)",
+        BigInteger.ONE,
+        BigInteger.ONE);
+  }
+
+  private void answer(Type<?> result, String function, BigInteger... arguments) {
+    results.put(
+        callData(function, arguments), "0x" + FunctionEncoder.encodeConstructor(List.of(result)));
+  }
+
+  private static String callData(String function, BigInteger... arguments) {
+    return Hash.sha3String(function).substring(0, 10)
+        + List.of(arguments).stream().map("%064x"::formatted).collect(Collectors.joining());
+  }
+
+  private String respond(HttpExchange exchange) throws IOException {
+    JsonNode call =
+        Json.object(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    String result =
+        call.path("method").asText().equals("eth_chainId")
+            ? "0x2105"
+            : results.get(call.at("/params/0/data").asText());
+    ObjectNode response = Json.object();
+    if (result == null) {
+      response.putObject("error").put("code", 3).put("message", "execution reverted");
+    } else {
+      response.put("result", result);
+    }
+    return tamper.apply(response.toString());
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

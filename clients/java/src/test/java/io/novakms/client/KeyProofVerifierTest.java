@@ -1,0 +1,182 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
+import io.novakms.client.NovaKmsException.InvalidProof;
+import io.novakms.client.NovaKmsException.Unavailable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The known proofs against a cluster of three members, some of which fail or disagree. */
+class KeyProofVerifierTest {
+  private static final List<JsonNode> PROOFS = proofs().toList();
+  private static final List<String> ENDORSEMENTS =
+      Vectors.cases("extensions", "cluster_keys").map(known -> known.path("text").asText()).toList();
+  private static final String OTHER = "0x" + "11".repeat(20);
+
+  private final List<Member> members = new ArrayList<>();
+  private FakeChain chain;
+
+  private final class Member {
+    final InstanceKeys keys = TestKeys.random();
+    final HttpServer server = FakeChain.serve(exchange -> endorsement());
+    volatile InstanceKeys signer = keys;
+    volatile String text = ENDORSEMENTS.get(0);
+
+    Member() throws IOException {
+      members.add(this);
+      register("http://127.0.0.1:" + server.getAddress().getPort());
+    }
+
+    void register(String url) {
+      chain.instance(members.indexOf(this) + 1, keys, url, true, 0);
+    }
+
+    private String endorsement() {
+      String[] parts = text.split(":");
+      return Json.object()
+          .put("signer", parts[5])
+          .put("latest_generation", Integer.parseInt(parts[6]))
+          .put("signature", signer.sign(text))
+          .toString();
+    }
+  }
+
+  static Stream<JsonNode> proofs() {
+    return Vectors.cases("extensions", "key_proofs");
+  }
+
+  @BeforeEach
+  void start() throws IOException {
+    chain = new FakeChain();
+    chain.masterSecretHash(Hex.decode(ENDORSEMENTS.get(0).split(":")[4]));
+    for (int i = 0; i < 3; i++) {
+      new Member();
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    chain.close();
+    members.forEach(member -> member.server.stop(0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("proofs")
+  void statementsHashToTheKnownDigests(JsonNode known) {
+    assertThat(Hex.prefixed(KeyStatement.of(new Fields("", published(known))).digest()))
+        .isEqualTo(known.path("digest").asText());
+  }
+
+  @Test
+  void returnsWhatTheProofStatesIfAMajorityEndorsesItsSigner() {
+    members.get(0).server.stop(0);
+
+    VerifiedKey key = verify(published(PROOFS.get(1)));
+
+    assertThat(key.appId()).isEqualTo(49);
+    assertThat(key.name()).isEqualTo("treasury");
+    assertThat(key.publicKey().address()).contains("0xa09f20572580ac2bf95209ec1eb6dd96e907abe4");
+    assertThat(key.policyHash()).contains(PROOFS.get(1).path("policy_hash").asText());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"app_id": 50}
+          {"key": "other"}
+          {"algorithm": "p256"}
+          {"public_key": "04ab"}
+          {"policy_hash": null}
+          {"generation": 1}
+          {"address": "0x1111111111111111111111111111111111111111"}
+          {"policy": {"policy": 1, "callers": {"min_version": 1}}}
+          {"proof": {}}
+          """)
+  void alteredProofIsInvalid(String change) {
+    ObjectNode proof = published(PROOFS.get(1)).setAll(Json.object(change));
+
+    assertThatThrownBy(() -> verify(proof)).isInstanceOf(InvalidProof.class);
+  }
+
+  @Test
+  void proofOfAnotherRegistryOrChainIsInvalid() {
+    KeyProof proof = new KeyProof(published(PROOFS.get(0)));
+    assertThatThrownBy(() -> KeyProofVerifier.of(chain.url(), OTHER).verify(proof))
+        .isInstanceOf(InvalidProof.class);
+
+    chain.tamper = response -> response.replace("\"0x2105\"", "\"0x1\"");
+    assertThatThrownBy(() -> verify(published(PROOFS.get(0))))
+        .isInstanceOf(InvalidProof.class)
+        .hasMessageContaining("chain 8453");
+  }
+
+  @Test
+  void signerThatOnlyOneMemberEndorsesIsInvalid() {
+    for (Member member : members.subList(1, 3)) {
+      member.text = member.text.replace(PROOFS.get(0).path("signer").asText(), OTHER);
+    }
+
+    assertThatThrownBy(() -> verify(published(PROOFS.get(0)))).isInstanceOf(InvalidProof.class);
+  }
+
+  @Test
+  void oneWalletCannotEndorseForOtherMembers() {
+    members.forEach(member -> member.signer = members.get(0).keys);
+
+    assertThatThrownBy(() -> verify(published(PROOFS.get(0)))).isInstanceOf(Unavailable.class);
+  }
+
+  @Test
+  void membersWithoutAUsableUrlStillCountForTheMajority() {
+    members.subList(1, 3).forEach(member -> member.register("no url"));
+
+    assertThatThrownBy(() -> verify(published(PROOFS.get(0))))
+        .isInstanceOf(Unavailable.class)
+        .hasMessageContaining("1 of 3");
+  }
+
+  @Test
+  void endorsementsEndWhenTheMasterSecretHashChanges() {
+    chain.masterSecretHash(Hex.decode("22".repeat(32)));
+
+    assertThatThrownBy(() -> verify(published(PROOFS.get(0)))).isInstanceOf(Unavailable.class);
+  }
+
+  @Test
+  void keyOfAnOlderGenerationIsInvalid() {
+    chain.masterSecretHash(Hex.decode(ENDORSEMENTS.get(1).split(":")[4]));
+    members.forEach(member -> member.text = ENDORSEMENTS.get(1));
+
+    assertThatThrownBy(() -> verify(published(PROOFS.get(2))))
+        .isInstanceOf(InvalidProof.class)
+        .hasMessageContaining("generation");
+  }
+
+  private VerifiedKey verify(ObjectNode proof) {
+    return KeyProofVerifier.of(chain.url(), FakeChain.CONTRACT)
+        .verify(KeyProof.parse(proof.toString()));
+  }
+
+  private static ObjectNode published(JsonNode known) {
+    ObjectNode proof = known.deepCopy();
+    proof.retain("app_id", "key", "algorithm", "generation", "policy_hash", "public_key");
+    return proof.set(
+        "proof",
+        known.<ObjectNode>deepCopy().retain("chain_id", "kms_registry", "signer", "signature"));
+  }
+}

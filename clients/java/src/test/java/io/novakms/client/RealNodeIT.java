@@ -1,0 +1,92 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.novakms.client.NovaKmsException.InvalidProof;
+import io.novakms.client.NovaKmsException.SecretNotSet;
+import io.novakms.client.NovaKmsException.Undecided;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** A real node keeps the contracts that {@link FakeKmsTest} checks against the fake. */
+class RealNodeIT implements StorageContract, SigningContract {
+  private static DevNode node;
+  private static NovaKms kms;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new DevNode();
+    kms = node.direct();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Override
+  public NovaKms kms() {
+    return kms;
+  }
+
+  @Test
+  void proofIsVerifiedWithoutAnAppIdentity() {
+    KeyProofVerifier verifier =
+        KeyProofVerifier.of(
+            URI.create(node.description().path("rpc_url").asText()),
+            node.description().path("kms_registry").asText());
+    String published = kms.keyProof("k", Algorithm.SECP256K1, SMALL_PAYMENTS).json();
+
+    VerifiedKey key = verifier.verify(KeyProof.parse(published));
+
+    assertThat(key.appId()).isEqualTo(node.description().at("/apps/0/app_id").asLong());
+    assertThat(key.publicKey().address()).contains(kms.address("k", SMALL_PAYMENTS));
+    assertThat(key.policy()).contains(SMALL_PAYMENTS);
+    assertThat(verifier.verify(kms.keyProof("k", Algorithm.ED25519)).policyHash()).isEmpty();
+    KeyProof loosened = KeyProof.parse(published.replace("\"1000\"", "\"1001\""));
+    assertThatThrownBy(() -> verifier.verify(loosened)).isInstanceOf(InvalidProof.class);
+  }
+
+  @Test
+  void burstOfANewClientSucceedsWithinProductionLimits() {
+    assertThat(BurstBenchmark.failures(node.direct(), 300, 300)).isZero();
+  }
+
+  @Test
+  void capsuleModeSharesKeysValuesAndSecretsWithDirectMode() {
+    NovaKms capsule = node.client(Map.of("NOVA_KMS_CLIENT_VIA", "capsule"));
+    CompletableFuture<Value> secret =
+        CompletableFuture.supplyAsync(() -> capsule.secret("api.key", Duration.ofMinutes(2)));
+
+    capsule.putMany(Map.of("capsule/a+b", ONE, "capsule/ü", TWO));
+    kms.put("nova-kms/secrets/api.key", "sk-1".getBytes(StandardCharsets.UTF_8));
+
+    assertThat(capsule.derive("p")).isEqualTo(kms.derive("p"));
+    assertThat(capsule.getMany(List.of("capsule/a+b")).get("capsule/a+b")).isPresent();
+    assertThat(kms.get("capsule/ü").orElseThrow().bytes()).isEqualTo(TWO);
+    assertThat(secret.join().text()).isEqualTo("sk-1");
+    assertThatThrownBy(() -> capsule.get("capsule/none")).isInstanceOf(Undecided.class);
+  }
+
+  @Test
+  void capsuleModeReportsMissingValuesIfTheAppTrustsThat() {
+    NovaKms capsule =
+        node.client(
+            Map.of("NOVA_KMS_CLIENT_VIA", "\"capsule\"\r", "NOVA_KMS_CLIENT_TRUSTS_ABSENCE", "true"));
+    capsule.put("trusted", ONE);
+
+    assertThat(capsule.delete("trusted")).isTrue();
+    assertThat(capsule.delete("trusted")).isFalse();
+    assertThat(capsule.get("trusted")).isEmpty();
+    assertThatThrownBy(() -> capsule.secret("none")).isInstanceOf(SecretNotSet.class);
+  }
+}
