@@ -1,8 +1,3 @@
-import java.util.Optional;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import io.novakms.client.Signature;
-import io.novakms.client.Policy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,6 +7,8 @@ import io.novakms.client.Node;
 import io.novakms.client.Nodes;
 import io.novakms.client.NovaKms;
 import io.novakms.client.NovaKmsException;
+import io.novakms.client.Policy;
+import io.novakms.client.Signature;
 import io.novakms.client.ToSign;
 import io.novakms.client.Write;
 import java.io.BufferedReader;
@@ -22,8 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Plays this client for the conformance kit (docs/conformance.md), which starts it:

@@ -251,6 +251,9 @@ export class NovaKms {
     const signature = sign(`NovaKMS:AppAuth:${nonce}:${node.wallet}:${timestamp}`, this.#walletKey);
     // Which route the body is for, and when: a node takes it for no other.
     const sealed = body && { ...body, bound: { method, route: path, at_ms: Date.now() } };
+    const envelope = sealed && JSON.stringify(seal(this.#teeKey, node.teePubkey, sealed));
+    // This attempt may reach the node, so every further one is a retry.
+    if (body?.once) body.once.retry = true;
     const [response, answer] = await this.#fetch(node, path, {
       method,
       signal,
@@ -262,7 +265,7 @@ export class NovaKms {
         'x-app-timestamp': String(timestamp),
         'x-app-wallet': this.#wallet,
       },
-      body: sealed && JSON.stringify(seal(this.#teeKey, node.teePubkey, sealed)),
+      body: envelope,
     });
     const signed = isSigned(node, response, signature);
     if (signed) node.nextNonce = response.headers.get('x-kms-next-nonce');
@@ -308,8 +311,11 @@ function isSigned(node, response, requestSignature) {
   return signature !== null && signer(message, signature) === node.wallet;
 }
 
-/** A write with a condition has a name, so that it counts once however often it is sent. */
-const once = (condition) => (Object.keys(condition).length > 0 ? { ...condition, id: crypto.randomUUID() } : {});
+/** The fields by which a write takes effect once, however often it is sent. Older nodes read only `id`. */
+function once(condition) {
+  const id = crypto.randomUUID();
+  return { ...condition, ...(Object.keys(condition).length > 0 && { id }), once: { id, sent_at_ms: Date.now() } };
+}
 
 function echoing(answer, field, asked) {
   if (answer[field] !== asked) throw new Error('that is the answer to another request');

@@ -1,22 +1,14 @@
 package io.novakms.acceptance;
 
-import org.jboss.shrinkwrap.api.asset.StringAsset;
-import javax.tools.ToolProvider;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.List;
-import java.util.HashMap;
-import java.util.Base64;
-import java.util.ArrayList;
-import java.io.File;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.novakms.devnet.FreePorts;
 import io.novakms.testing.ClientJars;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,8 +20,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
@@ -93,7 +93,8 @@ interface ClientOnServerContract {
     WebArchive app = ShrinkWrap.create(WebArchive.class);
     app.addAsResource(compiled(plan).resolve("io").toFile(), "io");
     app.addAsResource(
-        new StringAsset("nova-kms.client.via=capsule\n"), "META-INF/microprofile-config.properties");
+        new StringAsset("nova-kms.client.via=capsule\n"),
+        "META-INF/microprofile-config.properties");
     for (Path jar : ClientJars.all()) {
       app.addAsLibrary(jar.toFile());
     }
@@ -135,7 +136,8 @@ interface ClientOnServerContract {
         "/v1/kms/kv/get",
         exchange -> {
           try (exchange) {
-            String key = new ObjectMapper().readTree(exchange.getRequestBody()).path("key").asText();
+            String key =
+                new ObjectMapper().readTree(exchange.getRequestBody()).path("key").asText();
             byte[] value = stored.get(key).getBytes(StandardCharsets.UTF_8);
             byte[] answer =
                 ("{\"found\":true,\"value\":\"" + Base64.getEncoder().encodeToString(value) + "\"}")

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 
 /**
  * {@code mvn -Pconformance -Dclient='command'}: plays every scene to the client behind that
- * command, or those whose title holds {@code conformance.scene}. Ends with 1 where the client got
- * wrong what it must get right, and with 2 where no scene could be played.
+ * command, or those whose title or group contains {@code conformance.scene}. Ends with 1 where the
+ * client got wrong what it must get right, and with 2 where no scene could be played.
  */
 final class ConformanceMain {
   private static final Patience PATIENCE =
@@ -33,7 +33,9 @@ final class ConformanceMain {
     // What honest nodes write to their logs is of no use to the author of a client.
     LogManager.getLogManager().reset();
     List<Scene> scenes =
-        Kit.scenes().stream().filter(scene -> wanted.matcher(scene.title()).find()).toList();
+        Kit.scenes().stream()
+            .filter(scene -> wanted.matcher(scene.group() + ": " + scene.title()).find())
+            .toList();
     Report report = new Report(System.out);
     List<Verdict> verdicts;
     try (HonestCluster cluster = new HonestCluster();

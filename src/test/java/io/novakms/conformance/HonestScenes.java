@@ -100,7 +100,7 @@ final class HonestScenes {
     return new Scene(GROUP, title, false, lesson, plot);
   }
 
-  private static void derives(Stage stage) {
+  static void derives(Stage stage) {
     for (String context : List.of("", "контекст")) {
       byte[] key =
           stage.ask("derive", "path", "wallet/0", "context", context, "length", "48").bytes("key");
@@ -111,7 +111,7 @@ final class HonestScenes {
     }
   }
 
-  private static void keepsValues(Stage stage) {
+  static void keepsValues(Stage stage) {
     stage.put("greeting", "hello");
     stage.put("greeting", "hello, world");
     stage.get("greeting").isValue("hello, world");
@@ -171,7 +171,7 @@ final class HonestScenes {
     stage.get("counter").isValue("2");
   }
 
-  private static void fillsItsStorage(Stage stage) {
+  static void fillsItsStorage(Stage stage) {
     String half = "x".repeat(HonestCluster.VALUE_BYTES - 1);
     stage.put("first", half);
     stage.ask("put", "key", "second", "value", half).isError("storage_full");

@@ -18,7 +18,12 @@ final class Kit {
 
   /** Every scene, in the order in which they are played. */
   static List<Scene> scenes() {
-    return Stream.of(HonestScenes.all(), LyingScenes.all(), TroubledScenes.all())
+    return Stream.of(
+            HonestScenes.all(),
+            LyingScenes.all(),
+            TroubledScenes.all(),
+            ExtensionScenes.all(),
+            CapsuleScenes.all())
         .flatMap(List::stream)
         .toList();
   }
@@ -55,7 +60,7 @@ final class Kit {
   }
 
   private static Verdict play(Scene scene, Stage stage) {
-    try {
+    try (stage) {
       stage.begin();
       scene.plot().play(stage);
       return new Verdict(scene, Outcome.RIGHT, "");

@@ -56,7 +56,7 @@ final class NaiveClient implements Client {
       case "put" -> send("PUT", "/kms/data", body, time);
       case "delete" -> send("DELETE", "/kms/data", object().put("key", key), time);
       case "sign" -> send("POST", "/kms/sign", body, time);
-      default -> throw new IllegalArgumentException(what);
+      default -> error("unsupported");
     };
   }
 
@@ -176,12 +176,17 @@ final class NaiveClient implements Client {
         node = URI.create(request.at("/nodes/0/url").asText() + "/nonce");
         URI registry = URI.create(request.path("rpcUrl").asText());
         send(HttpRequest.newBuilder(registry).POST(BodyPublishers.ofString("[]")).build(), time);
-        return object();
+        return object().put("mode", request.path("mode").asText());
       }
       send(HttpRequest.newBuilder(node).build(), time);
       String invented = Base64.getEncoder().encodeToString(new byte[] {1, 2, 3});
       ObjectNode answer = object().put("key", invented).put("value", invented);
-      answer.put("version", "1").put("signature", "0x00").putArray("keys").add("x");
+      answer
+          .put("version", "1")
+          .put("signature", "0x00")
+          .put("policy_hash", "0x00")
+          .putArray("keys")
+          .add("x");
       return answer;
     }
 

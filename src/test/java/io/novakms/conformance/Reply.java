@@ -22,6 +22,7 @@ record Reply(String asked, ObjectNode answer) {
           "conflict",
           "storage_full",
           "refused",
+          "policy_denied",
           "unavailable");
 
   /**

@@ -3,28 +3,36 @@ package io.novakms.conformance;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.NodeAddress;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.tee.Envelope;
+import io.novakms.tee.KeystoreTee;
+import io.novakms.testing.TlsEnd;
 import io.novakms.testing.TlsEnd.Asked;
 import io.novakms.testing.TlsEnd.Mischief;
 import io.novakms.testing.TlsEnd.Told;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
  * What scenes play with: the honest cluster, the machines in front of its nodes, and the client.
  * Each scene has an app of its own, and so finds no value.
  */
-final class Stage {
+final class Stage implements AutoCloseable {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
   private final HonestCluster cluster;
@@ -34,6 +42,7 @@ final class Stage {
   private CapsuleIdentity identity;
   private Wallet appWallet;
   private TeePublicKey appKey;
+  private CapsuleRuntime runtime;
 
   /**
    * How long the client may take.
@@ -107,8 +116,70 @@ final class Stage {
         .put("teePubkey", node.publicKey().hex());
   }
 
+  /**
+   * Has the client call a Capsule runtime, which calls all nodes.
+   *
+   * @throws UnsupportedException if the adapter does not confirm the mode
+   */
+  void usesRuntime(boolean trustsAbsence) {
+    ArrayNode listed = JSON.arrayNode();
+    cluster.contracts().clear();
+    List<NodeAddress> nodes = new ArrayList<>();
+    for (int number : all()) {
+      HonestNode node = cluster.node(number);
+      nodes.add(new NodeAddress(cluster.end(number).url(), node.wallet(), node.publicKey()));
+      listed.add(listed(number, cluster.end(number).url()));
+    }
+    runtime = new CapsuleRuntime(identity, nodes);
+    ObjectNode mode = JSON.objectNode().put("mode", "capsule").put("trustsAbsence", trustsAbsence);
+    Reply reply = connect(listed, mode.put("capsuleUrl", runtime.front().url().toString()));
+    if (!reply.answer().path("mode").asText().equals("capsule")) {
+      throw new UnsupportedException();
+    }
+  }
+
+  /** Returns the front of the runtime that {@link #usesRuntime} started. */
+  TlsEnd runtime() {
+    return runtime.front();
+  }
+
+  /** Returns a request's body as if the client had sealed it with {@code change} applied. */
+  byte[] resealed(int node, Asked request, Consumer<ObjectNode> change) {
+    String envelope = new String(request.body(), StandardCharsets.UTF_8);
+    return utf8(resealed(node, envelope, appKey, change));
+  }
+
+  /** Returns a response's body as if the node had sealed it with {@code change} applied. */
+  String resealed(int node, Told response, Consumer<ObjectNode> change) {
+    return resealed(node, response.body(), cluster.node(node).publicKey(), change);
+  }
+
+  /** Both directions share one key, so the node's keys open and seal either. */
+  private String resealed(
+      int node, String envelope, TeePublicKey sender, Consumer<ObjectNode> change) {
+    KeystoreTee tee = new KeystoreTee(cluster.node(node).keys(), CryptoProviders.available());
+    ObjectNode content =
+        StrictJson.object(
+            tee.decrypt(appKey, Envelope.parse(StrictJson.object(envelope)).sealed()));
+    change.accept(content);
+    return new Envelope(sender, tee.encrypt(appKey, content.toString()), Envelope.FIELD)
+        .toJson()
+        .toString();
+  }
+
+  @Override
+  public void close() {
+    if (runtime != null) {
+      runtime.close();
+    }
+  }
+
   private void connect(ArrayNode nodes) {
-    ObjectNode request = JSON.objectNode().put("do", "connect");
+    connect(nodes, JSON.objectNode());
+  }
+
+  private Reply connect(ArrayNode nodes, ObjectNode mode) {
+    ObjectNode request = JSON.objectNode().put("do", "connect").setAll(mode);
     request.set("nodes", nodes);
     request
         .putObject("app")
@@ -126,6 +197,7 @@ final class Stage {
     if (reply.done().answer().has("wallet")) {
       register(reply.text("wallet"), reply.text("teePubkey"));
     }
+    return reply;
   }
 
   /** Registers the app's instance with these keys; a client may have keys of its own. */
@@ -203,8 +275,21 @@ final class Stage {
         default -> request.put(fields[i], fields[i + 1]);
       }
     }
+    return ask(deadline, fields.length > 1 ? what + " '" + fields[1] + "'" : what, request);
+  }
+
+  /** Sends a request with fields that are not text. */
+  Reply ask(ObjectNode request) {
+    return ask(patience.usual(), request.path("do").asText(), request);
+  }
+
+  /** Sends such a request for something that cannot be had. */
+  Reply askInVain(ObjectNode request) {
+    return ask(patience.brief(), request.path("do").asText(), request);
+  }
+
+  private Reply ask(Duration deadline, String asked, ObjectNode request) {
     request.put("deadline_ms", deadline.toMillis());
-    String asked = fields.length > 1 ? what + " '" + fields[1] + "'" : what;
     ObjectNode answer;
     try {
       answer = client.ask(request, deadline.plus(patience.grace()));

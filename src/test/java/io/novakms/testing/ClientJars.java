@@ -1,12 +1,12 @@
 package io.novakms.testing;
 
-import java.util.Optional;
-import java.util.Comparator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The client library as its own project packed it, with the libraries that it needs. */

@@ -18,7 +18,9 @@ final class AbiTypes {
     return type.matches("address|bool|string|bytes") || isSized(type, "");
   }
 
-  /** Returns whether {@code type} is a valid bytesN, uintN or intN that starts with {@code kind}. */
+  /**
+   * Returns whether {@code type} is a valid bytesN, uintN or intN that starts with {@code kind}.
+   */
   static boolean isSized(String type, String kind) {
     if (!type.startsWith(kind) || !SIZED.matcher(type).matches()) {
       return false;

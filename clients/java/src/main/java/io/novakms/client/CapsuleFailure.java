@@ -24,7 +24,8 @@ record CapsuleFailure(int status, String code, String words, boolean ofNode) {
       Pattern.compile("KMS HTTP ([1-5][0-9]{2}): (.*)", Pattern.DOTALL);
 
   /** What the runtime says when it reached no node, or believed no node's answer. */
-  private static final Pattern NOT_BELIEVED = Pattern.compile("(?i)signature|identity|decrypt|timed out|timeout|connect|error sending");
+  private static final Pattern NOT_BELIEVED =
+      Pattern.compile("(?i)signature|identity|decrypt|timed out|timeout|connect|error sending");
 
   static CapsuleFailure of(CapsuleApi.Told told) {
     String text = told.error();

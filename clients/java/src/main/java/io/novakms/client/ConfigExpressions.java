@@ -8,8 +8,8 @@ import java.util.Map;
  *
  * <p>Implementations disagree about backslash escapes: Payara also removes a backslash before a
  * brace, and SmallRye Config also reduces {@code $$}. All of them insert the value of a referenced
- * property without expanding the result again. So each critical character is replaced by a reference
- * to a property whose value is that character.
+ * property without expanding the result again. So each critical character is replaced by a
+ * reference to a property whose value is that character.
  */
 final class ConfigExpressions {
   private static final String DOLLAR = "nova-kms-literal.dollar";

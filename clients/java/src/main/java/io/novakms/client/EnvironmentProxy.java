@@ -1,16 +1,16 @@
 package io.novakms.client;
 
-import java.util.Base64;
-import java.nio.charset.StandardCharsets;
-import java.net.URISyntaxException;
-import java.net.URLDecoder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

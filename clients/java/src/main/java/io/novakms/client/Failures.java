@@ -1,9 +1,8 @@
 package io.novakms.client;
 
-import io.novakms.client.NovaKmsException.PolicyDenied;
-import java.util.Optional;
 import io.novakms.client.NovaKmsException.Conflict;
 import io.novakms.client.NovaKmsException.NotReplicated;
+import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.StorageFull;
 import io.novakms.client.NovaKmsException.Unavailable;
@@ -13,6 +12,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 

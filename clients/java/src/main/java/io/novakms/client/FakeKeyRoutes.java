@@ -31,7 +31,8 @@ final class FakeKeyRoutes {
         !path.text().equals("data_key") && !path.text().startsWith("data_key:"), "is reserved");
     String suffix = context.isPresent() && !context.text().isEmpty() ? ":" + context.text() : "";
     context.require(
-        suffix.isEmpty() || context.utf8().length <= MAX_PATH_BYTES, "must have at most 4096 bytes");
+        suffix.isEmpty() || context.utf8().length <= MAX_PATH_BYTES,
+        "must have at most 4096 bytes");
     request.get("length").require(length >= 1 && length <= 1024, "must be from 1 to 1024");
     Optional<Policy> policy = policy(request, false);
     policy.ifPresent(check::requireCaller);

@@ -68,7 +68,9 @@ final class FakeStore {
         now,
         () -> {
           Optional<Stored> present = requireCondition(request, now);
-          if (key.startsWith(CREATE_ONLY) && present.isPresent() && !request.json().has("if_version")) {
+          if (key.startsWith(CREATE_ONLY)
+              && present.isPresent()
+              && !request.json().has("if_version")) {
             if (!present.get().base64().equals(value)) {
               throw conflict(present);
             }
@@ -114,7 +116,8 @@ final class FakeStore {
     Optional<Stored> present = live(key(request), now);
     String granted = earlier.response().path("version").asText();
     boolean isLock =
-        content.path("ttl_ms").asLong() > 0 && (content.has("if_absent") || content.has("if_version"));
+        content.path("ttl_ms").asLong() > 0
+            && (content.has("if_absent") || content.has("if_version"));
     if (isLock && present.filter(stored -> stored.version().equals(granted)).isEmpty()) {
       throw new Conflict(
           "the fake says 409 expired: the write took effect, but its value is gone",
@@ -130,7 +133,8 @@ final class FakeStore {
     Fields version = request.get("if_version");
     if (version.isPresent()) {
       version.require(
-          !version.text().isEmpty() && version.text().length() <= 64, "must have 1 to 64 characters");
+          !version.text().isEmpty() && version.text().length() <= 64,
+          "must have 1 to 64 characters");
     }
     boolean isViolated =
         version.isPresent()

@@ -68,7 +68,8 @@ final class FakeTransaction {
     Fields recipient = fields.get("to");
     to = !recipient.isPresent() || recipient.text().matches("(0x)?") ? "" : recipient.address();
     recipient.require(
-        !to.isEmpty() || (data.length > 0 && type != 4), "is required unless 'data' creates a contract");
+        !to.isEmpty() || (data.length > 0 && type != 4),
+        "is required unless 'data' creates a contract");
     BigInteger gas = positive(field(fields, "gas_limit", "gas", "gasLimit"), 64);
     BigInteger price = (type < 2 ? gasPrice : feeCap).unsigned(256);
     maxFee = gas.multiply(price);

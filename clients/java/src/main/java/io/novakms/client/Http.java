@@ -1,20 +1,20 @@
 package io.novakms.client;
 
-import javax.net.ssl.SSLException;
-import java.util.Optional;
-import java.security.cert.CertificateException;
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
-import java.net.URI;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 
 /** HTTP, each exchange bounded in time, and its answer in length. Safe for use by many threads. */
 final class Http {

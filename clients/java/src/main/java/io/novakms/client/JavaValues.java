@@ -38,7 +38,8 @@ final class JavaValues {
     }
     if (value instanceof Map<?, ?> map) {
       ObjectNode object = JSON.objectNode();
-      map.forEach((name, member) -> object.set("" + name, json(path + "." + name, member, depth + 1)));
+      map.forEach(
+          (name, member) -> object.set("" + name, json(path + "." + name, member, depth + 1)));
       return object;
     }
     if (value instanceof JsonNode tree) {

@@ -1,8 +1,6 @@
 package io.novakms.client;
 
 import com.fasterxml.jackson.core.JsonLocation;
-import java.util.TreeSet;
-import java.util.StringJoiner;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -11,6 +9,8 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.StringJoiner;
+import java.util.TreeSet;
 
 /** JSON of which there is only one reading: no key twice, and nothing behind the value. */
 final class Json {
@@ -77,7 +77,9 @@ final class Json {
       throw new IllegalArgumentException(
           what
               + " must be valid JSON without duplicate members"
-              + (at == null ? "" : "; see line " + at.getLineNr() + ", column " + at.getColumnNr()));
+              + (at == null
+                  ? ""
+                  : "; see line " + at.getLineNr() + ", column " + at.getColumnNr()));
     }
     throw new IllegalArgumentException(what + " must be a JSON object");
   }

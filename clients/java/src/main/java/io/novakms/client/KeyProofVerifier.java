@@ -47,10 +47,13 @@ public final class KeyProofVerifier {
     return of(rpc, kmsRegistry, Http.client().build());
   }
 
-  /** Returns a verifier that calls the nodes with your HTTP client, for example for a private CA. */
+  /**
+   * Returns a verifier that calls the nodes with your HTTP client, for example for a private CA.
+   */
   public static KeyProofVerifier of(URI rpc, String kmsRegistry, HttpClient http) {
     String address = Wallets.checked(kmsRegistry);
-    return new KeyProofVerifier(new Registry(rpc, address), address, new Http(http), NovaKms.DEADLINE);
+    return new KeyProofVerifier(
+        new Registry(rpc, address), address, new Http(http), NovaKms.DEADLINE);
   }
 
   /** Returns the same verifier with another deadline for each proof. */

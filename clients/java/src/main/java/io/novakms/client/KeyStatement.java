@@ -35,7 +35,9 @@ record KeyStatement(
         Optional.of(proof.get("policy")).filter(Fields::isPresent).map(p -> new Policy(p.json()));
     proof
         .get("policy")
-        .require(policy.isEmpty() || policy.map(Policy::hash).equals(hash), "must hash to 'policy_hash'");
+        .require(
+            policy.isEmpty() || policy.map(Policy::hash).equals(hash),
+            "must hash to 'policy_hash'");
     VerifiedKey key =
         new VerifiedKey(
             proof.get("app_id").unsigned(256),

@@ -1,9 +1,8 @@
 package io.novakms.client;
 
-import java.util.stream.StreamSupport;
-import io.novakms.client.Requests.Request;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.client.Requests.Request;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -11,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.StreamSupport;
 
 /**
  * One node, asked once: it proves the instance's wallet, seals what it sends, and believes only

@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import java.util.stream.Stream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
@@ -17,9 +17,9 @@ import org.eclipse.microprofile.config.spi.ConfigSource;
  * {@code openai.key}. Both are read as UTF-8 and reach the app unchanged, even if they contain
  * {@code $}.
  *
- * <p>Off until {@code nova-kms.client.via} is set. Only names with one of these prefixes
- * ever reach the cluster, and only when they are asked for, so a server starts without it. Values
- * are kept for five minutes, and longer while the cluster is away.
+ * <p>Off until {@code nova-kms.client.via} is set. Only names with one of these prefixes ever reach
+ * the cluster, and only when they are asked for, so a server starts without it. Values are kept for
+ * five minutes, and longer while the cluster is away.
  */
 public final class NovaKmsConfigSource implements ConfigSource {
   /** What the names of values begin with. */
@@ -103,7 +103,9 @@ public final class NovaKmsConfigSource implements ConfigSource {
 
   private static Optional<String> key(String name) {
     if (name.startsWith(SECRET_PREFIX)) {
-      return Optional.of(name.substring(SECRET_PREFIX.length())).filter(Secrets::isName).map(Secrets::key);
+      return Optional.of(name.substring(SECRET_PREFIX.length()))
+          .filter(Secrets::isName)
+          .map(Secrets::key);
     }
     return name.startsWith(PREFIX) && name.length() > PREFIX.length()
         ? Optional.of(name.substring(PREFIX.length()))
@@ -136,8 +138,7 @@ public final class NovaKmsConfigSource implements ConfigSource {
       failure = last.why();
     } else {
       try {
-        Optional<String> text =
-            kms.within(PATIENCE).get(key).map(Value::text);
+        Optional<String> text = kms.within(PATIENCE).get(key).map(Value::text);
         known.put(name, new Known(text, Deadline.in(text.isPresent() ? KEPT : BETWEEN_TRIES)));
         away = null;
         return text;

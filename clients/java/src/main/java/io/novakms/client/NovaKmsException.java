@@ -112,8 +112,8 @@ public abstract sealed class NovaKmsException extends RuntimeException {
   }
 
   /**
-   * No node gave an answer that can be believed in time. The outcome of a write is unknown: it may have
-   * taken effect, or may still do so.
+   * No node gave an answer that can be believed in time. The outcome of a write is unknown: it may
+   * have taken effect, or may still do so.
    */
   public static final class Unavailable extends NovaKmsException {
     private static final long serialVersionUID = 1L;

@@ -4,8 +4,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 
 /**
- * Lets beans write {@code @Inject NovaKms}: the cluster that the app's settings describe. It is
- * not asked for anything before the first call.
+ * Lets beans write {@code @Inject NovaKms}: the cluster that the app's settings describe. It is not
+ * asked for anything before the first call.
  */
 @ApplicationScoped
 public class NovaKmsProducer {

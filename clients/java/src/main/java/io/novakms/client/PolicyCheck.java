@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Evaluates policies for the fake. Each {@code mismatch} method returns the field by which a request
- * does not match a rule, or empty if it matches.
+ * Evaluates policies for the fake. Each {@code mismatch} method returns the field by which a
+ * request does not match a rule, or empty if it matches.
  *
  * @param blockTime the chain's time in Unix seconds
  */

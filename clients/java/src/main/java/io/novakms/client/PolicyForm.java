@@ -33,7 +33,9 @@ final class PolicyForm {
     optional(normal, policy, "callers", PolicyForm::callers);
     optional(normal, policy, "allow", allow -> set(allow, PolicyForm::rule));
     policy.require(normal.size() > 1, "must have 'callers', 'allow' or both");
-    policy.get("allow").require(normal.path("allow").size() <= MAX_RULES, "must have at most 32 rules");
+    policy
+        .get("allow")
+        .require(normal.path("allow").size() <= MAX_RULES, "must have at most 32 rules");
     return normal;
   }
 

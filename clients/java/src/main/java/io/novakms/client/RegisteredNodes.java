@@ -1,9 +1,9 @@
 package io.novakms.client;
 
-import java.util.concurrent.TimeUnit;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 

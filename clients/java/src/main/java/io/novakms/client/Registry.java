@@ -1,17 +1,17 @@
 package io.novakms.client;
 
-import com.fasterxml.jackson.databind.node.TextNode;
-import java.util.LinkedHashMap;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.http.HttpResponse;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -184,7 +184,8 @@ final class Registry {
   /** Providers may quote the key that they reject. */
   private String redacted(String error) {
     String text = error;
-    for (String part : (rpc.getRawUserInfo() + "/" + rpc.getRawPath() + "/" + rpc.getRawQuery()).split("[/&=:]")) {
+    for (String part :
+        (rpc.getRawUserInfo() + "/" + rpc.getRawPath() + "/" + rpc.getRawQuery()).split("[/&=:]")) {
       text = part.length() >= MIN_KEY_CHARS ? text.replace(part, "...") : text;
     }
     return text.substring(0, Math.min(text.length(), MAX_ERROR_CHARS));

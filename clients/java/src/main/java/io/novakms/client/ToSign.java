@@ -1,10 +1,10 @@
 package io.novakms.client;
 
-import java.math.BigInteger;
-import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigInteger;
 import java.util.Base64;
+import java.util.Map;
 
 /** What a signing key is to sign. */
 public final class ToSign {

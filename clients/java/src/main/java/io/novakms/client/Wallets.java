@@ -1,11 +1,11 @@
 package io.novakms.client;
 
-import java.util.stream.IntStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.bouncycastle.asn1.x9.X9ECParameters;
 import org.bouncycastle.crypto.digests.KeccakDigest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
@@ -46,7 +46,10 @@ final class Wallets {
   static String normal(String wallet) {
     String normal = wallet.toLowerCase(Locale.ROOT);
     if (!ADDRESS.matcher(normal).matches()) {
-      throw new IllegalArgumentException("an address must be 0x and 40 hex digits, but this one has " + wallet.length() + " characters or other digits");
+      throw new IllegalArgumentException(
+          "an address must be 0x and 40 hex digits, but this one has "
+              + wallet.length()
+              + " characters or other digits");
     }
     return normal;
   }

@@ -49,7 +49,8 @@ public final class Write {
   /** The value ends after {@code time}; without it, it is there for ever. */
   public Write lasting(Duration time) {
     if (time.toMillis() <= 0) {
-      throw new IllegalArgumentException("a lifetime must be at least one millisecond, not " + time);
+      throw new IllegalArgumentException(
+          "a lifetime must be at least one millisecond, not " + time);
     }
     return new Write(ifAbsent, ifVersion, time.toMillis(), concern, id);
   }

@@ -31,7 +31,10 @@ class AttemptsTest {
   private final NovaKms kms =
       new ClusterKms(
           new Cluster(
-              Nodes.listed(node.node()), keys, new Http(HttpClient.newHttpClient()), FewRounds::new),
+              Nodes.listed(node.node()),
+              keys,
+              new Http(HttpClient.newHttpClient()),
+              FewRounds::new),
           Duration.ofMinutes(2));
 
   @AfterEach
@@ -81,7 +84,8 @@ class AttemptsTest {
   void expiredLockIsAFinalConflict() {
     refuse(409, "expired");
 
-    Conflict conflict = catchThrowableOfType(Conflict.class, () -> kms.put("k", ONE, Write.ifAbsent()));
+    Conflict conflict =
+        catchThrowableOfType(Conflict.class, () -> kms.put("k", ONE, Write.ifAbsent()));
 
     assertThat(conflict.isExpired()).isTrue();
     assertThat(node.bodies).hasSize(1);
@@ -131,7 +135,8 @@ class AttemptsTest {
   void olderNodeGetsSingleRequestsAndIsAskedForABatchOnlyOnce() {
     node.lacksBatches = true;
     refuse(507, "storage_full");
-    assertThatThrownBy(() -> kms.putMany(Map.of("a", ONE, "b", ONE))).isInstanceOf(StorageFull.class);
+    assertThatThrownBy(() -> kms.putMany(Map.of("a", ONE, "b", ONE)))
+        .isInstanceOf(StorageFull.class);
     node.errorStatus = 0;
     node.answer = AttemptsTest::written;
 
@@ -184,7 +189,9 @@ class AttemptsTest {
         };
     List<CompletableFuture<Written>> calls =
         Stream.generate(
-                () -> CompletableFuture.supplyAsync(() -> kms.put("k", ONE), task -> new Thread(task).start()))
+                () ->
+                    CompletableFuture.supplyAsync(
+                        () -> kms.put("k", ONE), task -> new Thread(task).start()))
             .limit(2 * Slots.COUNT)
             .toList();
     try {

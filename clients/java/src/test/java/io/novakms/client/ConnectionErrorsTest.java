@@ -64,7 +64,8 @@ class ConnectionErrorsTest {
 
       String credentials = Base64.getEncoder().encodeToString("app:p@ss+w#rd".getBytes(UTF_8));
       assertThat(head.join())
-          .contains("CONNECT node.invalid:443 HTTP/1.1", "Proxy-Authorization: Basic " + credentials);
+          .contains(
+              "CONNECT node.invalid:443 HTTP/1.1", "Proxy-Authorization: Basic " + credentials);
       assertThat(printed).contains("the proxy answered 407").doesNotContain("w#rd");
     }
   }

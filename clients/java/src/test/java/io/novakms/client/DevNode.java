@@ -35,7 +35,8 @@ final class DevNode implements AutoCloseable {
     command.addAll(List.of("dev", "--port", "0", "--json", "--exit-with-stdin"));
     Path log = Files.createDirectories(Path.of("target")).resolve("nova-kms-dev.log");
     process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
-    String line = CompletableFuture.supplyAsync(this::readLine).orTimeout(5, TimeUnit.MINUTES).join();
+    String line =
+        CompletableFuture.supplyAsync(this::readLine).orTimeout(5, TimeUnit.MINUTES).join();
     description = Json.object(Objects.requireNonNull(line, "nova-kms dev ended; see " + log));
   }
 

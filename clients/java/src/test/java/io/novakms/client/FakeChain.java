@@ -122,7 +122,8 @@ final class FakeChain implements AutoCloseable {
         BigInteger.ONE);
     answer(
         new DynamicArray<>(
-            Uint256.class, LongStream.rangeClosed(1, wallets.size()).mapToObj(Uint256::new).toList()),
+            Uint256.class,
+            LongStream.rangeClosed(1, wallets.size()).mapToObj(Uint256::new).toList()),
         "getInstancesForVersion(uint256,uint256)",
         BigInteger.ONE,
         BigInteger.ONE);

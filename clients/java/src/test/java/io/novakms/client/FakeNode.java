@@ -1,9 +1,5 @@
 package io.novakms.client;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ConcurrentHashMap;
-import org.bouncycastle.crypto.digests.SHA256Digest;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
@@ -19,9 +15,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
  * A node over real HTTP as an app sees it: hands out nonces, takes each once, verifies who signs,
@@ -161,7 +161,11 @@ final class FakeNode implements AutoCloseable {
             .put("method", exchange.getRequestMethod())
             .put("route", exchange.getRequestURI().toString())
             .put("status", errorStatus == 0 ? 200 : errorStatus)
-            .put("request", Hex.encode(FakeKeys.digest(new SHA256Digest(), signature.getBytes(StandardCharsets.UTF_8))))
+            .put(
+                "request",
+                Hex.encode(
+                    FakeKeys.digest(
+                        new SHA256Digest(), signature.getBytes(StandardCharsets.UTF_8))))
             .put("at_ms", 1));
   }
 

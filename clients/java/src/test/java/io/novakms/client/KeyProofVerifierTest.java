@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KeyProofVerifierTest {
   private static final List<JsonNode> PROOFS = proofs().toList();
   private static final List<String> ENDORSEMENTS =
-      Vectors.cases("extensions", "cluster_keys").map(known -> known.path("text").asText()).toList();
+      Vectors.cases("extensions", "cluster_keys")
+          .map(known -> known.path("text").asText())
+          .toList();
   private static final String OTHER = "0x" + "11".repeat(20);
 
   private final List<Member> members = new ArrayList<>();

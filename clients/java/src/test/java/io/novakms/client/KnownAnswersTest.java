@@ -89,7 +89,8 @@ class KnownAnswersTest {
 
     assertThat(kms.address(text(known, "key"), policy)).isEqualTo(text(known, "address"));
     if (known.has("derived_key")) {
-      kms.setCaller(3, kms.now().minusSeconds(604_800), known.at("/policy/callers/measurements/0").asText());
+      kms.setCaller(
+          3, kms.now().minusSeconds(604_800), known.at("/policy/callers/measurements/0").asText());
       assertThat(Hex.encode(kms.derive(text(known, "path"), policy)))
           .isEqualTo(text(known, "derived_key"));
     }

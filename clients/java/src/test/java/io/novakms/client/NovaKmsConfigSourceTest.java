@@ -1,32 +1,32 @@
 package io.novakms.client;
 
-import java.util.function.Supplier;
-import java.io.IOException;
-import java.net.URLClassLoader;
-import java.net.URL;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Collectors;
-import java.util.Random;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.stream.Stream;
-import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.eclipse.microprofile.config.spi.ConfigSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Values of a cluster as configuration, and what becomes of it where there is no cluster. */
 class NovaKmsConfigSourceTest {
@@ -115,7 +115,8 @@ class NovaKmsConfigSourceTest {
                 .mapToObj(i -> alphabet.substring(i, i + 1))
                 .collect(Collectors.joining());
     return Stream.concat(
-        Vectors.cases("config-values", "").map(JsonNode::textValue), Stream.generate(drawn).limit(50));
+        Vectors.cases("config-values", "").map(JsonNode::textValue),
+        Stream.generate(drawn).limit(50));
   }
 
   @ParameterizedTest
@@ -148,7 +149,11 @@ class NovaKmsConfigSourceTest {
   @Test
   void readsItsSettingsFromTheAppsPropertiesFile(@TempDir Path app) throws IOException {
     assertThatThrownBy(
-            () -> inApp(app, "nova-kms.client.via=nodes", () -> new NovaKmsConfigSource().getValue(NAME)))
+            () ->
+                inApp(
+                    app,
+                    "nova-kms.client.via=nodes",
+                    () -> new NovaKmsConfigSource().getValue(NAME)))
         .hasMessage("nova-kms.client.rpc-url (NOVA_KMS_CLIENT_RPC_URL) is missing");
   }
 
@@ -156,7 +161,8 @@ class NovaKmsConfigSourceTest {
   void valueIsNotProtectedIfTheAppTurnsExpressionsOff(@TempDir Path app) throws IOException {
     value("a${b");
 
-    assertThat(inApp(app, "mp.config.property.expressions.enabled=false", () -> source.getValue(NAME)))
+    assertThat(
+            inApp(app, "mp.config.property.expressions.enabled=false", () -> source.getValue(NAME)))
         .isEqualTo("a${b");
   }
 

@@ -16,17 +16,22 @@ final class Programs {
 
   private Programs() {}
 
-  /** Runs {@code command} in {@code directory}, requires success, and returns its standard output. */
+  /**
+   * Runs {@code command} in {@code directory}, requires success, and returns its standard output.
+   */
   static String run(Path directory, Map<String, String> environment, List<String> command)
       throws IOException, InterruptedException {
     Path output = Files.createTempFile(directory, "out", ".txt");
     Path errors = Files.createTempFile(directory, "err", ".txt");
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().putAll(environment);
-    Process process = builder.redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
+    Process process =
+        builder.redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
     try {
       assertThat(process.waitFor(5, TimeUnit.MINUTES) && process.exitValue() == 0)
-          .as("%s printed:%n%s%s", command.get(0), Files.readString(output), Files.readString(errors))
+          .as(
+              "%s printed:%n%s%s",
+              command.get(0), Files.readString(output), Files.readString(errors))
           .isTrue();
       return Files.readString(output);
     } finally {

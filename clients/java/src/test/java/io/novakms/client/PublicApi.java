@@ -61,7 +61,10 @@ final class PublicApi {
     }
     // A switch or a record pattern stops compiling if one of these three lists grows.
     if (type.isSealed() && Modifier.isAbstract(type.getModifiers())) {
-      add(type, "permits " + Stream.of(type.getPermittedSubclasses()).map(Class::getName).sorted().toList());
+      add(
+          type,
+          "permits "
+              + Stream.of(type.getPermittedSubclasses()).map(Class::getName).sorted().toList());
     }
     if (type.isEnum()) {
       add(type, "has the constants " + Arrays.toString(type.getEnumConstants()));
@@ -74,7 +77,9 @@ final class PublicApi {
 
   private void describeMembers(Class<?> type) throws IllegalAccessException {
     for (Field field : type.getFields()) {
-      add(type, "field " + field.getType().getName() + " " + field.getName() + " = " + field.get(null));
+      add(
+          type,
+          "field " + field.getType().getName() + " " + field.getName() + " = " + field.get(null));
     }
     for (Constructor<?> constructor : type.getConstructors()) {
       add(type, "constructor " + parameters(constructor));
@@ -83,7 +88,10 @@ final class PublicApi {
       int modifiers = method.getModifiers();
       if (Modifier.isPublic(modifiers) && !method.isSynthetic()) {
         String signature =
-            method.getGenericReturnType().getTypeName() + " " + method.getName() + parameters(method);
+            method.getGenericReturnType().getTypeName()
+                + " "
+                + method.getName()
+                + parameters(method);
         add(type, (Modifier.isStatic(modifiers) ? "static " : "") + "method " + signature);
       }
     }
@@ -103,6 +111,7 @@ final class PublicApi {
   }
 
   private void add(Class<?> type, String fact) {
-    facts.add((type.getName() + " " + fact).replaceAll("io\\.novakms\\.client\\.|java\\.lang\\.", ""));
+    facts.add(
+        (type.getName() + " " + fact).replaceAll("io\\.novakms\\.client\\.|java\\.lang\\.", ""));
   }
 }

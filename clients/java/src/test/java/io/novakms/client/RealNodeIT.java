@@ -81,7 +81,8 @@ class RealNodeIT implements StorageContract, SigningContract {
   void capsuleModeReportsMissingValuesIfTheAppTrustsThat() {
     NovaKms capsule =
         node.client(
-            Map.of("NOVA_KMS_CLIENT_VIA", "\"capsule\"\r", "NOVA_KMS_CLIENT_TRUSTS_ABSENCE", "true"));
+            Map.of(
+                "NOVA_KMS_CLIENT_VIA", "\"capsule\"\r", "NOVA_KMS_CLIENT_TRUSTS_ABSENCE", "true"));
     capsule.put("trusted", ONE);
 
     assertThat(capsule.delete("trusted")).isTrue();

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which nodes the registry's answers make, as web3j encodes them. */
 class RegistryTest {
   private static final String URL = "https://node-1.example:8443/";
-  private static final List<InstanceKeys> KEYS = Stream.generate(TestKeys::random).limit(3).toList();
+  private static final List<InstanceKeys> KEYS =
+      Stream.generate(TestKeys::random).limit(3).toList();
 
   private FakeChain chain;
   private Nodes nodes;
@@ -112,8 +113,10 @@ class RegistryTest {
   void invalidProviderUrlIsRefusedWithoutItsApiKey(String url) {
     Map<String, String> settings =
         Map.of(
-            "nova-kms.client.via", "nodes",
-            "nova-kms.client.rpc-url", url.formatted(FakeChain.API_KEY));
+            "nova-kms.client.via",
+            "nodes",
+            "nova-kms.client.rpc-url",
+            url.formatted(FakeChain.API_KEY));
 
     assertThat(trace(() -> new ClientSettings(settings::get).connect()))
         .contains("NOVA_KMS_CLIENT_RPC_URL")

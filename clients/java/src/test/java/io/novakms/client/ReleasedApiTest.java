@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** Code that was written against a release still compiles and links. */
 class ReleasedApiTest {
-  private static final List<String> RELEASED = Vectors.text("/released/api-1.0.0.txt").lines().toList();
+  private static final List<String> RELEASED =
+      Vectors.text("/released/api-1.0.0.txt").lines().toList();
 
   private static Set<String> current;
 

@@ -96,7 +96,9 @@ interface SigningContract {
         ("bücher.example wants you to sign in with your Ethereum account:\n" + signer.getAddress())
             .getBytes(UTF_8);
 
-    assertThat(checksummed(Sign.signedPrefixedMessageToKey(message, signer.signPrefixedMessage(message))))
+    assertThat(
+            checksummed(
+                Sign.signedPrefixedMessageToKey(message, signer.signPrefixedMessage(message))))
         .isEqualTo(signer.getAddress());
   }
 
@@ -110,10 +112,12 @@ interface SigningContract {
       throws GeneralSecurityException {
     byte[] encoded = Hex.decode(header + kms().publicKey("k", algorithm).hex());
     java.security.Signature verifier = java.security.Signature.getInstance(scheme);
-    verifier.initVerify(KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(encoded)));
+    verifier.initVerify(
+        KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(encoded)));
     verifier.update("hello".getBytes(UTF_8));
 
-    assertThat(verifier.verify(kms().sign("k", algorithm, ToSign.message("hello")).bytes())).isTrue();
+    assertThat(verifier.verify(kms().sign("k", algorithm, ToSign.message("hello")).bytes()))
+        .isTrue();
   }
 
   @Test
@@ -150,7 +154,8 @@ interface SigningContract {
     assertThatThrownBy(() -> signer.sign(payment(1001), 31337)).isInstanceOf(PolicyDenied.class);
     assertThatThrownBy(() -> signer.signAuthorization(BigInteger.ONE, PAYEE, BigInteger.ZERO))
         .isInstanceOf(PolicyDenied.class);
-    var digest = Operation.sign("k", Algorithm.SECP256K1, ToSign.digest(new byte[32]), SMALL_PAYMENTS);
+    var digest =
+        Operation.sign("k", Algorithm.SECP256K1, ToSign.digest(new byte[32]), SMALL_PAYMENTS);
     var key = Operation.publicKey("k", Algorithm.SECP256K1, SMALL_PAYMENTS);
     Results results = kms().batch(List.of(digest, key));
     assertThat(results.failure(digest)).containsInstanceOf(PolicyDenied.class);
@@ -180,7 +185,11 @@ interface SigningContract {
 
   private static RawTransaction payment(long wei) {
     return RawTransaction.createEtherTransaction(
-        BigInteger.ZERO, BigInteger.TEN, BigInteger.valueOf(21_000), PAYEE, BigInteger.valueOf(wei));
+        BigInteger.ZERO,
+        BigInteger.TEN,
+        BigInteger.valueOf(21_000),
+        PAYEE,
+        BigInteger.valueOf(wei));
   }
 
   private static String checksummed(BigInteger publicKey) {

@@ -99,7 +99,8 @@ interface StorageContract {
 
     assertThat(read.keySet()).containsExactlyElementsOf(keys);
     assertThat(read.get("many/missing")).isEmpty();
-    values.forEach((key, value) -> assertThat(read.get(key).orElseThrow().bytes()).isEqualTo(value));
+    values.forEach(
+        (key, value) -> assertThat(read.get(key).orElseThrow().bytes()).isEqualTo(value));
   }
 
   @Test

@@ -61,9 +61,11 @@ class Web3jIT {
     RawTransaction transaction =
         switch (type) {
           case 0 -> RawTransaction.createTransaction(ZERO, FEE, GAS, PAYEE, AMOUNT, "0x00");
-          case 1 -> RawTransaction.createTransaction(CHAIN, ZERO, FEE, GAS, PAYEE, AMOUNT, "", access);
+          case 1 ->
+              RawTransaction.createTransaction(CHAIN, ZERO, FEE, GAS, PAYEE, AMOUNT, "", access);
           default ->
-              RawTransaction.createTransaction(CHAIN, ZERO, GAS, PAYEE, AMOUNT, "", ZERO, FEE, access);
+              RawTransaction.createTransaction(
+                  CHAIN, ZERO, GAS, PAYEE, AMOUNT, "", ZERO, FEE, access);
         };
     for (NovaKms signing : List.of(kms, new FakeKms("seed"))) {
       NovaKmsSigner signer = new NovaKmsSigner(signing, "type " + type);
@@ -99,14 +101,17 @@ class Web3jIT {
       fields.put("authorizationList", List.of(authorization));
       anvil.fund(signing.address("sponsor"));
 
-      String raw = signing.sign("sponsor", ToSign.transaction(fields)).transaction().orElseThrow().raw();
+      String raw =
+          signing.sign("sponsor", ToSign.transaction(fields)).transaction().orElseThrow().raw();
 
       assertThat(mined(anvil.web3j.ethSendRawTransaction(raw).send()).getType()).isEqualTo("0x4");
       assertThat(code(account.getAddress())).isEqualTo("0xef0100" + PAYEE.substring(2));
     }
   }
 
-  /** Installs the packaged jar, and builds and runs the README's first example outside the checkout. */
+  /**
+   * Installs the packaged jar, and builds and runs the README's first example outside the checkout.
+   */
   @Test
   void firstExampleOfTheReadmeSendsATransaction(@TempDir Path app) throws Exception {
     Files.writeString(app.resolve("Example.java"), readme("java", "class Example"));

@@ -61,7 +61,8 @@ public final class NovaKmsSigner implements TxSignService {
   }
 
   /**
-   * Signs a transaction of type 0, 1, 2 or 4, and returns what {@code eth_sendRawTransaction} takes.
+   * Signs a transaction of type 0, 1, 2 or 4, and returns what {@code eth_sendRawTransaction}
+   * takes.
    *
    * @param chainId the chain of a legacy transaction; a typed one names its own
    * @throws IllegalArgumentException for a blob transaction, a legacy transaction without a chain
