@@ -18,7 +18,12 @@ class MutantTest {
   }
 
   private static List<Mutant> allOfThem() {
-    return Stream.of(Mutant.all(), Mutant.ofClaims(), Mutant.ofHandovers(), MembershipMutants.all())
+    return Stream.of(
+            Mutant.all(),
+            Mutant.ofClaims(),
+            Mutant.ofHandovers(),
+            MembershipMutants.all(),
+            RetryMutants.all())
         .flatMap(List::stream)
         .toList();
   }

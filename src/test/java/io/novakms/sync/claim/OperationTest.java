@@ -50,6 +50,30 @@ class OperationTest {
     assertThat(operation.result()).isCompleted();
   }
 
+  @Test
+  void slowRoundGoesOnWhileAMemberIsDown() {
+    operation.claim();
+    Round slow = asked;
+    operation.failed(slow, members.get(3));
+
+    operation.expired(slow);
+    majorityAnswers(new Found.Answer(Optional.empty(), Proposal.NONE, 0));
+
+    assertThat(operation.result()).isCompleted();
+  }
+
+  @Test
+  void questionsOfAFinishedRoundAreNotSentAnyMore() {
+    DataRecord expired = new DataRecord("key", new byte[28], VectorClock.EMPTY, 1, 1);
+    operation.claim();
+    Round first = asked;
+
+    majorityAnswers(new Found.Answer(Optional.of(expired), Proposal.NONE, 0));
+
+    assertThat(operation.isOver(first)).isTrue();
+    assertThat(operation.isOver(asked)).isFalse();
+  }
+
   private void majorityAnswers(Found.Answer has) {
     Round round = asked;
     for (Wallet member : members.subList(0, 3)) {
