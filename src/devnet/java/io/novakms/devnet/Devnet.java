@@ -278,11 +278,7 @@ public final class Devnet implements AutoCloseable {
         Map.entry("REGISTRY_CACHE_TTL_SECONDS", "5"),
         Map.entry("SYNC_INTERVAL_SECONDS", "2"),
         // Who reaches it is on this machine.
-        Map.entry("KMS_METRICS_ALLOW", "0.0.0.0/0,::/0"),
-        // Here all clients have one address.
-        Map.entry("RATE_LIMIT_PER_MINUTE", "100000"),
-        Map.entry("NONCE_RATE_LIMIT_PER_MINUTE", "100000"),
-        Map.entry("PUBLIC_RATE_LIMIT_PER_MINUTE", "100000"));
+        Map.entry("KMS_METRICS_ALLOW", "0.0.0.0/0,::/0"));
   }
 
   private CapsuleEmulator newTee(EnclaveImage image) {

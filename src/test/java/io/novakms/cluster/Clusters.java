@@ -49,7 +49,11 @@ final class Clusters {
   static Devnet start(Class<?> test, Map<String, String> settings) {
     Devnet.Options options =
         Devnet.Options.in(Path.of("target", "clusters", test.getSimpleName()))
-            .with("KMS_GATE_LEASE_SECONDS", Long.toString(LEASE.toSeconds()));
+            .with("KMS_GATE_LEASE_SECONDS", Long.toString(LEASE.toSeconds()))
+            // These tests poll and load the nodes from one address.
+            .with("RATE_LIMIT_PER_MINUTE", "100000")
+            .with("NONCE_RATE_LIMIT_PER_MINUTE", "100000")
+            .with("PUBLIC_RATE_LIMIT_PER_MINUTE", "100000");
     for (Map.Entry<String, String> setting : settings.entrySet()) {
       options = options.with(setting.getKey(), setting.getValue());
     }
