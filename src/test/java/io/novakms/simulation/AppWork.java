@@ -1,6 +1,7 @@
 package io.novakms.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.peer.PeerHttp;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
 
 /** What one app does, request after request, and what it may be answered. */
 final class AppWork {
@@ -100,6 +102,8 @@ final class AppWork {
         read(node, wallet);
       } else if (choice < 40) {
         read(node, history.latest(client.app(), FormerConduct.KEY).orElseGet(this::key));
+      } else if (choice < 48) {
+        batch(node);
       } else if (choice < 75) {
         put(node, key(), 0);
       } else if (choice < 80) {
@@ -121,8 +125,53 @@ final class AppWork {
     return "key-" + chance.below(KEYS);
   }
 
+  /**
+   * An operation that the history knows of, and that is about to be sent alone or in a batch.
+   *
+   * @param check holds its result against the promises, and returns the status
+   */
+  private record Begun(String op, ObjectNode fields, ToIntFunction<AppClient.Reply> check) {}
+
+  /** Sends operations on distinct keys. Each must keep the promises of its single request. */
+  private void batch(Machine node) {
+    List<Begun> operations = new ArrayList<>();
+    operations.add(beginRead(node, wallet));
+    for (int i = 0; i < KEYS; i++) {
+      if (chance.once(0.4)) {
+        String key = "key-" + i;
+        operations.add(chance.once(0.5) ? beginPut(node, key, 0) : beginRead(node, key));
+      }
+    }
+    String deleted = "deleted-" + chance.below(3);
+    operations.add(chance.once(0.6) ? beginDelete(node, deleted) : beginPut(node, deleted, 0));
+    ObjectNode body = object();
+    ArrayNode entries = body.putArray("operations");
+    operations.forEach(begun -> entries.add(begun.fields().put("op", begun.op())));
+    AppClient.Reply reply = client.call(node, "POST", "/kms/batch", body);
+    record("batch of " + operations.size(), node, reply);
+    for (int i = 0; i < operations.size(); i++) {
+      operations.get(i).check().applyAsInt(reply.isOk() ? result(reply, i) : reply);
+    }
+  }
+
+  private static AppClient.Reply result(AppClient.Reply batch, int index) {
+    JsonNode result = batch.body().path("results").required(index);
+    return new AppClient.Reply(
+        result.path("status").asInt(),
+        result,
+        result.path("code").asText(),
+        batch.proven(),
+        batch.again(),
+        result.path("message").asText());
+  }
+
   /** Writes a value that no other write has; returns the status. */
   int put(Machine node, String key, long ttlMs) {
+    Begun put = beginPut(node, key, ttlMs);
+    return put.check().applyAsInt(client.call(node, "PUT", DATA, put.fields()));
+  }
+
+  private Begun beginPut(Machine node, String key, long ttlMs) {
     String value = client.name() + " " + key + " " + ++made;
     if (key.equals(MixedWork.LARGE)) {
       value += " ".repeat(LARGE);
@@ -133,7 +182,11 @@ final class AppWork {
     Answers.Asked asked = answers.asking(history.key(client.app(), key), node);
     ObjectNode body = object().put("key", key).put("ttl_ms", ttlMs);
     body.put("value", Base64.getEncoder().encodeToString(value.getBytes(StandardCharsets.UTF_8)));
-    AppClient.Reply reply = client.call(node, "PUT", DATA, body);
+    return new Begun("put", body, reply -> endPut(node, key, write, asked, reply));
+  }
+
+  private int endPut(
+      Machine node, String key, Write write, Answers.Asked asked, AppClient.Reply reply) {
     write.end(reply, cluster.now());
     if (reply.isOk()) {
       write.updatedAtMs = reply.body().path("updated_at_ms").asLong();
@@ -141,17 +194,27 @@ final class AppWork {
       hasWallet |= key.equals(wallet);
       cluster.written(history.key(client.app(), key), write, reply.body().path("replicas").asInt());
     }
-    record("put " + value.strip(), node, reply);
+    record("put " + write.value.strip(), node, reply);
     return reply.status();
   }
 
   /** Deletes a value; returns the status. */
   private int delete(Machine node, String key) {
+    Begun delete = beginDelete(node, key);
+    return delete.check().applyAsInt(client.call(node, "DELETE", DATA, delete.fields()));
+  }
+
+  private Begun beginDelete(Machine node, String key) {
     Write write = new Write(null, 0, node, cluster.now(), cluster.earliestMs(node));
     history.key(client.app(), key).writes.add(write);
     write.members = node.membersInView();
     Answers.Asked asked = answers.asking(history.key(client.app(), key), node);
-    AppClient.Reply reply = client.call(node, "DELETE", DATA, object().put("key", key));
+    return new Begun(
+        "delete", object().put("key", key), reply -> endDelete(node, key, write, asked, reply));
+  }
+
+  private int endDelete(
+      Machine node, String key, Write write, Answers.Asked asked, AppClient.Reply reply) {
     write.end(reply, cluster.now());
     if (reply.isOk()) {
       asked.deleted();
@@ -163,10 +226,20 @@ final class AppWork {
 
   /** Reads a value; returns the status. */
   int read(Machine node, String name) {
+    Begun read = beginRead(node, name);
+    return read.check().applyAsInt(client.get(node, DATA + "?key=" + name.replace("/", "%2F")));
+  }
+
+  private Begun beginRead(Machine node, String name) {
     long begun = cluster.now();
+    Answers.Asked asked = answers.asking(history.key(client.app(), name), node);
+    return new Begun(
+        "get", object().put("key", name), reply -> endRead(node, name, begun, asked, reply));
+  }
+
+  private int endRead(
+      Machine node, String name, long begun, Answers.Asked asked, AppClient.Reply reply) {
     History.Key key = history.key(client.app(), name);
-    Answers.Asked asked = answers.asking(key, node);
-    AppClient.Reply reply = client.get(node, DATA + "?key=" + name.replace("/", "%2F"));
     String value = null;
     if (reply.isOk()) {
       byte[] bytes = Base64.getDecoder().decode(reply.body().path("value").textValue());
@@ -215,7 +288,7 @@ final class AppWork {
   }
 
   private void list(Machine node) {
-    AppClient.Reply reply = client.get(node, DATA);
+    AppClient.Reply reply = client.get(node, chance.once(0.5) ? DATA : DATA + "?limit=5&after=d");
     if (reply.isOk()) {
       for (JsonNode key : reply.body().path("keys")) {
         if (history.key(client.app(), key.asText()).writes.isEmpty()) {

@@ -23,9 +23,13 @@ final class Entry {
     PeerHttp.Answer answer = routes.answer(client, request);
     boolean isOfApp = request.url().getPath().startsWith("/kms/");
     boolean isKnown = answer.head().header(CallerKind.APP.responseHeader()).isPresent();
-    if (isOfApp && isKnown && audit.written() != before + 1) {
+    int lines = audit.written() - before;
+    // An executed batch has a line for each operation, and only its envelope says how many it has.
+    boolean isBatch =
+        request.url().getPath().equals("/kms/batch") && answer.status() == PeerHttp.Head.OK;
+    if (isOfApp && isKnown && (isBatch ? lines < 1 : lines != 1)) {
       throw new IllegalStateException(
-          "an answer to an app has " + (audit.written() - before) + " lines in the audit log");
+          "an answer to an app has " + lines + " lines in the audit log");
     }
     return answer;
   }

@@ -1,0 +1,112 @@
+package io.novakms.simulation;
+
+import static io.novakms.testing.TestApp.object;
+import static io.novakms.testing.TestApp.value;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.metrics.ScrapeFormat;
+import io.novakms.testing.Exposition;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What the operations of a batch share, in a cluster of three whole nodes with journals. */
+class BatchSharingTest {
+  private static final int OPERATIONS = 100;
+
+  private final QuietNodes nodes =
+      new QuietNodes(3, 3, Map.of("KMS_DATA_DIR", "/data", "SYNC_INTERVAL_SECONDS", "3600"))
+          .serving();
+  private final AppClient app = nodes.app();
+  private final Machine asked = nodes.machines().get(0);
+  private final Machine other = nodes.machines().get(1);
+
+  BatchSharingTest() {
+    // The nodes first learn which extensions the others support.
+    nodes.pass(Duration.ofMinutes(1));
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  @Test
+  void writesShareOneJournalSyncAndOnePush() {
+    double syncs = metrics(asked).value("nova_kms_journal_syncs");
+    double pushes = requestsAtOther("delta");
+
+    List<JsonNode> results = batch(i -> value("k" + i, "v").put("op", "put"));
+
+    assertThat(results)
+        .hasSize(OPERATIONS)
+        .allMatch(result -> result.path("replicas").asInt() >= 2);
+    assertThat(metrics(asked).value("nova_kms_journal_syncs")).isEqualTo(syncs + 1);
+    assertThat(requestsAtOther("delta")).isEqualTo(pushes + 1);
+  }
+
+  @Test
+  void missesOfReadsAndDeletionsShareOneLookup() {
+    double lookups = requestsAtOther("lookup");
+
+    List<JsonNode> results =
+        batch(i -> object().put("key", "k" + i).put("op", i % 2 == 0 ? "get" : "delete"));
+
+    assertThat(results).map(result -> result.path("status").asInt()).containsOnly(404);
+    assertThat(requestsAtOther("lookup")).isEqualTo(lookups + 1);
+  }
+
+  @Test
+  void conditionalWritesAllSucceedWhileTheMembersAnswer() {
+    List<JsonNode> results =
+        batch(i -> value("k" + i, "v").put("op", "put").put("if_absent", true));
+
+    assertThat(results).map(result -> result.path("status").asInt()).containsOnly(200);
+  }
+
+  /** The client gives up after ten seconds. A time-out for each operation would take minutes. */
+  @Test
+  void withoutAMajorityTheBatchEndsAfterAFewTimeOuts() {
+    nodes.machines().subList(1, 3).forEach(machine -> machine.process().kill());
+
+    List<JsonNode> results =
+        batch(
+            i ->
+                value("k" + i, "v")
+                    .put("op", i % 3 == 0 ? "get" : "put")
+                    .put("if_absent", i % 3 == 1));
+
+    assertThat(results.subList(0, 3))
+        .map(result -> result.path("code").asText())
+        .containsExactly("undecided", "service_unavailable", "not_replicated");
+    assertThat(results).map(result -> result.path("status").asInt()).containsOnly(503);
+  }
+
+  private List<JsonNode> batch(IntFunction<ObjectNode> operation) {
+    ObjectNode body = object();
+    ArrayNode operations = body.putArray("operations");
+    for (int i = 0; i < OPERATIONS; i++) {
+      operations.add(operation.apply(i));
+    }
+    AppClient.Reply reply =
+        nodes.within(app.process(), () -> app.call(asked, "POST", "/kms/batch", body));
+    assertThat(reply.status()).as(reply.message()).isEqualTo(200);
+    return reply.body().path("results").valueStream().toList();
+  }
+
+  private double requestsAtOther(String type) {
+    return metrics(other).sum("nova_kms_sync_requests_total", "type", type);
+  }
+
+  private static Exposition metrics(Machine machine) {
+    byte[] text = machine.node().metrics().scrape(ScrapeFormat.TEXT);
+    return Exposition.text(new String(text, StandardCharsets.UTF_8));
+  }
+}
