@@ -907,3 +907,21 @@ tests:
             value: 1
           - labels: 'ALERTS{alertname="KmsLogNotWritten",alertstate="firing",severity="warning",cluster="main",instance="full",log="audit"}'
             value: 1
+
+  - name: a cluster whose backups stopped, one that makes them, and one that never did
+    interval: 5m
+    input_series:
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="stopped",instance="restarted"}'
+        values: '-100000x2'
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="daily",instance="a"}'
+        values: '-100000x8'
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="daily",instance="b"}'
+        values: '0x8'
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="never",instance="a"}'
+        values: 'NaN NaN NaN NaN NaN NaN NaN NaN NaN'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsBackupOld",alertstate="firing"}
+        eval_time: 35m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsBackupOld",alertstate="firing",severity="warning",cluster="stopped"}'
+            value: 1

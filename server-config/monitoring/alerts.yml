@@ -641,6 +641,20 @@ groups:
 
   - name: nova-kms-journal
     rules:
+      # A node forgets its last backup when it restarts, so Prometheus' history stands in for it. A
+      # cluster that never makes a backup has only NaN, which satisfies no comparison.
+      - alert: KmsBackupOld
+        expr: time() - max by (cluster) (max_over_time(nova_kms_backup_timestamp_seconds[30d])) > 26 * 3600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'No node of {{ $labels.cluster }} has made a backup for more than 26 hours.'
+          description: >-
+            If all nodes lose their data, everything written since the last backup is lost. Check
+            the job that runs "nova-kms node backup". Adjust this rule if you back up less often.
+          runbook: docs/steer.md#backups
+
       - alert: KmsJournalNotWriting
         expr: >-
           max by (cluster, instance)
