@@ -1,5 +1,8 @@
 package io.novakms.cli;
 
+import java.util.List;
+import java.util.ArrayList;
+import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
@@ -88,26 +91,27 @@ final class DevCommand extends Subcommand {
     return ExitCode.OK;
   }
 
-  /** Prints text that is both a summary for people and a script for a POSIX shell. */
+  /** Prints a summary that is also a shell script, in one write so that no reader sees half. */
   private void printScript(JsonNode cluster) {
-    Output output = output();
-    output.line("# Nova KMS development node. NOT FOR PRODUCTION.");
-    output.line("# Console:    " + cluster.path("url").asText() + "/console/");
-    output.line("# Owner:      " + cluster.at("/owner/wallet").asText());
-    output.line("# Owner key:  " + cluster.at("/owner/private_key").asText());
+    List<String> lines = new ArrayList<>();
+    lines.add("# Nova KMS development node. NOT FOR PRODUCTION.");
+    lines.add("# Console:    " + cluster.path("url").asText() + "/console/");
+    lines.add("# Owner:      " + cluster.at("/owner/wallet").asText());
+    lines.add("# Owner key:  " + cluster.at("/owner/private_key").asText());
     for (JsonNode app : cluster.path("apps")) {
-      output.line(
+      lines.add(
           String.format(
               "# App %-8swallet %s, Capsule API %s",
               app.path("app_id") + ":",
               app.path("wallet").asText(),
               app.path("capsule_url").asText()));
     }
-    output.line(
+    lines.add(
         "# Environment of app 2, for the Python, TypeScript and Java clients and nova-kms:");
     for (Map.Entry<String, JsonNode> variable : cluster.path("env").properties()) {
-      output.line("export " + variable.getKey() + "=" + quoted(variable.getValue().asText()));
+      lines.add("export " + variable.getKey() + "=" + quoted(variable.getValue().asText()));
     }
+    output().bytes((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
   private static String quoted(String value) {

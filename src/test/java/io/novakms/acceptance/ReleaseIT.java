@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.io.TempDir;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.devnet.Directories;
 import io.novakms.testing.TestApp;
@@ -123,6 +124,18 @@ class ReleaseIT {
             "/",
             "--deploy",
             files.resolve("nova-kms.war").toString()));
+  }
+
+  @Test
+  void pythonStoresAndSignsWithOnlyJavaAndTheArchive(@TempDir Path elsewhere) throws IOException {
+    run(elsewhere, "unzip", "-q", made.resolve(name + ".zip").toString());
+
+    DevExamples.assertPytestPasses(elsewhere.resolve(name + "/bin/nova-kms").toString(), elsewhere);
+  }
+
+  @Test
+  void runnableJarIsAlsoTheCommand(@TempDir Path elsewhere) throws IOException {
+    DevExamples.assertPytestPasses(java() + " -jar " + made.resolve(name + ".jar"), elsewhere);
   }
 
   @Test

@@ -115,6 +115,16 @@ class DockerfilesTest {
     assertThat(file.all("COPY")).noneMatch(line -> line.matches(".*(\\.p12|\\.env).*"));
   }
 
+  @Test
+  void developmentImageRunsTheCommandWithoutRoot() throws IOException, InterruptedException {
+    Dockerfile file = Dockerfile.read("docker/Dockerfile.dev");
+
+    assertThat(file.reported()).isEmpty();
+    assertThat(file.all("USER")).containsExactly("10001:10001");
+    assertThat(file.all("ENTRYPOINT")).containsExactly("[\"nova-kms\", \"dev\"]");
+    assertThat(Files.readAllLines(Path.of(".dockerignore"))).contains("!target/bin", "!target/lib");
+  }
+
   /** WildFly refuses a configuration that names a variable which is not there. */
   @Test
   void wildFlyIsSetUpWithEveryVariableThatItsConfigurationNames() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class StartDocIT {
   private static final Path DIRECTORY = Path.of("target", "clusters", "start").toAbsolutePath();
   private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
-  private static final String ALERT = "## The first alert";
+  private static final String ALERT = "## Optional: the first alert";
   private static final long MINUTES = 20;
 
   /** What the commands leave running ends with the shell, which waits for it. */
@@ -35,7 +35,7 @@ class StartDocIT {
 
     String printed = run(alerts ? page : page.substring(0, page.indexOf(ALERT)));
 
-    assertThat(printed).contains("hello from node 1", "gate     open");
+    assertThat(printed).contains("3 of 3 members serve", "hello, cluster");
     Assumptions.assumeTrue(alerts, "no alert was waited for: there is no prometheus on the PATH");
     assertThat(printed).contains("\"alertname\":\"KmsNodeDown\"");
   }
@@ -51,7 +51,11 @@ class StartDocIT {
         COMMANDS.matcher(page).results().map(MatchResult::group).map(StartDocIT::inner).toList();
     Files.writeString(script, SHELL + commands.stream().collect(Collectors.joining("\n")));
     ProcessBuilder shell = new ProcessBuilder("bash", script.toString()).directory(empty.toFile());
-    shell.environment().put("SRC", BuiltWar.path().getParent().getParent().toString());
+    Path target = BuiltWar.path().toAbsolutePath().getParent();
+    String programs = target.resolve("bin") + ":" + target.resolve("npm/node_modules/.bin");
+    shell.environment().merge("PATH", programs, (others, first) -> first + ":" + others);
+    shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    shell.environment().put("RELEASE", target.getParent().toString());
     Process process = shell.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     OrphanGuard.ofThisJvm().add(process.toHandle());
     try {
