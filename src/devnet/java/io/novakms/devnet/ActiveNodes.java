@@ -10,7 +10,7 @@ import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.generated.Uint256;
 
 /** Finds the nodes that the registry lists as ACTIVE, as the Capsule runtime of an app does. */
-record ActiveNodes(Supplier<DevChain> chain, Supplier<List<DevnetNode>> nodes)
+record ActiveNodes(Supplier<DevChain> chain, Supplier<List<NodeAddress>> nodes)
     implements Supplier<List<NodeAddress>> {
 
   @Override
@@ -18,7 +18,6 @@ record ActiveNodes(Supplier<DevChain> chain, Supplier<List<DevnetNode>> nodes)
     List<?> active = activeWallets();
     return nodes.get().stream()
         .filter(node -> active.contains(new Address(node.wallet().address())))
-        .map(node -> new NodeAddress(node.url(), node.wallet(), node.teePublicKey()))
         .toList();
   }
 

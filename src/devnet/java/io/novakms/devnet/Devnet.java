@@ -1,5 +1,6 @@
 package io.novakms.devnet;
 
+import io.novakms.caller.NodeAddress;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.CapsuleIdentity;
@@ -153,7 +154,7 @@ public final class Devnet implements AutoCloseable {
   public DevnetApp addApp(String name) {
     CapsuleEmulator capsule = newTee(EnclaveImage.named("app"));
     capsule.useKms(
-        new ActiveNodes(this::chain, this::nodes),
+        new ActiveNodes(this::chain, this::addresses),
         AppHttp.trusting(authority, Duration.ofSeconds(10)));
     Wallet wallet = Wallet.parse(capsule.identity().address());
     TeePublicKey key = TeePublicKey.parse(capsule.identity().teePubkey());
@@ -279,6 +280,12 @@ public final class Devnet implements AutoCloseable {
         Map.entry("SYNC_INTERVAL_SECONDS", "2"),
         // Who reaches it is on this machine.
         Map.entry("KMS_METRICS_ALLOW", "0.0.0.0/0,::/0"));
+  }
+
+  private List<NodeAddress> addresses() {
+    return nodes.stream()
+        .map(node -> new NodeAddress(node.url(), node.wallet(), node.teePublicKey()))
+        .toList();
   }
 
   private CapsuleEmulator newTee(EnclaveImage image) {

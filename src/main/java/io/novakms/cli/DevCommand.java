@@ -1,15 +1,15 @@
 package io.novakms.cli;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -106,8 +106,7 @@ final class DevCommand extends Subcommand {
               app.path("wallet").asText(),
               app.path("capsule_url").asText()));
     }
-    lines.add(
-        "# Environment of app 2, for the Python, TypeScript and Java clients and nova-kms:");
+    lines.add("# Environment of app 2, for the Python, TypeScript and Java clients and nova-kms:");
     for (Map.Entry<String, JsonNode> variable : cluster.path("env").properties()) {
       lines.add("export " + variable.getKey() + "=" + quoted(variable.getValue().asText()));
     }

@@ -56,7 +56,7 @@ final class Deployment {
     if (!Files.isWritable(file.toAbsolutePath().getParent())) {
       throw new ToolException(file + " can't be written: its directory is not there, or another's");
     }
-    if (registry.isEmpty() && existingApp.isPresent()) {
+    if (registry.isEmpty() && existingApp.filter(app -> !app.equals(AppId.of(1))).isPresent()) {
       throw new ToolException("--app requires --app-registry, the registry that has the app");
     }
     DeploymentLog log = new DeploymentLog(file, plan());
@@ -108,6 +108,8 @@ final class Deployment {
                 + " without that link, add --unlinked. Nothing was sent");
       }
       changes.add(AppBinding.change(app, listing));
+    } else if (!isPlatform) {
+      owner.line("registry", apps + ", of " + contracts.owner(apps));
     }
     return changes;
   }

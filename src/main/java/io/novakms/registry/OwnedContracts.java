@@ -77,7 +77,8 @@ public final class OwnedContracts {
   public boolean isPlatform() {
     ContractRead read = apps.getApp(UNUSED_APP);
     RpcResponse answer = rpc.read(read.at("latest"));
-    if (answer instanceof RpcResponse.Failure failure && RevertReason.isKnown(failure)) {
+    if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
+      // Some providers leave out the reason.
       return false;
     }
     return decode(read, answer, AppRecord::idOf).value().signum() == 0;

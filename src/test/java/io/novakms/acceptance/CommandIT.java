@@ -80,7 +80,12 @@ class CommandIT {
       classPath.append(File.pathSeparator).append(jar);
     }
     String[] options = {
-      "-proc:none", "-d", project.toString(), "-cp", classPath.toString(), "docs/examples/KmsExampleTest.java"
+      "-proc:none",
+      "-d",
+      project.toString(),
+      "-cp",
+      classPath.toString(),
+      "docs/examples/KmsExampleTest.java"
     };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, options)).isZero();
 

@@ -92,6 +92,20 @@ class ImperfectProviderTest extends OnAnvil {
     assertThat(change("fund", OTHER, "0.05").ok().out()).contains(OTHER + " 0.05 ether");
   }
 
+  @Test
+  void ownRegistryIsRecognizedIfTheProviderLeavesOutRevertReasons() {
+    deploy().ok();
+    provider.changeEach(
+        (call, answer) -> {
+          if (answer.has("error")) {
+            answer.putObject("error").put("code", 3).put("message", "execution reverted");
+          }
+          return answer;
+        });
+
+    assertThat(change("enroll", "1.1.0").ok().out()).contains("app 1, version 1");
+  }
+
   @ParameterizedTest(name = "the second transaction arrived: {0}")
   @ValueSource(booleans = {true, false})
   void interruptedDeploymentContinuesWithoutRepeatingAStep(boolean arrives) {

@@ -2,6 +2,8 @@ package io.novakms.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell;
 import io.novakms.custodian.CustodianTool;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
@@ -141,6 +143,27 @@ class CustodianToolTest extends ServedNode {
         .startsWith("-----BEGIN ENCRYPTED PRIVATE KEY-----\n");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keyOf("anna"))))
         .isEqualTo("rw-------");
+  }
+
+  @Test
+  void novaKmsCommandRehearsesWithTheSameOperations() {
+    TestShell shell = new TestShell().piping(PASSWORD + "\n");
+    // The command reads the real clock.
+    serveInRealTime();
+    node.members();
+    node.custody.verified(node.secret);
+    registry.answer(registry.kms.masterSecretHash(), node.secret.hash().toString());
+    register(node.tee.wallet(), node.tee.publicKey());
+    String line = "custodian give " + file + " --rehearse --yes --json --password-file - --node ";
+    line += http.base() + " --rpc " + rpc.url() + " --key ";
+
+    JsonNode first = shell.run((Object[]) (line + keyOf("anna")).split(" ")).json();
+    JsonNode second = shell.run((Object[]) (line + keyOf("ben")).split(" ")).json();
+
+    assertThat(first.path("result").asText()).contains("1 of 2 shares");
+    assertThat(second.path("result").asText()).startsWith("the shares make the master secret");
+    assertThat(shell.run("custodian", "look", file).ok().out()).contains("threshold  2 of 2");
+    assertThat(shell.run("custodian", "attest", "--node", http.base()).status()).isEqualTo(1);
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +29,9 @@ import picocli.CommandLine.Parameters;
     footer = {"  nova-kms server node-1", "  nova-kms server /var/lib/nova-kms --heap 4g"})
 public final class ServerCommand extends Subcommand {
   private static final long STOP_SECONDS = 60;
+
+  /** The exit statuses of Java after a normal end, SIGINT and SIGTERM. */
+  private static final Set<Integer> STOPPED_IN_ORDER = Set.of(0, 130, 143);
 
   @Parameters(paramLabel = "DIR", description = "The node's directory.")
   private Path directory;
@@ -66,7 +70,7 @@ public final class ServerCommand extends Subcommand {
     node.environment().clear();
     node.environment().putAll(environment);
     int status = runToEnd(node);
-    if (status != 0) {
+    if (!STOPPED_IN_ORDER.contains(status)) {
       throw new CommandException(ExitCode.REFUSED, "The node ended with status " + status);
     }
     return ExitCode.OK;
