@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToDoubleFunction;
 
@@ -27,6 +28,8 @@ final class WritesPart implements Part {
   private static final double MEDIAN_MILLIS = 15;
   private static final double SHARE = 0.6;
   private static final double CONDITION = 2;
+  private static final double ONCE_RATIO = 1.2;
+  private static final String ONCE = "PUT with once";
   private static final String LOCAL = "PUT at local";
   private static final String MAJORITY = "PUT at majority";
   private static final String CONDITIONAL = "PUT with if_version";
@@ -46,6 +49,7 @@ final class WritesPart implements Part {
     try (WritesStage stage = new WritesStage(settings, "writes", Optional.empty())) {
       List<Load> loads = new ArrayList<>(plain("", stage));
       LoadDriver driver = loads.get(0).driver();
+      loads.add(new Load(ONCE, driver, once()));
       loads.add(new Load(CONDITIONAL, driver, conditional()));
       loads.add(new Load("GET with consistent=true", driver, get("&consistent=true")));
       if (settings.former().isPresent()) {
@@ -74,6 +78,15 @@ final class WritesPart implements Part {
     }
     compare(loads, 1, settings, report);
     compare(loads, settings.threads(), settings, report);
+    if (loads.stream().map(Load::name).toList().containsAll(List.of(MAJORITY, ONCE))) {
+      report.add(
+          Target.below(
+              "PUT with once against one at majority",
+              ONCE_RATIO,
+              report.figure(title(ONCE, 1) + "median").value()
+                  / report.figure(title(MAJORITY, 1) + "median").value(),
+              "times"));
+    }
     if (loads.size() == all.size()) {
       addTargets(settings, report);
     }
@@ -138,6 +151,17 @@ final class WritesPart implements Part {
 
   private static Request put(String concern) {
     return (client, thread, number) -> write(client, key(thread, number), concern);
+  }
+
+  /** The first attempt of a write as the clients send it. */
+  private static Request once() {
+    return (client, thread, number) -> {
+      ObjectNode body = body(key(thread, number)).put("write_concern", "majority");
+      body.putObject("once")
+          .put("id", UUID.randomUUID().toString())
+          .put("sent_at_ms", System.currentTimeMillis());
+      write(client, body);
+    };
   }
 
   /** Each write starts from the one before it, which no other thread replaces. */
