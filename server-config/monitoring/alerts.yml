@@ -300,7 +300,7 @@ groups:
             that is registered, a private address without KMS_ALLOW_PRIVATE_PEERS=true, or a record
             that the chain's node does not give. unusable_members in /status says which and why.
             Correct the registration.
-          runbook: docs/replication.md#a-record-with-a-mistake
+          runbook: docs/membership.md#a-record-with-a-mistake
 
       - alert: KmsPushFailing
         expr: nova_kms_peer_push_failing == 1

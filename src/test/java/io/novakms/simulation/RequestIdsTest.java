@@ -132,11 +132,9 @@ class RequestIdsTest {
   void newLockHolderFencesOutTheFormerOneByRewritingTheData() {
     calls = new DataCalls(3);
     ok(calls.send(0, value("data", "10")));
-    ok(calls.send(0, calls.once(value("k", "a").put("if_absent", true).put("ttl_ms", 2_000))));
-    JsonNode tokenOfFirst = takeOver(0);
+    JsonNode tokenOfFirst = acquire(0);
     calls.nodes.pass(Duration.ofSeconds(3));
-    ok(calls.send(1, calls.once(value("k", "b").put("if_absent", true).put("ttl_ms", 2_000))));
-    JsonNode tokenOfSecond = takeOver(1);
+    JsonNode tokenOfSecond = acquire(1);
 
     Reply stale = calls.send(0, calls.once(value("data", "0").set("if_version", tokenOfFirst)));
 
@@ -144,8 +142,11 @@ class RequestIdsTest {
     ok(calls.send(2, calls.once(value("data", "11").set("if_version", tokenOfSecond))));
   }
 
-  private JsonNode takeOver(int node) {
+  private JsonNode acquire(int node) {
+    ObjectNode lock = value("lock", "").put("if_absent", true).put("ttl_ms", 2_000);
+    JsonNode granted = ok(calls.send(node, calls.once(lock)));
     Reply data = calls.read(node, "data");
+    assertThat(ok(calls.read(node, "lock")).path("version")).isEqualTo(granted.path("version"));
     ObjectNode same = value("data", text(data)).set("if_version", data.body().path("version"));
     return ok(calls.send(node, calls.once(same))).path("version");
   }
