@@ -177,8 +177,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a refusal is not audited",
             "http/guard/RequestAudit.java",
-            "if (written && log.isOn()) {",
-            "if (written && log.isOn() && outcome == Outcome.OK) {"),
+            "if (written) {",
+            "if (written && outcome == Outcome.OK) {"),
         new Mutant(
             "the memory of a request is not given back",
             "http/exchange/MemoryBudget.java",
