@@ -21,6 +21,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -70,8 +71,11 @@ record Endorsements(int endorsing, int silent, int members) {
     if (2 * (endorsing + silent) > members) {
       throw new CommandException(
           ExitCode.UNAVAILABLE,
-          "The proof can't be verified now: %s, and %d did not respond. Try again later"
-              .formatted(this, silent));
+          String.format(
+              Locale.ROOT,
+              "The proof can't be verified now: %s, and %d did not respond. Try again later",
+              this,
+              silent));
     }
     throw PublishedKey.invalid("only " + this);
   }

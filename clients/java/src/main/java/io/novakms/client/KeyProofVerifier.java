@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -92,8 +93,11 @@ public final class KeyProofVerifier {
     }
     if (!cluster.chainId().equals(statement.chainId())) {
       throw new InvalidProof(
-          "the key proof is for chain %s, but the provider serves chain %s"
-              .formatted(statement.chainId(), cluster.chainId()));
+          String.format(
+              Locale.ROOT,
+              "the key proof is for chain %s, but the provider serves chain %s",
+              statement.chainId(),
+              cluster.chainId()));
     }
     if (cluster.secretHash().signum() == 0 || cluster.size() == 0) {
       throw new Unavailable("the cluster has no master secret or no members at present", null);
@@ -123,8 +127,13 @@ public final class KeyProofVerifier {
     }
     if (endorsing < needed) {
       String message =
-          "%d of %d members endorse the proof's signer, and %d must: %s"
-              .formatted(endorsing, cluster.size(), needed, String.join("; ", reasons));
+          String.format(
+              Locale.ROOT,
+              "%d of %d members endorse the proof's signer, and %d must: %s",
+              endorsing,
+              cluster.size(),
+              needed,
+              String.join("; ", reasons));
       throw cluster.size() - opposing < needed
           ? new InvalidProof(message)
           : new Unavailable(message, null);

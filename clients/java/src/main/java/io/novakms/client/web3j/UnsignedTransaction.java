@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.web3j.rlp.RlpDecoder;
 import org.web3j.rlp.RlpList;
@@ -40,8 +41,11 @@ final class UnsignedTransaction {
     Map<String, Object> fields = read(LAYOUTS.get(type), items(RlpDecoder.decode(list)).get(0));
     if (chainId > 0 && !fields.get("chain_id").equals(BigInteger.valueOf(chainId))) {
       throw new IllegalArgumentException(
-          "the transaction is for chain %s, but the transaction manager is for chain %d"
-              .formatted(fields.get("chain_id"), chainId));
+          String.format(
+              Locale.ROOT,
+              "the transaction is for chain %s, but the transaction manager is for chain %d",
+              fields.get("chain_id"),
+              chainId));
     }
     return fields;
   }
