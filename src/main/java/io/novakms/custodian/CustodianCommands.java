@@ -69,7 +69,7 @@ public final class CustodianCommands {
     String name = arguments.word(1, "NAME");
     Path file = arguments.path(2, "KEYFILE");
     if (!Custodian.isName(name)) {
-      throw new ToolException("a custodian's name is " + Custodian.NAMES);
+      throw new ToolException("a custodian's name must be " + Custodian.NAMES);
     }
     P384KeyPair keys = new KeyFile(file, crypto).create(terminal.newPassword());
     Custodian custodian = new Custodian(name, keys.publicKey());

@@ -43,7 +43,7 @@ final class ImageProof {
   Optional<Attestation> show(NodeClient node, NodeClient.ReportedIdentity reported) {
     Optional<Attestation> proven = check.ask(node, reported);
     if (proven.isEmpty()) {
-      report.line("image", "NOT PROVEN: the node is in no enclave, or older than such proofs");
+      report.line("image", "NOT PROVEN: the node is not in an enclave, or is too old to prove it");
     } else {
       report.line("image", proven.get().measurement());
       report.line(

@@ -43,7 +43,7 @@ final class KeyFile {
   private static final String BEGIN = "-----BEGIN " + LABEL + "-----";
   private static final String END = "-----END " + LABEL + "-----";
   private static final String CONVERSION =
-      "`openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out NEW` makes one of a private key";
+      "`openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD -out NEW` converts a private key to this format";
   private static final int ITERATIONS = 600_000;
   private static final int SALT_BYTES = 16;
   private static final int LINE_CHARS = 64;
@@ -90,8 +90,7 @@ final class KeyFile {
       plain = EncryptedKey.decrypt(info, password);
       return p384.importPkcs8(plain);
     } catch (NoSuchAlgorithmException e) {
-      throw new ToolException(
-          path + " is encrypted in a way that is not known here; " + CONVERSION);
+      throw new ToolException(path + " uses an unsupported encryption; " + CONVERSION);
     } catch (IllegalBlockSizeException e) {
       throw damaged();
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
@@ -99,8 +98,8 @@ final class KeyFile {
       // read.
       throw new ToolException(
           isKey(plain)
-              ? path + " holds a key that is none of P-384: it is not the one of new-key"
-              : path + " does not open: the password is another");
+              ? path + " holds a key that is not a P-384 key; use the file that new-key created"
+              : path + " can't be opened: the password is wrong");
     } finally {
       Arrays.fill(plain, (byte) 0);
     }
@@ -135,17 +134,17 @@ final class KeyFile {
 
   private ToolException damaged() {
     return new ToolException(
-        path + " is no whole key in PEM: something of it is missing or changed; take another copy");
+        path + " is not a complete key in PEM; it is damaged, so use another copy");
   }
 
   private static void requireGood(char[] password) {
     for (char c : password) {
       if (c < ' ' || c > '~') {
-        throw new ToolException("a password is printable ASCII");
+        throw new ToolException("the password must be printable ASCII");
       }
     }
     if (password.length < LEAST_PASSWORD) {
-      throw new ToolException("a password has " + LEAST_PASSWORD + " characters at least");
+      throw new ToolException("the password must have at least " + LEAST_PASSWORD + " characters");
     }
   }
 

@@ -37,7 +37,10 @@ record Registry(ChainSnapshot snapshot) {
       BigInteger id = chain.chainId();
       if (!id.equals(cluster.chainId())) {
         throw new ToolException(
-            "the provider serves chain " + id + ", and the file is of chain " + cluster.chainId());
+            "the provider serves chain "
+                + id
+                + ", but the custody file is for chain "
+                + cluster.chainId());
       }
       return new Registry(chain.read());
     } catch (KmsException e) {

@@ -63,14 +63,15 @@ final class ShareDelivery {
     try {
       report.file(file, Optional.of(registry));
       if (!registry.hasHashOf(file.cluster())) {
-        throw new ToolException("the chain has another hash than this file: nothing was sent");
+        throw new ToolException(
+            "the master secret's hash on the chain differs from this file's: nothing was sent");
       }
       TeePublicKey receiver = receiver();
       CustodyEntry entry = key.entryIn(file);
       report.line("giver", entry.custodian().name() + ", share " + entry.index());
       report.line("purpose", purpose.word());
       if (!agrees.getAsBoolean()) {
-        throw new ToolException("not agreed: nothing was sent");
+        throw new ToolException("not confirmed: nothing was sent");
       }
       ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
       return judge(node.post("/custody/shares", key.seal(receiver, offer.toJson())), receiver);
@@ -140,7 +141,7 @@ final class ShareDelivery {
       case RECOVERED -> "the node has the master secret again; " + count;
       case REHEARSED -> "the shares make the master secret; nothing was kept";
       case OF_ANOTHER_SECRET ->
-          "the shares are right, and make ANOTHER secret: this file is of no use";
+          "the shares are valid but produce a DIFFERENT secret: this file is unusable";
     };
   }
 }

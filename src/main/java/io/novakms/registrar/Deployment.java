@@ -50,11 +50,11 @@ final class Deployment {
   void run() {
     if (Files.exists(file)) {
       throw new ToolException(
-          file + " is there already, and may name contracts that are in use: take another file");
+          file + " already exists and may name contracts that are in use; choose another file");
     }
     // Before anything is paid for.
     if (!Files.isWritable(file.toAbsolutePath().getParent())) {
-      throw new ToolException(file + " can't be written: its directory is not there, or another's");
+      throw new ToolException(file + " can't be written: its directory is missing or read-only");
     }
     if (registry.isEmpty() && existingApp.filter(app -> !app.equals(AppId.of(1))).isPresent()) {
       throw new ToolException("--app requires --app-registry, the registry that has the app");
@@ -132,7 +132,7 @@ final class Deployment {
         .put("kms_registry", kms.address())
         .put("kms_app_id", app.map(AppId::value).orElse(null))
         .put("settings_file", file.toString());
-    owner.line("done", file + " has what nodes and this tool have to know");
+    owner.line("done", file + " now has the cluster's settings");
     if (app.isEmpty()) {
       owner.line("next", "create the KMS's app with the contract " + kms + ", then run set-app ID");
     }

@@ -32,7 +32,7 @@ final class Ether {
         return wei.toBigIntegerExact();
       }
     }
-    throw new ToolException("an amount is ether, such as 0.05, and not " + text);
+    throw new ToolException("AMOUNT must be a positive amount of ether, such as 0.05, not " + text);
   }
 
   /** {@code wei} in ether, exactly. */

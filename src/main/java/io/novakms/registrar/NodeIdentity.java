@@ -84,6 +84,6 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
       // Told below, like a signature of another wallet.
     }
     throw new ToolException(
-        "what answers there does not hold the wallet that it names: nothing was registered");
+        "the server at that URL could not prove that it holds the wallet it reported: nothing was registered");
   }
 }

@@ -117,7 +117,7 @@ final class Owner implements AutoCloseable {
           contract
               + " belongs to "
               + owner
-              + ", and the key file is that of "
+              + ", but the key file is for "
               + account.get().wallet()
               + ": nothing was sent");
     }
@@ -135,7 +135,7 @@ final class Owner implements AutoCloseable {
       line("will", change);
     }
     if (!arguments.has("--yes") && !terminal.agrees()) {
-      throw new ToolException("not agreed: nothing was sent");
+      throw new ToolException("not confirmed: nothing was sent");
     }
   }
 

@@ -342,7 +342,7 @@ final class Registrations {
   private Instance registered(Wallet wallet) {
     return active(wallet)
         .orElseThrow(
-            () -> new ToolException(wallet + " has no ACTIVE instance; list shows who has"));
+            () -> new ToolException(wallet + " has no ACTIVE instance; list shows all instances"));
   }
 
   private Optional<Instance> active(Wallet wallet) {

@@ -134,7 +134,9 @@ public final class OwnedContracts {
   private static KmsException another(ContractRead read, Throwable cause) {
     return new KmsException(
         Kind.NOT_FOUND,
-        "there is no such contract at " + read.contract() + " on this chain, or it is another one",
+        "there is no such contract at "
+            + read.contract()
+            + " on this chain; check the address and the provider",
         cause);
   }
 }

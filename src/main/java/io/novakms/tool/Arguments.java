@@ -94,7 +94,7 @@ public record Arguments(List<String> words, Map<String, String> values, Set<Stri
    */
   public void requireAtMost(int count) {
     if (words.size() > count) {
-      throw new ToolException("what is '" + words.get(count) + "'? It is a word too many");
+      throw new ToolException("unexpected argument '" + words.get(count) + "'");
     }
   }
 
@@ -118,7 +118,7 @@ public record Arguments(List<String> words, Map<String, String> values, Set<Stri
     try {
       return value(option).map(parser);
     } catch (IllegalArgumentException e) {
-      throw new ToolException(option + " is not what it has to be: " + e.getMessage());
+      throw new ToolException(option + " is invalid: " + e.getMessage());
     }
   }
 
@@ -156,7 +156,7 @@ public record Arguments(List<String> words, Map<String, String> values, Set<Stri
     try {
       return TypedPath.parse(typed);
     } catch (IllegalArgumentException e) {
-      throw new ToolException(name + " is not what it has to be: " + e.getMessage());
+      throw new ToolException(name + " is invalid: " + e.getMessage());
     }
   }
 

@@ -58,11 +58,12 @@ public final class AttestationCheck {
       throw new ToolException("the node did not prove what it runs: " + e.getMessage());
     }
     if (proven.nonce().filter(repeated -> Arrays.equals(repeated, nonce)).isEmpty()) {
-      throw new ToolException("the node's proof is of another request: it may be an old one");
+      throw new ToolException(
+          "the node's proof does not answer this request; it may be an old one");
     }
     if (!proven.wallet().equals(Optional.of(reported.wallet()))
         || !proven.publicKey().equals(Optional.of(reported.key()))) {
-      throw new ToolException("the node's proof is of an enclave with other keys than the node's");
+      throw new ToolException("the node's proof is from an enclave whose keys are not the node's");
     }
     return proven;
   }

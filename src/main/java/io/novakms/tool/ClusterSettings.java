@@ -51,7 +51,7 @@ public final class ClusterSettings {
         values,
         saved.containsKey(CA_FILE) ? file.orElseThrow().toAbsolutePath().getParent() : Path.of(""),
         file.map(path -> "it is not in " + path)
-            .orElse("name the file that deploy wrote by --settings FILE"));
+            .orElse("name the cluster's settings file with --settings FILE"));
   }
 
   /** Returns the content of a cluster's settings file; {@code app} is empty until it exists. */
@@ -116,7 +116,7 @@ public final class ClusterSettings {
     try {
       return TypedAddress.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new ToolException(text + " is no address: " + e.getMessage());
+      throw new ToolException(text + " is not an address: " + e.getMessage());
     }
   }
 
@@ -129,7 +129,7 @@ public final class ClusterSettings {
       return parser.apply(TypedText.unquoted(text));
     } catch (IllegalArgumentException e) {
       // The value is left out because a provider's URL often contains an API key.
-      throw new ToolException(name + " is not what it has to be: " + e.getMessage());
+      throw new ToolException(name + " is invalid: " + e.getMessage());
     }
   }
 }

@@ -60,7 +60,7 @@ public final class NodeClient {
    * A client of the node at {@code base}.
    *
    * @param authorities a file of certificates in PEM to trust beside Java's
-   * @throws ToolException where that is no URL of a node
+   * @throws ToolException where that is not a valid node URL
    */
   public NodeClient(URI base, Optional<Path> authorities) {
     this.authorities = authorities;
@@ -68,7 +68,7 @@ public final class NodeClient {
     try {
       this.base = ANY.check(base.toString());
     } catch (IllegalArgumentException e) {
-      throw new ToolException(base + " is no URL of a node: " + e.getMessage());
+      throw new ToolException(base + " is not a valid node URL: " + e.getMessage());
     }
   }
 

@@ -55,7 +55,7 @@ public final class OwnerKeyFile {
    */
   public WalletKey create(char[] password) {
     if (password.length < LEAST_PASSWORD) {
-      throw new ToolException("a password has " + LEAST_PASSWORD + " characters at least");
+      throw new ToolException("the password must have at least " + LEAST_PASSWORD + " characters");
     }
     WalletKey key = WalletKey.generate(crypto);
     byte[] secret = InsecureSecretAccess.bytes(key);
@@ -109,7 +109,8 @@ public final class OwnerKeyFile {
       ECKeyPair keys = Wallet.decrypt(new String(password.get()), file);
       return Numeric.toBytesPadded(keys.getPrivateKey(), WalletKey.BYTES);
     } catch (CipherException e) {
-      throw new ToolException(path + " does not open: the password is another, or it is damaged");
+      throw new ToolException(
+          path + " can't be opened: the password is wrong, or the file is damaged");
     } catch (ToolException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -120,7 +121,7 @@ public final class OwnerKeyFile {
   private ToolException none() {
     return new ToolException(
         path
-            + " holds no account's key: neither a key store of Ethereum (JSON, version 3) nor 64 hex"
-            + " digits; new-key makes one");
+            + " must be an Ethereum key store (JSON, version 3) or a private key of 64 hex"
+            + " digits; registry new-key creates one");
   }
 }

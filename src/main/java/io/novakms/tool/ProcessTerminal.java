@@ -43,7 +43,7 @@ public final class ProcessTerminal implements Terminal {
     }
     char[] first = typed("password for the new key: ");
     if (!Arrays.equals(first, typed("the same again: "))) {
-      throw new ToolException("these were two different passwords");
+      throw new ToolException("the two passwords differ");
     }
     return first;
   }
@@ -52,7 +52,7 @@ public final class ProcessTerminal implements Terminal {
   public boolean agrees() {
     Console console = System.console();
     if (console == null) {
-      throw new ToolException("there is no terminal to ask at: --yes agrees to it");
+      throw new ToolException("there is no terminal to confirm at; add --yes");
     }
     return "yes".equals(console.readLine(question + " Type yes: "));
   }
@@ -66,7 +66,7 @@ public final class ProcessTerminal implements Terminal {
     Console console = System.console();
     char[] typed = console == null ? null : console.readPassword(prompt);
     if (typed == null) {
-      throw new ToolException("there is no " + variable + ", and no terminal to ask at");
+      throw new ToolException("a password is required; set " + variable + " or use a terminal");
     }
     return typed;
   }

@@ -21,7 +21,7 @@ public final class SettingsFile {
    */
   public static Map<String, String> read(Path path) {
     if (Files.notExists(path)) {
-      throw new ToolException(path + " is not there: deploy makes it");
+      throw new ToolException(path + " does not exist; registry deploy creates the settings file");
     }
     Map<String, String> values = new LinkedHashMap<>();
     String text = TypedText.of(ToolFiles.read(path, MAX_BYTES, "a settings file"));

@@ -35,7 +35,7 @@ public final class ToolFiles {
       }
       return Files.readAllBytes(path);
     } catch (NoSuchFileException e) {
-      throw new ToolException(path + " is not there");
+      throw new ToolException(path + " does not exist");
     } catch (IOException e) {
       throw new ToolException(path + " can't be read");
     }
@@ -45,7 +45,7 @@ public final class ToolFiles {
    * Makes the file {@code path} with {@code text}. Only its owner may read it, where the file
    * system knows owners.
    *
-   * @throws ToolException where it is there already, and stays as it is, or can't be written
+   * @throws ToolException where it already exists and was not changed, or can't be written
    */
   public static void createForOwner(Path path, String text) {
     boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
@@ -60,7 +60,7 @@ public final class ToolFiles {
             path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly)) {
       channel.write(StandardCharsets.UTF_8.encode(text));
     } catch (FileAlreadyExistsException e) {
-      throw new ToolException(path + " is there already, and stays as it is");
+      throw new ToolException(path + " already exists and was not changed");
     } catch (IOException e) {
       throw new ToolException(path + " can't be written");
     }

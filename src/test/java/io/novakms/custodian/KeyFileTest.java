@@ -91,13 +91,13 @@ class KeyFileTest {
   void onlyAnotherPasswordIsCalledOne() throws Exception {
     String pem = pem(PKCS8Generator.AES_256_CBC);
 
-    assertRefused(pem, "battery horse correct", "the password is another");
-    assertRefused(pem.substring(0, 200), PASSWORD, "is no whole key in PEM");
-    assertRefused(pem.replaceFirst("\n.{64}\n", "\n"), PASSWORD, "is no whole key in PEM");
-    assertRefused("", PASSWORD, "is no whole key in PEM");
+    assertRefused(pem, "battery horse correct", "the password is wrong");
+    assertRefused(pem.substring(0, 200), PASSWORD, "is not a complete key in PEM");
+    assertRefused(pem.replaceFirst("\n.{64}\n", "\n"), PASSWORD, "is not a complete key in PEM");
+    assertRefused("", PASSWORD, "is not a complete key in PEM");
     assertRefused(
         pem.replace("ENCRYPTED PRIVATE", "EC PRIVATE"), PASSWORD, "holds EC PRIVATE KEY, and no");
-    assertRefused(other(), PASSWORD, "holds a key that is none of P-384");
+    assertRefused(other(), PASSWORD, "holds a key that is not a P-384 key");
   }
 
   private void assertOpens(String saved, Charset charset) throws IOException {

@@ -170,7 +170,7 @@ class CustodianToolTest extends ServedNode {
   void keyFileThatIsThereStaysAsItIs() throws IOException {
     byte[] before = Files.readAllBytes(keyOf("anna"));
 
-    assertThat(run(2, "new-key", "anna", path("anna.pem"))).contains("is there already");
+    assertThat(run(2, "new-key", "anna", path("anna.pem"))).contains("already exists");
     assertThat(Files.readAllBytes(keyOf("anna"))).isEqualTo(before);
   }
 
@@ -178,13 +178,13 @@ class CustodianToolTest extends ServedNode {
   void shortPasswordIsRefused() {
     terminal.password = "short";
 
-    assertThat(run(2, "new-key", "carla", path("carla.pem"))).contains("12 characters at least");
+    assertThat(run(2, "new-key", "carla", path("carla.pem"))).contains("at least 12 characters");
     assertThat(Path.of(path("carla.pem"))).doesNotExist();
   }
 
   @Test
   void badNameMakesNoKey() {
-    assertThat(run(2, "new-key", "a b", path("bad.pem"))).contains("a custodian's name is");
+    assertThat(run(2, "new-key", "a b", path("bad.pem"))).contains("a custodian's name must be");
     assertThat(Path.of(path("bad.pem"))).doesNotExist();
   }
 
@@ -217,7 +217,7 @@ class CustodianToolTest extends ServedNode {
     terminal.password = "wrong horse battery";
 
     assertThat(run(2, "check", file.toString(), "--key", path("ben.pem")))
-        .contains("the password is another");
+        .contains("the password is wrong");
   }
 
   @Test
@@ -296,23 +296,23 @@ class CustodianToolTest extends ServedNode {
   @Test
   void nothingIsSentWhereTheChainIsAnotherOrHasAnotherHash() {
     registry.answer(registry.kms.masterSecretHash(), "0x" + "12".repeat(32));
-    assertNothingIsSent("the chain has another hash than this file");
+    assertNothingIsSent("hash on the chain differs from this file's");
 
     chainId = "0x1";
-    assertNothingIsSent("the provider serves chain 1, and the file is of chain 31337");
+    assertNothingIsSent("the provider serves chain 1, but the custody file is for chain 31337");
   }
 
   @Test
   void nothingIsSentUnlessTheCustodianAgrees() {
     terminal.agrees = false;
 
-    assertNothingIsSent("not agreed");
+    assertNothingIsSent("not confirmed");
   }
 
   @Test
   void attestShowsWhatANodeProves() {
     assertThat(run(1, "attest", "--node", url))
-        .contains("image      NOT PROVEN: the node is in no enclave");
+        .contains("image      NOT PROVEN: the node is not in an enclave");
 
     AttestationAuthority root = nodeRuns(IMAGE.signedBy("release"));
     assertThat(run(0, "attest", "--node", url, "--root", root.root()))
@@ -351,7 +351,7 @@ class CustodianToolTest extends ServedNode {
         new CapsuleAttestation(
             authority, IMAGE, CapsuleIdentity.random().identity(), Clock.systemUTC());
 
-    assertNothingIsSent("an enclave with other keys", "--root", authority.root());
+    assertNothingIsSent("whose keys are not the node", "--root", authority.root());
   }
 
   @Test
@@ -360,7 +360,7 @@ class CustodianToolTest extends ServedNode {
     assertThat(run(2, "give", file.toString())).contains("--node is needed");
     assertThat(run(2, "look", "--explode")).contains("there is no option --explode");
     assertThat(run(2, "check", file.toString(), "--key")).contains("--key needs one value");
-    assertThat(run(2, "look", directory.resolve("none").toString())).contains("is not there");
+    assertThat(run(2, "look", directory.resolve("none").toString())).contains("does not exist");
   }
 
   @Test

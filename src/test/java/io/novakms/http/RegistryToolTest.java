@@ -62,7 +62,7 @@ class RegistryToolTest extends ServedNode {
     };
 
     assertThat(printed(new TestTerminal(PASSWORD), 0, line))
-        .contains("will       put KMSRegistry on the chain", "what nodes and this tool");
+        .contains("will       put KMSRegistry on the chain", "has the cluster's settings");
   }
 
   @BeforeEach
@@ -136,7 +136,7 @@ class RegistryToolTest extends ServedNode {
     String block = chain.call("eth_blockNumber").asText();
     terminal.agrees = false;
 
-    assertThat(run(2, "enroll", "1.0.0")).endsWith("not agreed: nothing was sent");
+    assertThat(run(2, "enroll", "1.0.0")).endsWith("not confirmed: nothing was sent");
     assertThat(chain.call("eth_blockNumber").asText()).isEqualTo(block);
   }
 
@@ -179,14 +179,14 @@ class RegistryToolTest extends ServedNode {
     assertThat(wallet).matches("0x[0-9a-f]{40}");
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
         .isEqualTo("rw-------");
-    assertThat(printed(2, "new-key", file.toString())).contains("is there already");
+    assertThat(printed(2, "new-key", file.toString())).contains("already exists");
     run(0, "fund", wallet, "1 ether");
     assertThat(printed(2, "enroll", "2", "--settings", settings(), "--key", file.toString()))
-        .contains("belongs to " + DevChain.OWNER, "that of " + wallet);
+        .contains("belongs to " + DevChain.OWNER, "is for " + wallet);
     terminal.password = "another password";
     assertThat(
             printed(2, "fund", wallet, "0.1", "--settings", settings(), "--key", file.toString()))
-        .endsWith("does not open: the password is another, or it is damaged");
+        .endsWith("the password is wrong, or the file is damaged");
   }
 
   @Test
@@ -231,18 +231,18 @@ class RegistryToolTest extends ServedNode {
       delimiter = '|',
       value = {
         "remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAee | its checksum is wrong (EIP-55)",
-        "remove 0x12 | 0x12 is no address",
-        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 1,5 | an amount is ether, such as 0.05",
-        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 0 | an amount is ether, such as 0.05",
+        "remove 0x12 | 0x12 is not an address",
+        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 1,5 | amount of ether, such as 0.05",
+        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 0 | amount of ether, such as 0.05",
         "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 999999999 | can't pay for it",
         "enroll | NAME is needed",
-        "enroll x --measurement 12 | --measurement is not what it has to be",
+        "enroll x --measurement 12 | --measurement is invalid",
         "register | --wallet is needed, or --node",
         "register --node kms-1.example.com | --node needs a URL",
         "register --node http://127.0.0.1:DOWN | gave no answer",
         "register --node --url https://kms-1.example.com | --node needs one value",
-        "remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 0x12 | a word too many",
-        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 20 gwei | what is 'gwei'?",
+        "remove 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 0x12 | unexpected argument '0x12'",
+        "fund 0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed 20 gwei | unexpected argument 'gwei'",
         "enroll 1.0.0 --app 7 | AppNotFound: the registry has no app of this id",
         "list --app 7 | AppNotFound: the registry has no app of this id",
         "update | --node is needed",
@@ -285,7 +285,7 @@ class RegistryToolTest extends ServedNode {
       Path file = Files.writeString(directory.resolve("no-key"), text);
 
       assertThat(printed(2, "fund", OTHER, "1", "--settings", settings(), "--key", file.toString()))
-          .contains("holds no account's key")
+          .contains("must be an Ethereum key store")
           .doesNotContain("secret-words", "121212");
     }
   }

@@ -93,7 +93,7 @@ class SavedRegistryFilesTest {
           .isEqualTo(KEY.wallet());
     } catch (ToolException e) {
       assertThat(changes).contains(SavedText.Change.QUOTED_MAIL);
-      assertThat(e).hasMessageStartingWith(file + " holds no account's key");
+      assertThat(e).hasMessageStartingWith(file + " must be an Ethereum key store");
     }
   }
 
