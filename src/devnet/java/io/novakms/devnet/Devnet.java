@@ -152,13 +152,17 @@ public final class Devnet implements AutoCloseable {
 
   /** Registers one more app, with an instance. */
   public DevnetApp addApp(String name) {
+    return addInstance(chain().registerApp(name, Optional.empty(), Optional.empty()));
+  }
+
+  /** Starts the TEE of an instance of a registered app, and registers the instance. */
+  public DevnetApp addInstance(AppId id) {
     CapsuleEmulator capsule = newTee(EnclaveImage.named("app"));
     capsule.useKms(
         new ActiveNodes(this::chain, this::addresses),
         AppHttp.trusting(authority, Duration.ofSeconds(10)));
     Wallet wallet = Wallet.parse(capsule.identity().address());
     TeePublicKey key = TeePublicKey.parse(capsule.identity().teePubkey());
-    AppId id = chain().registerApp(name, Optional.empty(), Optional.empty());
     BigInteger instance =
         chain()
             .registerInstance(

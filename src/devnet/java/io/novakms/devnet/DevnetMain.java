@@ -286,6 +286,7 @@ public final class DevnetMain {
         new DisasterScene(disaster, SPREADING, settings.timeout(), this::say).play();
       } else {
         new Scene(new DevnetStage(stage), SPREADING, settings.timeout(), this::say).play();
+        new SecretScene(stage, SPREADING, this::say).play();
       }
       say("the scene went as it should");
       return true;

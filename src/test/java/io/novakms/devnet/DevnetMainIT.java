@@ -42,6 +42,7 @@ class DevnetMainIT {
         .contains("1 of 1 nodes serve")
         .containsPattern("consoles, in a browser   https://localhost:[0-9]+/console/  node-1")
         .contains("a browser warns of the certificate, unless it trusts ")
+        .contains("reads the secret through its Capsule runtime")
         .contains("Ctrl-C")
         .contains("target/clusters/devnet-exit/devnet.json")
         .contains("nothing is left running");
@@ -60,7 +61,7 @@ class DevnetMainIT {
     assertThat(fieldsOf(file.at("/nodes/0")))
         .containsExactly(
             "name", "url", "wallet", "teePubkey", "capsuleApiUrl", "healthUrl", "log", "pid");
-    assertThat(file.path("apps")).hasSize(2);
+    assertThat(file.path("apps")).hasSize(3);
     assertThat(fieldsOf(file.at("/apps/0")))
         .containsExactly(
             "appId",
