@@ -209,7 +209,11 @@ public final class PeerClient implements PeerTransport {
           Failures.cause(failure) instanceof PeerException e
               && e.fault() == Fault.REFUSED
               && e.status().getAsInt() == FORBIDDEN;
-      return refused ? withFreshNonce() : CompletableFuture.failedFuture(failure);
+      if (!refused) {
+        return CompletableFuture.failedFuture(failure);
+      }
+      nonces.forget(peer.wallet());
+      return withFreshNonce();
     }
 
     private CompletableFuture<JsonNode> withFreshNonce() {
