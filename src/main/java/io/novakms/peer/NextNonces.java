@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The nonces that peers sent with their authenticated responses ({@code X-KMS-Next-Nonce},
- * protocol section 5). Each is kept for a limited time and used once. Concurrent requests need one
- * each: fetching them instead costs a round trip and runs into the peer's rate limit.
+ * The nonces that peers sent with their authenticated responses ({@code X-KMS-Next-Nonce}, protocol
+ * section 5). Each is kept for a limited time and used once. Concurrent requests need one each:
+ * fetching them instead costs a round trip and runs into the peer's rate limit.
  */
 final class NextNonces {
   private static final int MAX_PEERS = 10_000;
