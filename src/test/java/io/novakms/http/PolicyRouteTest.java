@@ -192,6 +192,20 @@ class PolicyRouteTest extends ServedApp {
   }
 
   @Test
+  void eachOperationOfABatchIsJudgedByItself() {
+    ObjectNode batch = object();
+    batch
+        .putArray("operations")
+        .add(with(GREETINGS).put("op", "sign").put("message", "hello"))
+        .add(with(GREETINGS).put("op", "sign").put("message", "goodbye"));
+
+    JsonNode results = app.call("POST", "/kms/batch", batch).get("results");
+
+    assertThat(results.get(0).has("policy_hash")).isTrue();
+    assertThat(results.at("/1/code").textValue()).isEqualTo("policy_denied");
+  }
+
+  @Test
   void denialsAreAuditedAndCounted() {
     runs(app, new AppVersion(BigInteger.TWO, "0x", BigInteger.valueOf(NOW)));
 
