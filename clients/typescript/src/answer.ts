@@ -1,0 +1,60 @@
+import {
+  Conflict,
+  Expired,
+  NotReplicated,
+  PolicyDenied,
+  Refused,
+  StorageFull,
+  Unavailable,
+  Undecided,
+  type NovaKmsError,
+} from './errors.js';
+import { optionalNumber, optionalText, type Json } from './json.js';
+
+const MAX_MESSAGE_LENGTH = 500;
+
+/** What a node answered. */
+export interface Answer {
+  status: number;
+  /** The envelope's contents, or the plain body of a refusal that is not sealed. */
+  fields: Json;
+  /** Whether the node sealed it for exactly this request. */
+  isProven?: boolean;
+  /** Whether the node signed that it received the request. */
+  isSigned?: boolean;
+  retryAfterMs?: number;
+}
+
+/** Returns what a refusal means if it is true. */
+export function errorOf({ status, fields, isProven }: Answer): NovaKmsError {
+  const code = printable(fields.code);
+  const doubt = isProven ? '' : ' (nothing proves that the node said so)';
+  const message = `${status} ${code}: ${printable(fields.message)}${doubt}`;
+  if (status === 409) {
+    const kind = code === 'expired' ? Expired : Conflict;
+    return new kind(message, optionalText(fields.version), optionalNumber(fields.updated_at_ms));
+  }
+  if (status === 507) return new StorageFull(message);
+  if (status === 503 && code === 'undecided') return new Undecided(message);
+  if (status === 503 && code === 'not_replicated') return new NotReplicated(message);
+  if (status === 429 || status >= 500) return new Unavailable(message);
+  return code === 'policy_denied' ? new PolicyDenied(message) : new Refused(message, code);
+}
+
+/** Returns whether every node would refuse like this. Nodes can differ in whom they admit (403). */
+export function isFinal(answer: Answer): boolean {
+  const kinds = answer.status === 403 ? [PolicyDenied] : [Conflict, Refused, StorageFull];
+  const error = errorOf(answer);
+  return kinds.some((kind) => error instanceof kind);
+}
+
+/** Returns the error for a response that lacks a field. */
+export function malformed(name: string): Unavailable {
+  return new Unavailable(`the node's response has no valid '${name}'`);
+}
+
+function printable(value: unknown): string {
+  return (optionalText(value) ?? '')
+    .slice(0, MAX_MESSAGE_LENGTH)
+    .replace(/[\p{C}\p{Zl}\p{Zp}]/gu, ' ');
+}

@@ -1,0 +1,257 @@
+import { kmsAccount, type KmsAccount } from './account.js';
+import { Batches } from './batches.js';
+import { Capsule } from './capsule.js';
+import { Cluster } from './cluster.js';
+import { Deadline, Session } from './deadline.js';
+import { listed, type Directory, type Node } from './directory.js';
+import { NovaKmsError } from './errors.js';
+import { fromHex, readAddress, type Hex } from './ethereum.js';
+import { Http } from './http.js';
+import { CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
+import { keyIterator, MAX_PAGE_SIZE, type KeyIterator } from './listing.js';
+import {
+  op,
+  type Content,
+  type DeleteOptions,
+  type DeriveOptions,
+  type GetOptions,
+  type KeyOptions,
+  type Operation,
+  type PolicyOptions,
+  type PublicKeyOptions,
+  type PutOptions,
+} from './operations.js';
+import { asPolicy } from './policy.js';
+import type { Way } from './request.js';
+import { ADMINS, awaitSecret, secretKey } from './secrets.js';
+import { Settings, type Environment } from './settings.js';
+import { base58 } from './solana.js';
+import type { KeyList, PublicKey, Secret, Signature, Value, Written } from './values.js';
+
+export interface CallOptions {
+  /** The time limit of a call, including its wait in the client's queue. The default is 30 s. */
+  timeoutMs?: number;
+}
+
+export interface NodesOptions extends CallOptions {
+  /** This instance's keys. By default the Capsule runtime has them. */
+  keys?: Keys;
+  /** A PEM file with the nodes' certificate authority, if it is not a public one. */
+  caFile?: string;
+}
+
+export interface CapsuleOptions extends CallOptions {
+  url?: string;
+  /** Whether to believe the runtime when it finds no value. Otherwise that is `Undecided`. */
+  trustsAbsence?: boolean;
+}
+
+/** For each operation of a batch, its result or its error. */
+export type BatchResults<T extends readonly Operation<unknown>[]> = {
+  -readonly [I in keyof T]: T[I] extends Operation<infer R> ? R | NovaKmsError : never;
+};
+
+/**
+ * A client of Nova KMS. Share one in the whole app: it sends eight requests at once and queues the
+ * rest. A call tries all nodes repeatedly until its time limit, and rejects with a `NovaKmsError`.
+ */
+export class NovaKms {
+  readonly #way: Way;
+  readonly #timeoutMs: number;
+  readonly #batches: Batches;
+  #session = new Session();
+
+  protected constructor(way: Way, timeoutMs = 30_000) {
+    this.#way = way;
+    this.#timeoutMs = milliseconds('timeoutMs', timeoutMs);
+    this.#batches = new Batches(way);
+  }
+
+  /** Returns the client that the `NOVA_KMS_CLIENT_*` variables describe. */
+  static configured(environment: Environment = process.env): NovaKms {
+    const settings = new Settings(environment);
+    return new NovaKms(settings.way(), settings.timeoutMs());
+  }
+
+  /** Returns a client that calls the nodes directly and accepts only proven responses. */
+  static nodes(
+    nodes: readonly Node[] | Directory,
+    { keys, caFile, timeoutMs }: NodesOptions = {},
+  ): NovaKms {
+    const directory = 'nodes' in nodes ? nodes : listed(nodes);
+    return new NovaKms(
+      new Cluster(directory, keys ?? new CapsuleKeys(), new Http(caFile)),
+      timeoutMs,
+    );
+  }
+
+  /** Returns a client that calls the Capsule runtime, which has no conditions, lists or signing. */
+  static capsule({
+    url = CAPSULE_URL,
+    trustsAbsence = false,
+    timeoutMs,
+  }: CapsuleOptions = {}): NovaKms {
+    return new NovaKms(new Capsule(url, trustsAbsence), timeoutMs);
+  }
+
+  /** Ends the calls in progress and closes all connections. Later calls open new ones. */
+  async close(): Promise<void> {
+    this.#session.close();
+    this.#session = new Session();
+    await this.#way.close();
+  }
+
+  /** Returns the app's key for `path`, which is the same on every instance. */
+  async derive(path: string, options?: DeriveOptions & CallOptions): Promise<Secret> {
+    return this.#perform(op.derive(path, options), this.#deadline(options));
+  }
+
+  /** Returns a key's value, or undefined if it is proven that there is none. */
+  async get(key: string, options?: GetOptions & CallOptions): Promise<Value | undefined> {
+    return this.#perform(op.get(key, options), this.#deadline(options));
+  }
+
+  /** Writes a value. Text is stored as UTF-8. A failed condition is a `Conflict`. */
+  async put(
+    key: string,
+    value: Uint8Array | string,
+    options?: PutOptions & CallOptions,
+  ): Promise<Written> {
+    return this.#perform(op.put(key, value, options), this.#deadline(options));
+  }
+
+  /** Deletes a value, and returns whether there was one. */
+  async delete(key: string, options?: DeleteOptions & CallOptions): Promise<boolean> {
+    return this.#perform(op.delete(key, options), this.#deadline(options));
+  }
+
+  /** Returns all keys with `prefix`, sorted by their UTF-8 bytes. */
+  async keys(prefix = '', options?: CallOptions): Promise<KeyList> {
+    const deadline = this.#deadline(options);
+    const pages = keyIterator((request) => this.#way.ask(request, deadline), prefix, MAX_PAGE_SIZE);
+    const keys: string[] = [];
+    for await (const key of pages) keys.push(key);
+    return Object.defineProperty(keys, 'isComplete', { value: pages.isComplete }) as KeyList;
+  }
+
+  /** Iterates over the keys with `prefix`. The time limit applies to each page. */
+  iterKeys(prefix = '', options?: { pageSize?: number } & CallOptions): KeyIterator {
+    return keyIterator(
+      (request) => this.#way.ask(request, this.#deadline(options)),
+      prefix,
+      options?.pageSize ?? 1000,
+    );
+  }
+
+  /**
+   * Performs any number of operations in few requests. A batch is not a transaction, and a key that
+   * it writes must not appear in it twice.
+   */
+  async batch<const T extends readonly Operation<unknown>[]>(
+    operations: T,
+    options?: CallOptions,
+  ): Promise<BatchResults<T>> {
+    return (await this.#batches.run(operations, this.#deadline(options))) as BatchResults<T>;
+  }
+
+  /** Reads values in few requests. It rejects with the first error. */
+  async getMany(
+    keys: readonly string[],
+    options?: GetOptions & CallOptions,
+  ): Promise<Map<string, Value | undefined>> {
+    return this.#byKey(new Map(keys.map((key) => [key, op.get(key, options)])), options);
+  }
+
+  /** Writes values in few requests. After an error, the other values may have been written. */
+  async putMany(
+    values:
+      ReadonlyMap<string, Uint8Array | string> | Readonly<Record<string, Uint8Array | string>>,
+    options?: { ttlMs?: number } & CallOptions,
+  ): Promise<Map<string, Written>> {
+    const entries = Symbol.iterator in values ? [...values] : Object.entries(values);
+    return this.#byKey(
+      new Map(entries.map(([key, value]) => [key, op.put(key, value, options)])),
+      options,
+    );
+  }
+
+  /**
+   * Returns a secret that an admin set with `nova-kms secret set`. It keeps asking for `waitMs`,
+   * and then rejects with `SecretNotSet`, or with `Undecided` if the absence is not proven.
+   */
+  async secret(name: string, options?: { waitMs?: number } & CallOptions): Promise<Value> {
+    const get = op.get(secretKey(name));
+    const waitMs = milliseconds('waitMs', options?.waitMs ?? 0);
+    return awaitSecret(
+      name,
+      waitMs,
+      () => this.#deadline(options),
+      (deadline) => this.#perform(get, deadline),
+    );
+  }
+
+  /** Names the wallets that may manage the app's secrets, in place of the app's owner. */
+  async setAdmins(addresses: readonly string[], options?: CallOptions): Promise<Written> {
+    const admins = new Set(addresses.map((address) => readAddress('addresses', address)));
+    return this.put(ADMINS, JSON.stringify([...admins]), options);
+  }
+
+  /** Returns the public half of a signing key. Every name has one, and nothing is stored. */
+  async publicKey(key: string, options?: PublicKeyOptions & CallOptions): Promise<PublicKey> {
+    return this.#perform(op.publicKey(key, options), this.#deadline(options));
+  }
+
+  /** Returns the checksummed Ethereum address of a signing key. */
+  async address(key: string, options?: PolicyOptions & CallOptions): Promise<Hex> {
+    return (await this.publicKey(key, { ...options, algorithm: 'secp256k1' })).address as Hex;
+  }
+
+  /** Returns the Solana address of an Ed25519 signing key. */
+  async solanaAddress(key: string, options?: PolicyOptions & CallOptions): Promise<string> {
+    const { publicKey } = await this.publicKey(key, { ...options, algorithm: 'ed25519' });
+    return base58(fromHex('public_key', publicKey));
+  }
+
+  /** Signs one thing. A secp256k1 key signs a message as wallets do (EIP-191). */
+  async sign(
+    key: string,
+    content: Content,
+    options?: KeyOptions & CallOptions,
+  ): Promise<Signature> {
+    return this.#perform(op.sign(key, content, options), this.#deadline(options));
+  }
+
+  /** Returns a viem account. `KmsSigner` from `nova-kms/ethers` turns it into an ethers signer. */
+  async account(key: string, options?: PolicyOptions & CallOptions): Promise<KmsAccount> {
+    const fixed = { policy: asPolicy(options?.policy), timeoutMs: options?.timeoutMs };
+    const { address, publicKey } = await this.publicKey(key, fixed);
+    return kmsAccount(address as Hex, publicKey, (content) => this.sign(key, content, fixed));
+  }
+
+  #deadline(options?: CallOptions): Deadline {
+    return new Deadline(
+      milliseconds('timeoutMs', options?.timeoutMs ?? this.#timeoutMs),
+      this.#session,
+    );
+  }
+
+  async #perform<T>(operation: Operation<T>, deadline: Deadline): Promise<T> {
+    return operation.result(await this.#way.ask(operation.request(), deadline));
+  }
+
+  async #byKey<T>(
+    operations: Map<string, Operation<T>>,
+    options?: CallOptions,
+  ): Promise<Map<string, T>> {
+    const results = await this.#batches.run([...operations.values()], this.#deadline(options));
+    const error = results.find((result) => result instanceof NovaKmsError);
+    if (error) throw error;
+    return new Map([...operations.keys()].map((key, i) => [key, results[i] as T]));
+  }
+}
+
+function milliseconds(name: string, value: number): number {
+  if (!Number.isFinite(value) || value < 0)
+    throw new TypeError(`${name} must be a finite number of milliseconds`);
+  return value;
+}

@@ -1,0 +1,60 @@
+/** The base of all errors that the service or the way to it can cause. */
+export class NovaKmsError extends Error {
+  constructor(message: string) {
+    super(message);
+    this.name = new.target.name;
+  }
+}
+
+/**
+ * The cluster can't tell now whether a value exists or a write happened. It never means that there
+ * is no value, so do not create a new one. Ask again.
+ */
+export class Undecided extends NovaKmsError {}
+
+/** Too few nodes hold the write so far. It may survive. */
+export class NotReplicated extends NovaKmsError {}
+
+/** No trustworthy response came in time. A write may still take effect. */
+export class Unavailable extends NovaKmsError {}
+
+/** The app's storage is full. Nothing has changed. */
+export class StorageFull extends NovaKmsError {}
+
+/** The write's condition does not hold. The fields describe the present value, if there is one. */
+export class Conflict extends NovaKmsError {
+  constructor(
+    message: string,
+    readonly version?: string,
+    readonly updatedAtMs?: number,
+  ) {
+    super(message);
+  }
+}
+
+/** An earlier attempt of a conditional put took effect, but its value (such as a lock) is gone. */
+export class Expired extends Conflict {}
+
+/** No node will perform this request. Nothing has changed. */
+export class Refused extends NovaKmsError {
+  /** @param code the reason, such as `bad_request`, `reserved_path` or `unsupported` */
+  constructor(
+    message: string,
+    readonly code = 'bad_request',
+  ) {
+    super(message);
+  }
+}
+
+/** The key's policy forbids the request. The message names the closest rule and the field. */
+export class PolicyDenied extends Refused {
+  constructor(message: string) {
+    super(message, 'policy_denied');
+  }
+}
+
+/** The app's secret has no value. An admin sets it with `nova-kms secret set`. */
+export class SecretNotSet extends NovaKmsError {}
+
+/** A key proof does not show that the key belongs to the app. Do not trust the key. */
+export class InvalidProof extends NovaKmsError {}

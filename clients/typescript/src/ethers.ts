@@ -1,0 +1,94 @@
+// An ethers signer. Import it from `nova-kms/ethers`; it needs ethers 6.14 or later.
+import {
+  AbstractSigner,
+  copyRequest,
+  resolveAddress,
+  Signature,
+  Transaction,
+  TypedDataEncoder,
+  type Authorization,
+  type AuthorizationRequest,
+  type Provider,
+  type TransactionRequest,
+  type TypedDataDomain,
+  type TypedDataField,
+} from 'ethers';
+import type { KmsAccount } from './account.js';
+import { libraryFields } from './transactions.js';
+
+/** A signer whose key stays in the cluster: `new KmsSigner(await kms.account(name), provider)`. */
+export class KmsSigner extends AbstractSigner {
+  /** The checksummed address. */
+  readonly address: string;
+  readonly #account: KmsAccount;
+
+  constructor(account: KmsAccount, provider: Provider | null = null) {
+    super(provider);
+    this.address = account.address;
+    this.#account = account;
+  }
+
+  override getAddress(): Promise<string> {
+    return Promise.resolve(this.address);
+  }
+
+  override connect(provider: Provider | null): KmsSigner {
+    return new KmsSigner(this.#account, provider);
+  }
+
+  override async signTransaction(request: TransactionRequest): Promise<string> {
+    const resolve = (name: TransactionRequest['to']) =>
+      name ? resolveAddress(name, this.provider) : null;
+    const copy = { ...copyRequest(request), to: await resolve(request.to), from: null };
+    const transaction = Transaction.from(copy);
+    const type = transaction.inferType();
+    const fees =
+      type < 2
+        ? { gasPrice: transaction.gasPrice ?? 0n }
+        : {
+            maxFeePerGas: transaction.maxFeePerGas ?? 0n,
+            maxPriorityFeePerGas: transaction.maxPriorityFeePerGas ?? 0n,
+          };
+    return this.#account.signTransaction({
+      ...libraryFields(transaction),
+      ...fees,
+      type,
+      from: await resolve(request.from),
+    });
+  }
+
+  override signMessage(message: string | Uint8Array): Promise<string> {
+    return this.#account.signMessage({
+      message: typeof message === 'string' ? message : { raw: message },
+    });
+  }
+
+  override async signTypedData(
+    domain: TypedDataDomain,
+    types: Record<string, TypedDataField[]>,
+    value: Record<string, unknown>,
+  ): Promise<string> {
+    const resolved = await TypedDataEncoder.resolveNames(domain, types, value, (name) =>
+      Promise.resolve(resolveAddress(name, this.provider)),
+    );
+    const payload: unknown = TypedDataEncoder.getPayload(
+      resolved.domain,
+      types,
+      resolved.value as Record<string, unknown>,
+    );
+    return this.#account.signTypedData(payload as object);
+  }
+
+  override async authorize(request: AuthorizationRequest): Promise<Authorization> {
+    const { chainId, nonce } = await this.populateAuthorization(request);
+    const address = await resolveAddress(request.address, this.provider);
+    const signed = await this.#account.signAuthorization({ address, chainId, nonce });
+    const signature = Signature.from({ r: signed.r, s: signed.s, yParity: signed.yParity ? 1 : 0 });
+    return {
+      address: signed.address,
+      chainId: BigInt(signed.chainId),
+      nonce: BigInt(signed.nonce),
+      signature,
+    };
+  }
+}

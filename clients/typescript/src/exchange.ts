@@ -1,0 +1,171 @@
+// One request to one node: its proof and its envelope, and the checks of the response.
+import { createHash } from 'node:crypto';
+import type { Answer } from './answer.js';
+import { readNode, type Node } from './directory.js';
+import { fromHex, messageHash, recover, toHex } from './ethereum.js';
+import { NoAnswer, type Http, type Response } from './http.js';
+import { isObject, parseObject, type Json } from './json.js';
+import type { Keys } from './keys.js';
+import { mismatch, nextAttempt, routeOf, type Request } from './request.js';
+
+const KEPT_NONCES = 64;
+const KEPT_ENVELOPES = 100_000;
+const ANOTHER_REQUEST = 'its response is to another request';
+
+/** An app instance's connection to one node. Failures are `NoAnswer`. */
+export class NodeClient {
+  readonly node: Node;
+  readonly #url: URL;
+  readonly #publicKey: Uint8Array;
+  readonly #keys: Keys;
+  readonly #http: Http;
+  /** Each response brings a nonce for a later request. They expire, so the newest is used first. */
+  readonly #nonces: string[] = [];
+  /** An older node's envelopes do not name their request, so none may count twice. */
+  readonly #opened = new Set<string>();
+  #isOlder?: boolean;
+
+  constructor(node: Node, keys: Keys, http: Http) {
+    this.node = readNode(node);
+    this.#url = new URL(this.node.url);
+    this.#publicKey = fromHex('teePubkey', this.node.teePubkey);
+    this.#keys = keys;
+    this.#http = http;
+  }
+
+  async ask(request: Request, signal: AbortSignal): Promise<Answer> {
+    const kept = this.#nonces.pop();
+    if (kept) {
+      const answer = await this.#send(request, kept, signal);
+      const isStale =
+        answer.status === 403 && answer.fields.code === 'unauthorized' && !answer.isProven;
+      if (!isStale) return answer;
+    }
+    return this.#send(request, await this.#fetchNonce(signal), signal);
+  }
+
+  /** Returns whether the node is one that seals no refusals. Its own envelopes prove that. */
+  async isOlder(signal: AbortSignal): Promise<boolean> {
+    if (this.#isOlder === undefined) {
+      const fields = { path: 'nova-kms/version', context: '', length: 32 };
+      await this.ask({ method: 'POST', path: '/kms/derive', fields, echo: 'path' }, signal);
+    }
+    return this.#isOlder === true;
+  }
+
+  async #fetchNonce(signal: AbortSignal): Promise<string> {
+    const { status, json } = await this.#http
+      .send(this.#url, { method: 'GET', route: '/nonce', signal })
+      .catch((error: NoAnswer) => {
+        throw new NoAnswer(error.message, false, error.isPermanent);
+      });
+    if (status !== 200 || !isNonce(json.nonce)) {
+      throw new NoAnswer(`it answered /nonce with status ${status} and no nonce`, false);
+    }
+    return json.nonce;
+  }
+
+  async #send(request: Request, nonce: string, signal: AbortSignal): Promise<Answer> {
+    const { method } = request;
+    const { wallet } = this.node;
+    const route = routeOf(request);
+    const timestamp = String(Math.floor(Date.now() / 1000));
+    const signature = await this.#keys.sign(
+      `NovaKMS:AppAuth:${nonce}:${wallet}:${timestamp}`,
+      signal,
+    );
+    const headers = {
+      'x-app-signature': signature,
+      'x-app-nonce': nonce,
+      'x-app-timestamp': timestamp,
+    };
+    const body = method === 'GET' ? undefined : await this.#seal(request, route, signal);
+    const response = await this.#http.send(this.#url, { method, route, headers, body, signal });
+
+    const receipt = messageHash(`NovaKMS:Response:${signature}:${wallet}`);
+    const isSigned = recover(receipt, response.headers['x-kms-response-signature']) === wallet;
+    const next = response.headers['x-kms-next-nonce'];
+    if (isSigned && isNonce(next) && this.#nonces.push(next) > KEPT_NONCES) this.#nonces.shift();
+    const { status } = response;
+    const asked = {
+      method,
+      route,
+      status,
+      request: createHash('sha256').update(signature).digest('hex'),
+    };
+    if (status !== 200) return { ...(await this.#refusal(response, asked, signal)), isSigned };
+    if (!isSigned) throw new NoAnswer('its response is not signed by its wallet');
+    const fields = await this.#open(response.json, asked, signal);
+    const problem = mismatch(request, fields);
+    if (problem) throw new NoAnswer(problem);
+    return { status, fields, isProven: true, isSigned };
+  }
+
+  async #seal(request: Request, route: string, signal: AbortSignal): Promise<Json> {
+    // A node accepts the body for no other route or time.
+    const bound = { method: request.method, route, at_ms: Date.now() };
+    const text = JSON.stringify({ ...nextAttempt(request), bound });
+    const { sender, nonce, ciphertext } = await this.#keys.seal(this.#publicKey, text, signal);
+    const bare = (data: Uint8Array) => toHex(data).slice(2);
+    return {
+      sender_tee_pubkey: bare(sender),
+      nonce: bare(nonce),
+      encrypted_data: bare(ciphertext),
+    };
+  }
+
+  async #refusal(
+    { status, headers, json }: Response,
+    asked: Json,
+    signal: AbortSignal,
+  ): Promise<Answer> {
+    // If the envelope does not open, the plain text is only a hint.
+    const proven = isObject(json.sealed)
+      ? await this.#open(json.sealed, asked, signal).catch(() => undefined)
+      : undefined;
+    const retryAfterMs = 1000 * Number(headers['retry-after']) || 0;
+    return { status, fields: proven ?? json, isProven: proven !== undefined, retryAfterMs };
+  }
+
+  /** Returns an envelope's contents if the node sealed it as the response to exactly this request. */
+  async #open(envelope: Json, asked: Json, signal: AbortSignal): Promise<Json> {
+    let nonce, fields;
+    try {
+      nonce = fromHex('nonce', envelope.nonce);
+      const ciphertext = fromHex('encrypted_data', envelope.encrypted_data);
+      // The sender is the registered key, whatever the envelope claims.
+      fields = parseObject(
+        await this.#keys.open({ sender: this.#publicKey, nonce, ciphertext }, signal),
+      );
+    } catch (error) {
+      if (error instanceof NoAnswer) throw new NoAnswer(error.message);
+    }
+    if (!nonce || !fields) throw new NoAnswer('its response is not sealed with its registered key');
+    const { bound } = fields;
+    if (bound === undefined) {
+      this.#acceptUnbound(toHex(nonce), fields, asked);
+    } else if (isObject(bound) && Object.keys(asked).every((name) => bound[name] === asked[name])) {
+      this.#isOlder = false;
+    } else {
+      throw new NoAnswer(ANOTHER_REQUEST);
+    }
+    return fields;
+  }
+
+  /** Both directions share a key, so `app_id` tells a response from a reflected request. */
+  #acceptUnbound(nonce: string, fields: Json, asked: Json): void {
+    if (asked.status !== 200 || !('app_id' in fields) || this.#opened.has(nonce)) {
+      throw new NoAnswer(ANOTHER_REQUEST);
+    }
+    if (this.#isOlder === false) {
+      throw new NoAnswer('its earlier responses named their requests, and this one does not');
+    }
+    this.#isOlder = true;
+    const [oldest = nonce] = this.#opened;
+    if (this.#opened.add(nonce).size > KEPT_ENVELOPES) this.#opened.delete(oldest);
+  }
+}
+
+function isNonce(value: unknown): value is string {
+  return typeof value === 'string' && /^[!-~]{1,256}$/.test(value);
+}

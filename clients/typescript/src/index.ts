@@ -1,0 +1,23 @@
+// A client of Nova KMS: keys, secrets, values and signatures for apps that run in TEEs.
+export type { KmsAccount } from './account.js';
+export {
+  NovaKms,
+  type BatchResults,
+  type CallOptions,
+  type CapsuleOptions,
+  type NodesOptions,
+} from './client.js';
+export type { Deadline } from './deadline.js';
+export type { Directory, Node } from './directory.js';
+export type { Envelope } from './envelope.js';
+export * from './errors.js';
+export type { Hex } from './ethereum.js';
+export { AppKeys, CapsuleKeys, type Keys } from './keys.js';
+export type { KeyIterator } from './listing.js';
+export * from './operations.js';
+export { Policy, type PolicyLike } from './policy.js';
+export { verifyKeyProof, type VerifiedKey, type VerifyOptions } from './proofs.js';
+export { Registry, type ClusterState, type RegistryOptions } from './registry.js';
+export type { Environment } from './settings.js';
+export type { TypedData } from './typed-data.js';
+export * from './values.js';

@@ -1,0 +1,121 @@
+// The two key pairs that identify an instance of an app.
+import { secp256k1 } from '@noble/curves/secp256k1';
+import { EnvelopeCipher, type Envelope } from './envelope.js';
+import { addressOf, fromHex, messageHash, signDigest, toHex, type Hex } from './ethereum.js';
+import { Http, NoAnswer, readUrl } from './http.js';
+
+/** The address of the Capsule runtime inside an enclave, unless its manifest changes it. */
+export const CAPSULE_URL = 'http://127.0.0.1:18000';
+
+/** What an instance does with its keys. `NovaAppRegistry` must list both. */
+export interface Keys {
+  /** Signs `text` with the wallet (EIP-191). */
+  sign(text: string, signal: AbortSignal): Promise<string> | string;
+  /** Seals `plaintext` for the owner of a P-384 public key (DER). */
+  seal(receiver: Uint8Array, plaintext: string, signal: AbortSignal): Promise<Envelope> | Envelope;
+  /** Opens what the envelope's sender sealed, and fails for any other envelope. */
+  open(envelope: Envelope, signal: AbortSignal): Promise<string> | string;
+  close?(): Promise<void>;
+}
+
+/** Keys that the process holds itself, for apps outside a TEE. */
+export class AppKeys implements Keys {
+  /** The wallet's address, in lower case. */
+  readonly address: Hex;
+  /** The P-384 public key in DER. */
+  readonly publicKey: Uint8Array;
+  readonly #wallet: Uint8Array;
+  readonly #envelopes: EnvelopeCipher;
+
+  /**
+   * @param wallet the secp256k1 private key, as bytes or hex
+   * @param tee the P-384 private key in DER (PKCS #8), as bytes or hex
+   */
+  constructor(wallet: Uint8Array | string, tee: Uint8Array | string) {
+    try {
+      this.#wallet = Uint8Array.from(fromHex('wallet', wallet, 32));
+      this.address = addressOf(secp256k1.getPublicKey(this.#wallet, false));
+    } catch {
+      throw new TypeError('wallet must be a secp256k1 private key');
+    }
+    try {
+      this.#envelopes = new EnvelopeCipher(fromHex('tee', tee));
+    } catch {
+      throw new TypeError('tee must be a P-384 private key in DER (PKCS #8)');
+    }
+    this.publicKey = this.#envelopes.publicKey;
+  }
+
+  sign(text: string): string {
+    return signDigest(this.#wallet, messageHash(text), 0);
+  }
+
+  seal(receiver: Uint8Array, plaintext: string): Envelope {
+    return this.#envelopes.seal(receiver, plaintext);
+  }
+
+  open(envelope: Envelope): string {
+    return this.#envelopes.open(envelope);
+  }
+}
+
+/** Keys that stay in the TEE. The Capsule runtime signs, seals and opens with them. */
+export class CapsuleKeys implements Keys {
+  readonly #url: URL;
+  readonly #http = new Http();
+
+  constructor(url = CAPSULE_URL) {
+    this.#url = readUrl('url', url);
+  }
+
+  async sign(text: string, signal: AbortSignal): Promise<string> {
+    const body = { message: text, include_attestation: false };
+    return (await this.#call('/v1/eth/sign', body, ['signature'], signal)).signature;
+  }
+
+  async seal(receiver: Uint8Array, plaintext: string, signal: AbortSignal): Promise<Envelope> {
+    const body = { plaintext, client_public_key: toHex(receiver) };
+    const sealed = await this.#call(
+      '/v1/encryption/encrypt',
+      body,
+      ['enclave_public_key', 'nonce', 'encrypted_data'],
+      signal,
+    );
+    return {
+      sender: fromHex('enclave_public_key', sealed.enclave_public_key),
+      nonce: fromHex('nonce', sealed.nonce),
+      ciphertext: fromHex('encrypted_data', sealed.encrypted_data),
+    };
+  }
+
+  async open({ sender, nonce, ciphertext }: Envelope, signal: AbortSignal): Promise<string> {
+    const body = {
+      client_public_key: toHex(sender),
+      nonce: toHex(nonce),
+      encrypted_data: toHex(ciphertext),
+    };
+    return (await this.#call('/v1/encryption/decrypt', body, ['plaintext'], signal)).plaintext;
+  }
+
+  close(): Promise<void> {
+    return this.#http.close();
+  }
+
+  async #call<F extends string>(
+    route: string,
+    body: object,
+    fields: F[],
+    signal: AbortSignal,
+  ): Promise<Record<F, string>> {
+    const fail = (why: string): never => {
+      throw new NoAnswer(`the Capsule API at ${this.#url.origin}: ${why}`, false);
+    };
+    const { status, json } = await this.#http
+      .send(this.#url, { method: 'POST', route, body, signal })
+      .catch((error: Error) => fail(error.message));
+    if (status !== 200 || fields.some((field) => typeof json[field] !== 'string')) {
+      fail(`it answered ${route} with status ${status}`);
+    }
+    return json as Record<F, string>;
+  }
+}

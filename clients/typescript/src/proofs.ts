@@ -1,0 +1,178 @@
+// Checks that a key belongs to an app. This needs the chain, and no identity.
+import { Deadline } from './deadline.js';
+import type { Node } from './directory.js';
+import { InvalidProof, Unavailable } from './errors.js';
+import {
+  addressOf,
+  checksummed,
+  fromHex,
+  messageHash,
+  prefixed,
+  readAddress,
+  readUnsigned,
+  recover,
+  toHex,
+  type Hex,
+} from './ethereum.js';
+import { Http } from './http.js';
+import { isObject, parseObject, readText, type Json } from './json.js';
+import { Policy } from './policy.js';
+import type { Registry } from './registry.js';
+import { mapLimited } from './slots.js';
+import { typedDataDigest, wireTypedData } from './typed-data.js';
+
+const ZERO_HASH = toHex(new Uint8Array(32));
+const APP_KEY = {
+  appId: 'uint256',
+  name: 'string',
+  algorithm: 'string',
+  publicKey: 'bytes',
+  policyHash: 'bytes32',
+  generation: 'uint32',
+};
+const ENDORSED = ['chain_id', 'kms_registry', 'master_secret_hash', 'signer', 'latest_generation'];
+const MS_PER_NODE = 5000;
+
+/** A key that the cluster has certified. Check that `appId` is the app that you expect. */
+export interface VerifiedKey {
+  appId: bigint;
+  name: string;
+  algorithm: string;
+  publicKey: Hex;
+  /** The checksummed Ethereum address of a secp256k1 key. */
+  address?: Hex;
+  /** The hash of the key's policy. It is undefined only if the key has no policy. */
+  policyHash?: Hex;
+  /** That policy, if the proof includes it. */
+  policy?: Policy;
+}
+
+export interface VerifyOptions {
+  /** A PEM file with the nodes' certificate authority, if it is not a public one. */
+  caFile?: string;
+  timeoutMs?: number;
+}
+
+/**
+ * Checks a published key proof against the chain and the cluster's current members.
+ *
+ * @param proof `PublicKey.proof`, or its JSON text
+ * @param registry names the cluster that you trust
+ * @throws InvalidProof if the proof is false, or is not from this cluster
+ * @throws Unavailable if the chain or too many members did not respond; the proof may be true
+ */
+export async function verifyKeyProof(
+  proof: unknown,
+  registry: Pick<Registry, 'clusterState'>,
+  { caFile, timeoutMs = 30_000 }: VerifyOptions = {},
+): Promise<VerifiedKey> {
+  const deadline = new Deadline(timeoutMs);
+  let claim;
+  try {
+    claim = readClaim(typeof proof === 'string' ? parseObject(proof.trim()) : proof);
+  } catch (error) {
+    throw error instanceof TypeError
+      ? new InvalidProof(`the proof is invalid: ${error.message}`)
+      : error;
+  }
+  const { key, chainId, kmsRegistry, signer, generation } = claim;
+  const state = await registry.clusterState(kmsRegistry, deadline);
+  if (chainId !== state.chainId)
+    throw new InvalidProof(`the proof is for chain ${chainId}, not ${state.chainId}`);
+  if (state.masterSecretHash === ZERO_HASH)
+    throw new InvalidProof(`the proof's registry ${kmsRegistry} has no master secret hash`);
+  // The text names the proof's KMSRegistry, so a majority also vouches for that address. Only the
+  // latest generation counts, because a thief may have the older ones.
+  const expected = [chainId, kmsRegistry, state.masterSecretHash, signer, generation].join(':');
+  const http = new Http(caFile);
+  const votes = await mapLimited(state.members, (node) => endorses(http, node, expected, deadline));
+  await http.close();
+  const endorsers = votes.filter((vote) => vote === true).length;
+  const silent = votes.filter((vote) => typeof vote === 'string');
+  if (2 * endorsers > votes.length) return key;
+  const count = `only ${endorsers} of ${votes.length} members endorse the proof's signer`;
+  throw 2 * (endorsers + silent.length) > votes.length
+    ? new Unavailable([count, ...silent].join('; '))
+    : new InvalidProof(count);
+}
+
+/** Returns the digest that the cluster signs for a response of `/kms/public-key`. */
+export function proofDigest(response: Json, chainId: bigint, verifyingContract: Hex): Uint8Array {
+  return typedDataDigest(
+    wireTypedData({
+      types: { AppKey: Object.entries(APP_KEY).map(([name, type]) => ({ name, type })) },
+      domain: { name: 'Nova KMS', version: '1', chainId, verifyingContract },
+      message: {
+        appId: response.app_id,
+        name: response.key,
+        algorithm: response.algorithm,
+        publicKey: prefixed(response.public_key),
+        policyHash: response.policy_hash ?? ZERO_HASH,
+        generation: response.generation ?? 0,
+      },
+    }),
+  );
+}
+
+/** Checks everything that needs no network. Unsigned members must agree with signed ones. */
+function readClaim(response: unknown) {
+  if (!isObject(response) || !isObject(response.proof))
+    throw new TypeError("it must be an object with a member 'proof'");
+  const { proof } = response;
+  const chainId = readUnsigned('chain_id', proof.chain_id);
+  const kmsRegistry = readAddress('kms_registry', proof.kms_registry);
+  const signer = readAddress('signer', proof.signer);
+  if (recover(proofDigest(response, chainId, kmsRegistry), proof.signature) !== signer) {
+    throw new TypeError('its signature does not match its contents');
+  }
+  const publicKey = fromHex('public_key', response.public_key);
+  const address = response.algorithm === 'secp256k1' ? addressOf(publicKey) : undefined;
+  if ('address' in response && readAddress('address', response.address) !== address) {
+    throw new TypeError('its address does not belong to its public key');
+  }
+  const policyHash = toHex(fromHex('policy_hash', response.policy_hash ?? ZERO_HASH));
+  const policy = 'policy' in response ? new Policy(response.policy as object) : undefined;
+  if (policy && policy.hash !== policyHash)
+    throw new TypeError('its policy does not have the certified hash');
+  const key: VerifiedKey = {
+    appId: readUnsigned('app_id', response.app_id),
+    name: readText('key', response.key),
+    algorithm: readText('algorithm', response.algorithm),
+    publicKey: toHex(publicKey),
+    address: address && checksummed(address),
+    policyHash: policyHash === ZERO_HASH ? undefined : policyHash,
+    policy,
+  };
+  return {
+    key,
+    chainId,
+    kmsRegistry,
+    signer,
+    generation: readUnsigned('generation', response.generation ?? 0),
+  };
+}
+
+/** Returns whether a member endorses the expected text, or why that is unknown. */
+async function endorses(
+  http: Http,
+  node: Node,
+  expected: string,
+  deadline: Deadline,
+): Promise<boolean | string> {
+  try {
+    const route = '/.well-known/cluster-key';
+    const { status, json } = await deadline
+      .atMost(MS_PER_NODE)
+      .run((signal) => http.send(new URL(node.url), { method: 'GET', route, signal }));
+    const said = ENDORSED.map((name) => json[name])
+      .join(':')
+      .toLowerCase();
+    const isSigned =
+      recover(messageHash(`NovaKMS:ClusterKey:${said}`), json.signature) === node.wallet;
+    return isSigned
+      ? said === expected
+      : `${node.url}: status ${status} without a signed endorsement`;
+  } catch (error) {
+    return `${node.url}: ${(error as Error).message}`;
+  }
+}

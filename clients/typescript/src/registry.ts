@@ -1,0 +1,223 @@
+import { Abi } from './abi.js';
+import { TimeUp, type Deadline } from './deadline.js';
+import { areSame, readNode, type Directory, type Node } from './directory.js';
+import { Unavailable } from './errors.js';
+import {
+  keccak256,
+  readAddress,
+  readBytes,
+  readUnsigned,
+  toHex,
+  word,
+  type Hex,
+} from './ethereum.js';
+import { Http, NoAnswer, readUrl } from './http.js';
+import { isObject, optionalText } from './json.js';
+import { mapLimited, Slots } from './slots.js';
+
+const HELIOS_URL = 'http://127.0.0.1:18545';
+const MAX_AGE_MS = 300_000;
+const PAUSE_MS = 1000;
+const MAX_VERSIONS = 100_000n;
+
+// Positions of the fields in the registry's structs.
+const INSTANCE = {
+  appId: 1,
+  versionId: 2,
+  url: 4,
+  teePubkey: 5,
+  wallet: 6,
+  zkVerified: 7,
+  status: 8,
+};
+const APP_LATEST_VERSION = 5;
+const VERSION_STATUS = 7;
+const ACTIVE = 0n;
+const REVOKED = 2n;
+
+/** Where the cluster is registered. */
+export interface RegistryOptions {
+  /** The address of `NovaAppRegistry`. */
+  address: string;
+  /** The app that the nodes are instances of. */
+  kmsAppId: bigint | number | string;
+  /** A chain provider that you trust. The default is the enclave's light client. */
+  rpcUrl?: string;
+  /** A PEM file with the provider's certificate authority, if it is not a public one. */
+  caFile?: string;
+}
+
+/** What a key proof is checked against. The hash is zero if it is unset. */
+export interface ClusterState {
+  chainId: bigint;
+  masterSecretHash: Hex;
+  members: readonly Node[];
+}
+
+/** The contract refused the call, or does not exist. */
+class Reverted extends NoAnswer {}
+
+/** Finds the nodes on the chain. It reads them again after five minutes, or if none answers. */
+export class Registry implements Directory {
+  readonly #address: Hex;
+  readonly #appId: bigint;
+  readonly #url: URL;
+  readonly #http: Http;
+  readonly #firstReader = new Slots(1);
+  #nodes: readonly Node[] = [];
+  #readAt = 0;
+
+  constructor({ address, kmsAppId, rpcUrl = HELIOS_URL, caFile }: RegistryOptions) {
+    this.#address = readAddress('address', address);
+    this.#appId = readUnsigned('kmsAppId', kmsAppId);
+    this.#url = readUrl('rpcUrl', rpcUrl);
+    this.#http = new Http(caFile);
+  }
+
+  nodes(deadline: Deadline, maxAgeMs: number): Promise<readonly Node[]> {
+    return this.#firstReader.use(async (slot) => {
+      // One call reads the chain for a whole burst.
+      if (this.#nodes.length === 0 && !(await slot.take(deadline)))
+        throw this.#failure(new TimeUp());
+      const isFresh = performance.now() - this.#readAt < Math.min(maxAgeMs, MAX_AGE_MS);
+      if (this.#nodes.length === 0 || !isFresh) await this.#refresh(deadline);
+      return this.#nodes;
+    });
+  }
+
+  /** Reads what a key proof is checked against. Nothing comes from a cache. */
+  async clusterState(kmsRegistry: Hex, deadline: Deadline): Promise<ClusterState> {
+    const read = async (signal: AbortSignal) => {
+      const chainId = await this.#rpc('eth_chainId', [], signal);
+      const hash = await this.#call('masterSecretHash()', [], signal, kmsRegistry).catch(
+        ifReverted,
+      );
+      const masterSecretHash = toHex(word(hash?.number(0) ?? 0n));
+      return {
+        chainId: BigInt(`0x0${chainId.slice(2)}`),
+        masterSecretHash,
+        members: await this.#members(signal),
+      };
+    };
+    return deadline.run(read).catch((error: unknown) => Promise.reject(this.#failure(error)));
+  }
+
+  close(): Promise<void> {
+    return this.#http.close();
+  }
+
+  async #refresh(deadline: Deadline): Promise<void> {
+    for (;;) {
+      this.#readAt = performance.now();
+      let failure = new Unavailable(`the registry has no node of the app ${this.#appId}`);
+      let isPermanent = false;
+      try {
+        // A silent chain leaves time for the nodes that are already known.
+        const share = deadline.atMost(deadline.remaining() / (this.#nodes.length > 0 ? 4 : 1));
+        const found = await share.run((signal) => this.#members(signal));
+        // In the registry's order, all instances would start with the same node.
+        const first = Math.floor(Math.random() * found.length);
+        if (!areSame(found, this.#nodes))
+          this.#nodes = [...found.slice(first), ...found.slice(0, first)];
+      } catch (error) {
+        failure = this.#failure(error);
+        isPermanent = error instanceof NoAnswer && error.isPermanent;
+      }
+      if (this.#nodes.length > 0) return;
+      if (isPermanent || deadline.remaining() <= PAUSE_MS) throw failure;
+      await deadline.sleep(PAUSE_MS);
+    }
+  }
+
+  /** Names the provider by its origin only, because the rest of its URL may be an API key. */
+  #failure(error: unknown): Unavailable {
+    if (!(error instanceof NoAnswer || error instanceof TimeUp)) throw error;
+    return new Unavailable(`the chain at ${this.#url.origin}: ${error.message}`);
+  }
+
+  async #members(signal: AbortSignal): Promise<Node[]> {
+    const instances = (await this.#instances(signal)).filter(
+      (instance) =>
+        instance.number(INSTANCE.appId) === this.#appId &&
+        instance.number(INSTANCE.zkVerified) === 1n &&
+        instance.number(INSTANCE.status) === ACTIVE,
+    );
+    const versions = [...new Set(instances.map((instance) => instance.number(INSTANCE.versionId)))];
+    const usable = await mapLimited(versions, async (id) => {
+      const version = (
+        await this.#call('getVersion(uint256,uint256)', [this.#appId, id], signal)
+      ).at(0);
+      return version.number(VERSION_STATUS) === REVOKED ? undefined : version.number(0);
+    });
+    return instances.filter((i) => usable.includes(i.number(INSTANCE.versionId))).flatMap(nodeOf);
+  }
+
+  async #instances(signal: AbortSignal): Promise<Abi[]> {
+    const struct = async (signature: string, id: bigint) =>
+      (await this.#call(signature, [id], signal)).at(0);
+    const active = await this.#call('getActiveInstances(uint256)', [this.#appId], signal).catch(
+      ifReverted,
+    );
+    if (active)
+      return mapLimited(active.numbers(0), (wallet) =>
+        struct('getInstanceByWallet(address)', wallet),
+      );
+    // An older registry lists instances by version only.
+    const latest = (await struct('getApp(uint256)', this.#appId)).number(APP_LATEST_VERSION);
+    if (latest > MAX_VERSIONS) throw new NoAnswer("its response is not the registry's");
+    const versions = Array.from({ length: Number(latest) }, (_, i) => BigInt(i + 1));
+    const lists = await mapLimited(versions, (id) =>
+      this.#call('getInstancesForVersion(uint256,uint256)', [this.#appId, id], signal),
+    );
+    return mapLimited(
+      lists.flatMap((list) => list.numbers(0)),
+      (id) => struct('getInstance(uint256)', id),
+    );
+  }
+
+  async #call(
+    signature: string,
+    values: bigint[],
+    signal: AbortSignal,
+    to = this.#address,
+  ): Promise<Abi> {
+    const data = toHex(Buffer.concat([keccak256(signature).subarray(0, 4), ...values.map(word)]));
+    const result = await this.#rpc('eth_call', [{ to, data }, 'latest'], signal);
+    if (result === '0x') throw this.#reverted();
+    return new Abi(readBytes('result', result.length % 2 === 0 ? result : '0x'));
+  }
+
+  async #rpc(method: string, params: unknown[], signal: AbortSignal): Promise<string> {
+    const body = { jsonrpc: '2.0', id: 1, method, params };
+    const { status, json } = await this.#http.send(this.#url, { method: 'POST', body, signal });
+    if (isObject(json.error) && /revert/i.test(optionalText(json.error.message) ?? ''))
+      throw this.#reverted();
+    if (typeof json.result !== 'string' || !/^0x[\da-fA-F]*$/.test(json.result)) {
+      throw new NoAnswer(`it refused a call, with status ${status}`);
+    }
+    return json.result;
+  }
+
+  #reverted(): Reverted {
+    return new Reverted(`there is no NovaAppRegistry at ${this.#address}`);
+  }
+}
+
+function ifReverted(error: unknown): undefined {
+  if (!(error instanceof Reverted)) throw error;
+}
+
+/** An instance with an invalid URL or key is not a member, as the nodes see it too. */
+function nodeOf(instance: Abi): Node[] {
+  const url = Buffer.from(instance.bytes(INSTANCE.url)).toString();
+  const node = {
+    url,
+    wallet: instance.address(INSTANCE.wallet),
+    teePubkey: toHex(instance.bytes(INSTANCE.teePubkey)),
+  };
+  try {
+    return [readNode(node)];
+  } catch {
+    return [];
+  }
+}

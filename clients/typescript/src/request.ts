@@ -1,0 +1,102 @@
+import { randomUUID } from 'node:crypto';
+import type { Deadline } from './deadline.js';
+import { isObject, type Json } from './json.js';
+
+export const BATCH = '/kms/batch';
+export const DATA = '/kms/data';
+
+/** How long a write may be repeated. Nodes remember it for twice as long. */
+const MAX_RETRY_MS = 300_000;
+
+/** The identity that all attempts of one write share, so that it takes effect at most once. */
+export class Once {
+  readonly id: string = randomUUID();
+  mayHaveActed = false;
+  #first?: { sentAtMs: number; started: number };
+
+  /** Returns the `once` field for the attempt that is about to be sent. */
+  nextAttempt(): Json {
+    const retry = this.#first && { retry: true };
+    this.#first ??= { sentAtMs: Date.now(), started: performance.now() };
+    return { id: this.id, sent_at_ms: this.#first.sentAtMs, ...retry };
+  }
+
+  /** Returns for how long further attempts may be sent. */
+  remainingMs(): number {
+    return MAX_RETRY_MS - (this.#first ? performance.now() - this.#first.started : 0);
+  }
+}
+
+/** A request before it is sealed. */
+export interface Request {
+  /** The name of the operation in a batch. */
+  op?: string;
+  method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  path: string;
+  /** The fields of the body, or of the query of a GET. */
+  fields: Json;
+  /** The field that a response repeats. */
+  echo?: string;
+  policyHash?: string;
+  /** The identity of a write, unless the caller gave it an `id`. */
+  once?: Once;
+  /** The operations of a batch. */
+  entries?: Request[];
+}
+
+/** A way to the cluster. */
+export interface Way {
+  /** Returns the response, or undefined if it is proven that the key has no value. */
+  ask(request: Request, deadline: Deadline): Promise<Json | undefined>;
+  close(): Promise<void>;
+}
+
+/** The batch must be sent as single requests. */
+export class NoBatches extends Error {}
+
+/** Returns the path and query exactly as they are sent, and as the response must name them. */
+export function routeOf({ method, path, fields }: Request): string {
+  const escape = (value: unknown) =>
+    encodeURIComponent(String(value)).replace(
+      /[!'()*]/g,
+      (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`,
+    );
+  const query = method === 'GET' ? Object.entries(fields).map(([k, v]) => `${k}=${escape(v)}`) : [];
+  return query.length > 0 ? `${path}?${query.join('&')}` : path;
+}
+
+/** Returns the body of the attempt that is about to be sent. */
+export function nextAttempt({ fields, once, entries }: Request): Json {
+  const operations = entries?.map((entry) => ({ op: entry.op, ...nextAttempt(entry) }));
+  return { ...fields, once: once?.nextAttempt(), operations };
+}
+
+/** Returns whether the request, or an operation in it, changes a value. */
+export function isWrite(request: Request): boolean {
+  return request.op === 'put' || request.op === 'delete' || (request.entries ?? []).some(isWrite);
+}
+
+/** Returns whether the response may be that the key has no value. */
+export function mayBeAbsent({ op }: Request): boolean {
+  return op === 'get' || op === 'delete';
+}
+
+/** Returns the identities of the writes in a request. */
+export function writesOf(request: Request): Once[] {
+  return [request, ...(request.entries ?? [])].flatMap((entry) => entry.once ?? []);
+}
+
+/** Returns why a successful response does not answer the request, if it does not. */
+export function mismatch(
+  { fields, echo, policyHash }: Request,
+  response: Json,
+): string | undefined {
+  if (echo && response[echo] !== fields[echo]) return 'its response is to another request';
+  if ((response.policy_hash ?? undefined) !== policyHash) {
+    return "it ignored the key's policy; policies need nodes of release 1.1.0 or later";
+  }
+  if (fields.proof && !isObject(response.proof)) {
+    return 'it gave no proof; key proofs need nodes of release 1.1.0 or later';
+  }
+  return undefined;
+}

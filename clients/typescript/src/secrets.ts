@@ -1,0 +1,45 @@
+import { Deadline } from './deadline.js';
+import { SecretNotSet, Unavailable, Undecided } from './errors.js';
+import type { Value } from './values.js';
+
+const NAME = /^\w[\w.-]{0,127}$/;
+const FIRST_POLL_MS = 250;
+const LONGEST_POLL_MS = 2000;
+
+/** The key under which an app names its admins. */
+export const ADMINS = 'nova-kms/admins';
+
+/** Returns the key under which a secret is stored. */
+export function secretKey(name: string): string {
+  if (typeof name !== 'string' || !NAME.test(name)) {
+    throw new TypeError(
+      "a secret's name must have 1 to 128 letters, digits, '_', '.' or '-', and not start with the last two",
+    );
+  }
+  return `nova-kms/secrets/${name}`;
+}
+
+/** Reads a secret until it is set or `waitMs` has passed. `next` returns each read's deadline. */
+export async function awaitSecret(
+  name: string,
+  waitMs: number,
+  next: () => Deadline,
+  read: (deadline: Deadline) => Promise<Value | undefined>,
+): Promise<Value> {
+  const end = new Deadline(waitMs);
+  for (let pause = FIRST_POLL_MS; ; pause = Math.min(2 * pause, LONGEST_POLL_MS)) {
+    const deadline = next().atMost(
+      waitMs > 0 ? Math.max(end.remaining(), 0) + LONGEST_POLL_MS : Infinity,
+    );
+    let failure = new SecretNotSet(`the secret '${name}' is not set: use 'nova-kms secret set'`);
+    try {
+      const value = await read(deadline);
+      if (value) return value;
+    } catch (error) {
+      if (!(error instanceof Undecided || error instanceof Unavailable)) throw error;
+      failure = error;
+    }
+    if (end.remaining() <= 0) throw failure;
+    await deadline.sleep(Math.min(pause, end.remaining()));
+  }
+}

@@ -1,0 +1,73 @@
+// An in-memory client for an app's unit tests. Import it from `nova-kms/testing`.
+import { sha256 } from '@noble/hashes/sha2';
+import { NovaKms } from '../client.js';
+import { Undecided, type NovaKmsError } from '../errors.js';
+import { readBytes, toHex } from '../ethereum.js';
+import { secretKey } from '../secrets.js';
+import { FakeNode } from './node.js';
+
+export interface FakeOptions {
+  /** The app's id, which is an input of its keys. The default is 1. */
+  appId?: bigint | number;
+  /** The clock's start in Unix milliseconds. The default is the present time. */
+  nowMs?: number;
+}
+
+/** A `NovaKms` in memory, which derives real keys and enforces conditions and policies. */
+export class FakeKms extends NovaKms {
+  readonly #node: FakeNode;
+
+  /**
+   * @param seed the master secret (32 bytes), or text whose SHA-256 hash is. Anyone who knows the
+   *   seed has all keys, so never send them real funds.
+   */
+  constructor(
+    seed: Uint8Array | string = 'test',
+    { appId = 1, nowMs = Date.now() }: FakeOptions = {},
+  ) {
+    const secret =
+      typeof seed === 'string' ? sha256(Buffer.from(seed)) : readBytes('seed', seed, 32);
+    const node = new FakeNode(secret, BigInt(appId), nowMs);
+    super(node);
+    this.#node = node;
+  }
+
+  /**
+   * Makes the next `times` operations fail, by default with `Undecided`. With `afterEffect` they
+   * take effect first, like a write whose response is lost.
+   */
+  failNext({
+    error = new Undecided('the test injected this failure'),
+    times = 1,
+    afterEffect = false,
+  }: { error?: NovaKmsError; times?: number; afterEffect?: boolean } = {}): void {
+    this.#node.faults.push(...Array.from({ length: times }, () => ({ error, afterEffect })));
+  }
+
+  /** Sets a secret, as an admin does with `nova-kms secret set`. */
+  setSecret(name: string, value: Uint8Array | string): void {
+    this.#node.store.write({ key: secretKey(name), value: Buffer.from(value).toString('base64') });
+  }
+
+  /** Moves the fake's clock, which otherwise stands still. TTLs and policies use it. */
+  advance(ms: number): void {
+    this.#node.store.nowMs += ms;
+  }
+
+  /** Sets the app version that a policy's `callers` sees. `enrolledAt` is in Unix seconds. */
+  setCaller({
+    version = 1,
+    enrolledAt = 1,
+    measurement = new Uint8Array(32),
+  }: {
+    version?: bigint | number;
+    enrolledAt?: bigint | number;
+    measurement?: Uint8Array | string;
+  }): void {
+    this.#node.caller = {
+      version: BigInt(version),
+      enrolledAt: BigInt(enrolledAt),
+      measurement: toHex(readBytes('measurement', measurement, 32)),
+    };
+  }
+}

@@ -1,0 +1,80 @@
+// What the client's methods return.
+import type { Hex } from './ethereum.js';
+import type { Json } from './json.js';
+
+/** Bytes that `console.log`, templates and `JSON.stringify` do not show. */
+export class Secret extends Uint8Array {
+  /** Returns the bytes as UTF-8 text. */
+  text(): string {
+    return Buffer.from(this).toString();
+  }
+
+  /** Returns `0x` and the bytes in hex. */
+  hex(): Hex {
+    return `0x${Buffer.from(this).toString('hex')}`;
+  }
+
+  override toString(): string {
+    return `<${this.constructor.name} of ${this.length} bytes>`;
+  }
+
+  toJSON(): string {
+    return this.toString();
+  }
+
+  [Symbol.for('nodejs.util.inspect.custom')](): string {
+    return this.toString();
+  }
+}
+
+/** A stored value. In Capsule mode it has no version and no time. */
+export class Value extends Secret {
+  /** Names this write, for `ifVersion`. */
+  version?: string;
+  updatedAtMs?: number;
+}
+
+/** What is known of a write. In Capsule mode all fields are undefined. */
+export interface Written {
+  /** Names this write, for `ifVersion`. */
+  version?: string;
+  updatedAtMs?: number;
+  /** How many nodes are known to hold it. */
+  replicas?: number;
+}
+
+/** Sorted keys. `isComplete` is false if a node could not be sure that it lacks none. */
+export type KeyList = string[] & { isComplete: boolean };
+
+/** The public half of a signing key. */
+export interface PublicKey {
+  /** The uncompressed point, or the 32 bytes of an Ed25519 key. */
+  publicKey: Hex;
+  /** The checksummed Ethereum address of a secp256k1 key. */
+  address?: Hex;
+  policyHash?: Hex;
+  /** If requested, the JSON object to publish, which `verifyKeyProof` checks. */
+  proof?: Json;
+}
+
+/** A signed EIP-7702 authorization, ready for an `authorizationList`. */
+export interface SignedAuthorization {
+  address: Hex;
+  chainId: number;
+  nonce: number;
+  yParity: number;
+  r: Hex;
+  s: Hex;
+}
+
+/** A signature. */
+export interface Signature {
+  /** r, s and v for secp256k1, DER for P-256, and 64 bytes for Ed25519. */
+  signature: Hex;
+  /** The hash that was signed. Ed25519 has none. */
+  digest?: Hex;
+  /** The signed transaction, ready to be sent. */
+  rawTransaction?: Hex;
+  transactionHash?: Hex;
+  authorization?: SignedAuthorization;
+}

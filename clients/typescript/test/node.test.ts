@@ -1,0 +1,107 @@
+// Everything that needs a real node or a chain, so that each starts once.
+import assert from 'node:assert/strict';
+import { request as forward, type IncomingMessage, type ServerResponse } from 'node:http';
+import { test, type TestContext } from 'node:test';
+import { AppKeys, NovaKms, Policy, Registry, verifyKeyProof, type Keys } from 'nova-kms';
+import { FakeKms } from 'nova-kms/testing';
+import { contract } from './contract.js';
+import { libraries } from './libraries.js';
+import { installedPackage } from './package.js';
+import { serve, startAnvil, startDev, type Dev } from './programs.js';
+
+/** Returns a client behind a proxy, which loses the responses that `loses` picks, and what it sealed. */
+async function behindProxy(t: TestContext, dev: Dev, loses: (request: IncomingMessage) => boolean) {
+  const seen = { inFlight: 0, peak: 0, bodies: [] as Record<string, Record<string, unknown>>[] };
+  const url = await serve(t, (request: IncomingMessage, response: ServerResponse) => {
+    seen.peak = Math.max(seen.peak, ++seen.inFlight);
+    const { method, headers } = request;
+    request.pipe(
+      forward(dev.url + request.url, { method, headers }, (answer) => {
+        seen.inFlight--;
+        if (loses(request)) answer.resume().on('end', () => response.destroy());
+        else answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+      }),
+    );
+  });
+  const own = new AppKeys(dev.apps[0].wallet_private_key, dev.apps[0].tee_private_key);
+  const keys: Keys = {
+    sign: (text) => own.sign(text),
+    open: (envelope) => own.open(envelope),
+    seal(receiver, plaintext) {
+      seen.bodies.push(JSON.parse(plaintext));
+      return own.seal(receiver, plaintext);
+    },
+  };
+  return { seen, kms: NovaKms.nodes([{ ...dev.nodes[0], url }], { keys, timeoutMs: 120_000 }) };
+}
+
+test('with a real node and anvil', async (t) => {
+  const [dev, anvil] = await Promise.all([startDev(t), startAnvil(t)]);
+  const [app] = dev.apps;
+  const real = NovaKms.configured({
+    ...dev.env,
+    NOVA_KMS_CLIENT_WALLET_KEY_FILE: app.wallet_key_file,
+    NOVA_KMS_CLIENT_TEE_KEY_FILE: app.tee_key_file,
+    NOVA_KMS_CLIENT_DEADLINE: 'PT2M',
+  });
+
+  for (const [name, kms] of Object.entries({ fake: new FakeKms(), node: real })) {
+    await t.test(`the ${name} keeps the contract`, (t) => contract(t, kms));
+    await t.test(`the ${name} works with viem and ethers`, (t) => libraries(t, kms, anvil, name));
+  }
+
+  await t.test('the runtime serves values, batches and secrets', async () => {
+    const kms = NovaKms.configured({
+      ...dev.env,
+      NOVA_KMS_CLIENT_VIA: 'capsule',
+      NOVA_KMS_CLIENT_TRUSTS_ABSENCE: 'true',
+    });
+    assert.deepEqual(await kms.derive('p'), await real.derive('p'));
+    await kms.putMany({ 'a+b%ü?': '1', 'nova-kms/secrets/capsule': '2' });
+    assert.deepEqual(
+      [...(await kms.getMany(['a+b%ü?', 'none'])).values()].map((v) => v?.text()),
+      ['1', undefined],
+    );
+    assert.equal((await kms.secret('capsule')).text(), '2');
+    assert.deepEqual([await kms.delete('a+b%ü?'), await kms.delete('a+b%ü?')], [true, false]);
+  });
+
+  await t.test('a write whose response is lost is repeated with the same identity', async (t) => {
+    let losses = 1;
+    const { kms, seen } = await behindProxy(
+      t,
+      dev,
+      (request) => request.method === 'PUT' && losses-- > 0,
+    );
+    await kms.put('once', 'v', { ifAbsent: true });
+    await kms.put('once', 'w');
+    const [first, retry, plain] = seen.bodies;
+    assert.deepEqual([first?.id, first?.once?.retry], [first?.once?.id, undefined]);
+    assert.deepEqual(retry?.once, { ...first?.once, retry: true });
+    assert.equal(plain?.id, undefined);
+    assert.notEqual(plain?.once?.id, first?.once?.id);
+  });
+
+  await t.test('a burst has at most eight requests in flight and loses no call', async (t) => {
+    const { kms, seen } = await behindProxy(t, dev, () => false);
+    const keys = await Promise.all(Array.from({ length: 100 }, (_, i) => kms.derive(`p/${i}`)));
+    assert.equal(new Set(keys.map((key) => key.hex())).size, 100);
+    assert.ok(seen.peak <= 8);
+  });
+
+  await t.test("the node's key proof is accepted", async () => {
+    const policy = new Policy({ policy: 1, callers: { min_version: 1 } });
+    const { address, proof } = await real.publicKey('k', { policy, proof: true });
+    const registry = new Registry({
+      address: dev.app_registry,
+      kmsAppId: dev.kms_app_id,
+      rpcUrl: dev.rpc_url,
+    });
+    const key = await verifyKeyProof(JSON.stringify(proof), registry);
+    assert.deepEqual([key.appId, key.address, key.policy], [BigInt(app.app_id), address, policy]);
+  });
+
+  await t.test("the README's examples run with the installed package", (t) =>
+    installedPackage(t, dev, anvil),
+  );
+});

@@ -1,0 +1,54 @@
+// The package installs outside the checkout, and the README's examples run as written.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { novaKms, type Dev } from './programs.js';
+
+const PROJECT = fileURLToPath(new URL('..', import.meta.url));
+
+export async function installedPackage(t: TestContext, dev: Dev, anvil: string): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'nova-kms-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const env = { ...process.env, ...dev.env, RPC_URL: anvil };
+  const run = async ([program = '', ...options]: string[], input = '') => {
+    const running = promisify(execFile)(program, options, { cwd: folder, env, timeout: 300_000 });
+    running.child.stdin?.on('error', () => {}).end(input);
+    return (await running.catch((error) => assert.fail(`${error.stdout}${error.message}`))).stdout;
+  };
+  writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
+  const [packed] = await Promise.all([
+    run(['npm', 'pack', '--silent', '--ignore-scripts', PROJECT]),
+    run([...novaKms(), 'secret', 'set', 'openai.key', '--app', String(dev.apps[0].app_id)], 'sk-1'),
+  ]);
+  await run([
+    'npm',
+    'install',
+    '--prefer-offline',
+    '--no-audit',
+    '--no-fund',
+    `./${packed.trim()}`,
+  ]);
+  for (const library of ['viem', 'ethers', '@types']) {
+    symlinkSync(join(PROJECT, 'node_modules', library), join(folder, 'node_modules', library));
+  }
+  const readme = readFileSync(join(PROJECT, 'README.md'), 'utf8');
+  const examples = [...readme.matchAll(/```ts\n(.*?)```/gs)].map(([, code = '']) => code);
+  // Later examples continue the first one.
+  writeFileSync(join(folder, 'example.ts'), examples.join('\n'));
+
+  const tsc = join(PROJECT, 'node_modules', 'typescript', 'bin', 'tsc');
+  await run([
+    process.execPath,
+    tsc,
+    ...'--strict --skipLibCheck --module nodenext --target es2022 example.ts'.split(' '),
+  ]);
+  const printed = await run([process.execPath, 'example.js']);
+
+  assert.ok((examples[0] ?? '').trim().split('\n').length <= 10);
+  assert.equal(printed.split('\n')[0], 'success');
+}
