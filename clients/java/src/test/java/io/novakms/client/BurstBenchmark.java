@@ -16,27 +16,28 @@ final class BurstBenchmark {
 
   private BurstBenchmark() {}
 
-  /** Prints one line for each of three rounds, after one round of warm-up. */
+  /** Prints the result. An optional argument replaces the default deadline, such as PT5M. */
   public static void main(String[] args) throws IOException {
-    for (int round = 0; round <= 3; round++) {
-      // A new node each time, so that no round finds the rate limit used up.
-      try (DevNode node = new DevNode()) {
-        NovaKms kms = node.direct().within(NovaKms.DEADLINE);
-        Duration start = cpu();
-        int failed = failures(kms, CALLS, 8);
-        Duration steady = cpu().minus(start);
-        failed += failures(kms, CALLS, CALLS);
-        Duration burst = cpu().minus(start).minus(steady);
-        if (round > 0) {
-          System.out.printf(
-              "CPU per call: %d us with 8 at once, %d us with %d at once, ratio %.2f; %d failed%n",
-              steady.toNanos() / 1000 / CALLS,
-              burst.toNanos() / 1000 / CALLS,
-              CALLS,
-              (double) burst.toNanos() / steady.toNanos(),
-              failed);
-        }
-      }
+    try (DevNode node = new DevNode()) {
+      NovaKms kms =
+          node.direct().within(args.length > 0 ? Duration.parse(args[0]) : NovaKms.DEADLINE);
+      // All phases together fit the node's default burst allowance of 6,000 requests.
+      int failed = failures(kms, CALLS, 8);
+      Duration start = cpu();
+      failed += failures(kms, CALLS / 2, 8);
+      Duration burstStart = cpu();
+      failed += failures(kms, CALLS, CALLS);
+      Duration burst = cpu().minus(burstStart);
+      // Half of the steady calls follow the burst, so that the JIT compiler favours neither.
+      failed += failures(kms, CALLS / 2, 8);
+      Duration steady = cpu().minus(start).minus(burst);
+      System.out.printf(
+          "CPU per call: %d us with 8 at once, %d us with %d at once, ratio %.2f; %d failed%n",
+          steady.toNanos() / 1000 / CALLS,
+          burst.toNanos() / 1000 / CALLS,
+          CALLS,
+          (double) burst.toNanos() / steady.toNanos(),
+          failed);
     }
   }
 
