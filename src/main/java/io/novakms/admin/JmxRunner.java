@@ -51,7 +51,7 @@ final class JmxRunner implements OperationRunner {
   private IllegalStateException fault(String action, Target target, RuntimeException e) {
     LOG.log(Level.ERROR, action + " failed", e);
     write(action, target, Outcome.FAILED, KmsException.Kind.INTERNAL.code());
-    return new IllegalStateException("a fault of this node; its log has more");
+    return new IllegalStateException("internal error; see this node's log");
   }
 
   private void write(String action, Target target, Outcome outcome, String detail) {

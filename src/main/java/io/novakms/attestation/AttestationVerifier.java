@@ -46,7 +46,10 @@ public final class AttestationVerifier {
   public Attestation verify(byte[] document) throws AttestationException {
     if (document.length > MAX_BYTES) {
       throw new AttestationException(
-          "an attestation document has at most " + MAX_BYTES + " bytes, not " + document.length);
+          "an attestation document must have at most "
+              + MAX_BYTES
+              + " bytes, not "
+              + document.length);
     }
     CoseSign1 message = CoseSign1.parse(document);
     NitroPayload payload = NitroPayload.parse(message.payload());

@@ -44,7 +44,7 @@ final class CborReader {
     CborReader reader = new CborReader(bytes, from);
     Object value = reader.value(0);
     if (reader.in.hasRemaining()) {
-      throw malformed("something stands behind its end");
+      throw malformed("there is data after its end");
     }
     return value;
   }
@@ -135,7 +135,7 @@ final class CborReader {
       return info;
     }
     if (info > 27) {
-      throw malformed("a length or a number is not one");
+      throw malformed("a length or a number is malformed");
     }
     long number = 0;
     for (int bytes = 1 << info - 24; bytes > 0; bytes--) {

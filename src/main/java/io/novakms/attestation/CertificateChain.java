@@ -61,8 +61,8 @@ final class CertificateChain {
       String hash = Sha256.hexOf(root.getEncoded());
       if (!accepted.equals(hash)) {
         throw new AttestationException(
-            "the attestation document comes from no AWS Nitro enclave: the SHA-256 of its root "
-                + "certificate is "
+            "the attestation document does not come from an AWS Nitro enclave: the SHA-256 "
+                + "of its root certificate is "
                 + hash);
       }
       root.checkValidity(Date.from(at));

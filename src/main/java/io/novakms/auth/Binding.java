@@ -100,7 +100,7 @@ public record Binding(String method, String route, String request) {
       return;
     }
     if (!at.isIntegralNumber() || !at.canConvertToLong()) {
-      throw malformed("has at_ms as whole milliseconds");
+      throw malformed("must have at_ms in whole milliseconds");
     }
     // The distance of two longs may exceed a long.
     long most = within.toMillis();

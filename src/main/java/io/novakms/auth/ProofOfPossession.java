@@ -202,8 +202,8 @@ public final class ProofOfPossession {
   private KmsException notProven(Throwable cause) {
     return new UnprovenException(
         Flaw.NOT_PROVEN,
-        "the signature proves nothing here: sign a fresh nonce with the key of the wallet that is"
-            + " sent, if one is, for the recipient "
+        "the signature or its nonce is not valid: sign a fresh nonce with your wallet's"
+            + " key, for the recipient "
             + self.get(),
         cause);
   }

@@ -66,7 +66,7 @@ public final class RateLimiter {
    */
   public void checkCaller(ClientAddress client, Object caller) {
     if (client.isShared()) {
-      count(caller, 1, 1, "too many requests of this caller");
+      count(caller, 1, 1, "too many requests from this caller");
     }
   }
 

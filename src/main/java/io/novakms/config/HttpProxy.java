@@ -33,7 +33,7 @@ public record HttpProxy(String host, int port, Optional<SensitiveText> authoriza
   /** Checks the port. */
   public HttpProxy {
     Checks.present(host, authorization);
-    Checks.that(port > 0 && port <= MAX_PORT, "a port is a number from 1 to " + MAX_PORT);
+    Checks.that(port > 0 && port <= MAX_PORT, "a port must be a number from 1 to " + MAX_PORT);
   }
 
   /**
@@ -49,7 +49,7 @@ public record HttpProxy(String host, int port, Optional<SensitiveText> authoriza
       throw new InvalidValueException(
           OTHER_SCHEME.matcher(text).lookingAt()
               ? "it does not begin with http://, by which the proxy itself is reached"
-              : "it is no host with a port, or there is something behind them");
+              : "it must be a host and a port, with nothing after them");
     }
     int port = parts.group("port") == null ? HTTP : Integer.parseInt(parts.group("port"));
     require(port > 0 && port <= MAX_PORT, "its port is not one of 1 to " + MAX_PORT);

@@ -39,7 +39,7 @@ public final class ImageMeasurements {
             ? named(text).stream().map(ImageMeasurements::image).toList()
             : TypedText.entries(text, ImageMeasurements::image);
     require(!images.isEmpty(), "it names no PCR0, PCR1 and PCR2");
-    require(images.stream().distinct().count() == images.size(), "an image is there twice");
+    require(images.stream().distinct().count() == images.size(), "an image is listed twice");
     return images;
   }
 
@@ -99,7 +99,7 @@ public final class ImageMeasurements {
           .filter(block -> block.label().equals("CERTIFICATE"))
           .findFirst();
     } catch (IllegalArgumentException e) {
-      throw new InvalidValueException("the certificate is not whole");
+      throw new InvalidValueException("the certificate is incomplete");
     }
   }
 

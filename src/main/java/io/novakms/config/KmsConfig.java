@@ -265,7 +265,7 @@ public record KmsConfig(
       Checks.positive(timeout, "the tick's time-out");
       Checks.that(
           lease != null && lease.compareTo(interval.multipliedBy(2)) >= 0,
-          "a lease lasts at least two ticks");
+          "a lease must last at least two ticks");
     }
   }
 

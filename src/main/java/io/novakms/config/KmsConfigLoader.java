@@ -38,7 +38,8 @@ public final class KmsConfigLoader {
     List<String> warnings = new ArrayList<>(new UnknownSettings(Settings.ALL).warnings(config));
     KmsConfig loaded = config(values);
     loaded.egress().exceptions().unread().stream()
-        .map(entry -> "NO_PROXY: '" + entry + "' is no host, address or block, and has no effect")
+        .map(
+            entry -> "NO_PROXY: '" + entry + "' is not a host, address or block, and has no effect")
         .forEach(warnings::add);
     // The defaults differ so, which needs no warning at each start.
     boolean areChosen =
@@ -65,11 +66,7 @@ public final class KmsConfigLoader {
   private static List<String> mistypedAddresses(SettingValues values) {
     return Stream.of(Settings.APP_REGISTRY, Settings.KMS_REGISTRY)
         .filter(setting -> values.raw(setting).filter(v -> Eip55.isWrong(v.text())).isPresent())
-        .map(
-            setting ->
-                setting.name()
-                    + ": the case of its letters is a checksum (EIP-55), and a wrong one; is a digit"
-                    + " mistyped?")
+        .map(setting -> setting.name() + ": its checksum (EIP-55) is wrong; is a digit mistyped?")
         .toList();
   }
 

@@ -49,7 +49,7 @@ final class NumberWithUnit {
   static long bytes(String text) {
     Matcher parts = parts(text);
     Matcher unit = SIZE.matcher(parts.group(2).toLowerCase(Locale.ROOT));
-    require(unit.matches(), "a size has no unit, or one of KB, MB and GB");
+    require(unit.matches(), "a size must have no unit, or one of KB, MB and GB");
     int power = unit.group(1) == null ? 0 : 1 + "kmg".indexOf(unit.group(1));
     return times(parts.group(1), 1L << KIB * power);
   }
@@ -67,9 +67,9 @@ final class NumberWithUnit {
         named.isEmpty()
             ? Long.valueOf(unit)
             : SPANS.getOrDefault(named, SPANS.get(named.replaceFirst("(?<=..)s$", "")));
-    require(millis != null, "a span has no unit, or one of ms, s, m, h and d");
+    require(millis != null, "a duration must have no unit, or one of ms, s, m, h and d");
     long span = times(parts.group(1), millis);
-    require(span % unit == 0, "it is a part of a second");
+    require(span % unit == 0, "it is not a whole number of seconds");
     return span / unit;
   }
 

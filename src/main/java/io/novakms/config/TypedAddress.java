@@ -20,7 +20,7 @@ public final class TypedAddress {
     try {
       address = Wallet.parse(meant);
     } catch (IllegalArgumentException e) {
-      throw new InvalidValueException("an address is 0x and 40 hex digits");
+      throw new InvalidValueException("an address must be 0x and 40 hex digits");
     }
     require(!Eip55.isWrong(meant), "its checksum is wrong (EIP-55): a digit is mistyped");
     return address;

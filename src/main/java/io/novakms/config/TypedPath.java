@@ -41,7 +41,7 @@ public final class TypedPath {
     require(
         !needsShell,
         "no shell reads it, so `~`, `$NAME` and `%NAME%` stand for nothing; write the whole path");
-    require(!isOfWindows, "it is a path of Windows, and this machine has others");
+    require(!isOfWindows, "it is a Windows path, but this machine does not run Windows");
     require(!odd, "it is a URL, or has a quote, a comma or a semicolon at one end");
     return Path.of(meant);
   }

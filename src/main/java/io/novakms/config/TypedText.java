@@ -114,7 +114,7 @@ public final class TypedText {
         values.add(parser.apply(entry));
       } catch (IllegalArgumentException e) {
         String why =
-            e instanceof InvalidValueException ? e.getMessage() : "it is none of what is allowed";
+            e instanceof InvalidValueException ? e.getMessage() : "it is not an allowed value";
         throw entries.size() == 1
             ? new InvalidValueException(why)
             : new InvalidValueException(

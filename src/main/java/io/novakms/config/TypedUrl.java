@@ -125,7 +125,7 @@ public final class TypedUrl {
     require(url.getRawFragment() == null, "there is a fragment, #, at its end");
     require(
         AUTHORITY.matcher(authority).matches(),
-        "it has no host, or one with characters that none has");
+        "its host is missing, or has characters that are not allowed");
     int port = port(url);
     require(port == -1 || port > 0 && port <= MAX_PORT, "its port is not one of 1 to " + MAX_PORT);
     return url;

@@ -258,7 +258,8 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   private static SensitiveText password(String text) {
     require(
         text.chars().allMatch(c -> c >= ' ' && c <= '~'),
-        "it has a character, such as an umlaut, that Java takes in no key file's password");
+        "it has a character, such as an umlaut, that Java does not accept in a key "
+            + "file's password");
     return new SensitiveText(text);
   }
 
@@ -290,13 +291,15 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
     String digits = text.replaceFirst("^0[xX]", "");
     require(
         digits.length() == 2 * bytes, "it has " + digits.length() + " digits, not " + 2 * bytes);
-    require(HEX.matcher(digits).matches(), "it has a character that is no hex digit");
+    require(HEX.matcher(digits).matches(), "it has a character that is not a hex digit");
     return Hex.decode(digits, bytes);
   }
 
   /** As in RFC 6750, section 2.1, and long enough not to be guessed. */
   private static SensitiveText token(String text) {
-    require(TOKEN_FORM.matcher(text).matches(), "it has a blank, or a character that none has");
+    require(
+        TOKEN_FORM.matcher(text).matches(),
+        "it has a space or another character that is not allowed");
     require(
         text.length() >= LEAST_TOKEN && text.length() <= MOST_TOKEN,
         "it has " + text.length() + " characters");
@@ -329,7 +332,7 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
     } catch (IllegalArgumentException e) {
       String name = text.substring(0, Math.max(0, text.indexOf('=')));
       throw new InvalidValueException(
-          Custodian.isName(name) ? "the key of " + name + " is none" : "it has no right name");
+          Custodian.isName(name) ? "the key of " + name + " is none" : "its name is not valid");
     }
   }
 

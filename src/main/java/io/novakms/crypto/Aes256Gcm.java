@@ -37,7 +37,7 @@ public final class Aes256Gcm {
    */
   public static SecretKey key(byte[] bytes) {
     if (bytes.length != KEY_BYTES) {
-      throw new IllegalArgumentException("a key is 32 bytes, not " + bytes.length);
+      throw new IllegalArgumentException("the key must be 32 bytes, not " + bytes.length);
     }
     return new SecretKeySpec(bytes, "AES");
   }
@@ -121,7 +121,7 @@ public final class Aes256Gcm {
 
   private static void checkNonce(byte[] nonce) {
     if (nonce.length != NONCE_BYTES) {
-      throw new IllegalArgumentException("a nonce is 12 bytes, not " + nonce.length);
+      throw new IllegalArgumentException("the nonce must be 12 bytes, not " + nonce.length);
     }
   }
 }

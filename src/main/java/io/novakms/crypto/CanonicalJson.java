@@ -40,7 +40,7 @@ public final class CanonicalJson {
       case STRING -> to.quoted(json.textValue());
       case BOOLEAN, NULL -> to.ascii(json.asText());
       case NUMBER -> writeNumber(json, to);
-      default -> throw refused("a value is none of JSON's");
+      default -> throw refused("a value is not of a JSON type");
     }
   }
 
@@ -70,7 +70,7 @@ public final class CanonicalJson {
 
   private static void writeNumber(JsonNode number, CanonicalWriter to) {
     if (!number.isIntegralNumber()) {
-      throw refused("a signed body holds whole numbers only");
+      throw refused("numbers in a signed body must be whole");
     }
     to.ascii(number.asText());
   }

@@ -76,7 +76,7 @@ final class CanonicalWriter {
     } else {
       if (codePoint < 0x10000) {
         if (Character.isSurrogate((char) codePoint)) {
-          throw CanonicalJson.refused("a text holds half of a surrogate pair");
+          throw CanonicalJson.refused("a string contains an unpaired surrogate");
         }
         put(0xe0 | codePoint >> 12);
       } else {

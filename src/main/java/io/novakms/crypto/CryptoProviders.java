@@ -137,7 +137,8 @@ public final class CryptoProviders {
     } catch (Exception | LinkageError e) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "No native library for {0} ({1}): Bouncy Castle stands in, several times slower.",
+          "No native library for {0} ({1}): using Bouncy Castle, which is several times "
+              + "slower.",
           what,
           e.toString());
       return required(portableOne);

@@ -76,7 +76,8 @@ public final class KeyDerivation {
 
   private byte[] expand(SecretKey extract, String path, String context, int length) {
     if (length < 1 || length > MAX_BYTES) {
-      throw new IllegalArgumentException("a key has 1 to " + MAX_BYTES + " bytes, not " + length);
+      throw new IllegalArgumentException(
+          "a derived key must have 1 to " + MAX_BYTES + " bytes, not " + length);
     }
     return hkdf.expand(extract, utf8(info(path, context)), length);
   }
@@ -177,7 +178,7 @@ public final class KeyDerivation {
       ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
       return Arrays.copyOf(bytes.array(), bytes.limit());
     } catch (CharacterCodingException e) {
-      throw new IllegalArgumentException("a text holds half of a surrogate pair");
+      throw new IllegalArgumentException("a string contains an unpaired surrogate");
     }
   }
 

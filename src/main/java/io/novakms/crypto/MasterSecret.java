@@ -37,10 +37,10 @@ public final class MasterSecret implements Destroyable {
    */
   public static MasterSecret of(byte[] bytes, CryptoProviders providers) {
     if (bytes.length != BYTES) {
-      throw new IllegalArgumentException("a master secret is 32 bytes, not " + bytes.length);
+      throw new IllegalArgumentException("the master secret must be 32 bytes, not " + bytes.length);
     }
     if (Arrays.equals(bytes, new byte[BYTES])) {
-      throw new IllegalArgumentException("a master secret of zeros is none");
+      throw new IllegalArgumentException("the master secret must not be all zeros");
     }
     return new MasterSecret(bytes.clone(), providers);
   }

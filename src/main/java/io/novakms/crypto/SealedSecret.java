@@ -25,7 +25,8 @@ public record SealedSecret(TeePublicKey ephemeralPublicKey, byte[] nonce, byte[]
   public SealedSecret {
     if (nonce.length != Aes256Gcm.NONCE_BYTES
         || ciphertext.length != MasterSecret.BYTES + Aes256Gcm.TAG_BYTES) {
-      throw new IllegalArgumentException("a sealed secret has 12 bytes of nonce and 48 of data");
+      throw new IllegalArgumentException(
+          "a sealed secret must have a nonce of 12 bytes and 48 bytes of data");
     }
   }
 

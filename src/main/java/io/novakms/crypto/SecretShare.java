@@ -41,7 +41,7 @@ public final class SecretShare implements Destroyable {
    */
   public static SecretShare of(int index, byte[] bytes) {
     if (index < 1 || index > MAX_INDEX || bytes.length != BYTES) {
-      throw new IllegalArgumentException("a share has an index from 1 to 255 and 32 bytes");
+      throw new IllegalArgumentException("a share must have an index from 1 to 255 and 32 bytes");
     }
     return new SecretShare(index, bytes.clone());
   }

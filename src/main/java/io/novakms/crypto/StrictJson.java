@@ -117,7 +117,7 @@ public final class StrictJson {
       throw refused(
           "it has to be JSON, with no key twice in an object, at most "
               + MAX_DEPTH
-              + " levels deep, and with nothing behind it");
+              + " levels deep, and with nothing after it");
     }
   }
 

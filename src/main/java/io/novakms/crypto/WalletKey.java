@@ -28,7 +28,7 @@ public final class WalletKey {
    */
   public static WalletKey of(byte[] bytes, CryptoProviders providers) {
     if (bytes.length != BYTES) {
-      throw new IllegalArgumentException("a wallet's key is 32 bytes, not " + bytes.length);
+      throw new IllegalArgumentException("a wallet's key must be 32 bytes, not " + bytes.length);
     }
     return new WalletKey(bytes.clone(), providers.secp256k1());
   }
@@ -73,7 +73,7 @@ public final class WalletKey {
 
   static void requireHash(byte[] hash) {
     if (hash.length != Secp256k1.SCALAR_BYTES) {
-      throw new IllegalArgumentException("a hash of 32 bytes is signed, not of " + hash.length);
+      throw new IllegalArgumentException("the hash to sign must be 32 bytes, not " + hash.length);
     }
   }
 

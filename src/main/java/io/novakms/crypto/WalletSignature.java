@@ -29,7 +29,8 @@ public record WalletSignature(byte[] rs, int yParity) {
   /** Checks the ranges. */
   public WalletSignature {
     if (rs.length != BYTES - 1 || yParity < 0 || yParity > 1) {
-      throw new IllegalArgumentException("a signature is r, s and v: 65 bytes, v 0, 1, 27 or 28");
+      throw new IllegalArgumentException(
+          "a signature must be 65 bytes (r, s and v), with v 0, 1, 27 or 28");
     }
     BigInteger r = new BigInteger(1, rs, 0, Secp256k1.SCALAR_BYTES);
     BigInteger s = new BigInteger(1, rs, Secp256k1.SCALAR_BYTES, Secp256k1.SCALAR_BYTES);

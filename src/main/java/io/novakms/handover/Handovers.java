@@ -210,7 +210,7 @@ public final class Handovers {
     try {
       proven = verifier.verify(Base64.getDecoder().decode(text));
     } catch (IllegalArgumentException e) {
-      return invalid("its attestation is no Base64");
+      return invalid("its attestation is not Base64");
     } catch (AttestationException e) {
       return invalid(e.getMessage());
     }
@@ -222,7 +222,7 @@ public final class Handovers {
       return invalid("its attestation does not have the key of this " + terms.side().word());
     }
     if (!proven.wallet().equals(Optional.of(terms.wallet()))) {
-      return invalid("its attestation is of another wallet");
+      return invalid("its attestation belongs to another wallet");
     }
     return judge(proven);
   }
@@ -233,7 +233,7 @@ public final class Handovers {
       return finding(Verdict.ALLOWED, "", image);
     }
     return proves && own.known().isEmpty()
-        ? finding(Verdict.UNKNOWN, "this node's own TEE does not say what runs here", image)
+        ? finding(Verdict.UNKNOWN, "this node's TEE has not attested its own image", image)
         : finding(
             Verdict.NOT_ALLOWED,
             "its image is " + proven.measurement() + signedBy(proven.signer()),

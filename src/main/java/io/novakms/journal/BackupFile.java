@@ -114,7 +114,7 @@ final class BackupFile implements Closeable {
     }
     codec.open(frame);
     if (frame.end() != file.size()) {
-      throw new DamagedException(name, frame.end(), "there is more behind its end");
+      throw new DamagedException(name, frame.end(), "there is data after its end");
     }
   }
 

@@ -137,7 +137,7 @@ public final class Backups {
     if (!NAME.matcher(name).matches()) {
       throw new KmsException(
           Kind.BAD_REQUEST,
-          "a backup is named as it was when it was written: backup-*.backup, without a directory");
+          "a backup must have its original name: backup-*.backup, without a directory");
     }
     Disk directory = directory();
     return oneAtATime(time, awaited -> restore(directory, secret, name, awaited));

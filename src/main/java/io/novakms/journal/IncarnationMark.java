@@ -28,7 +28,7 @@ public record IncarnationMark(
   public IncarnationMark {
     known = Map.copyOf(known);
     if (incarnation < 1 || known.values().stream().anyMatch(other -> other < 1)) {
-      throw new IllegalArgumentException("an incarnation is a number from 1 on");
+      throw new IllegalArgumentException("an incarnation must be at least 1");
     }
   }
 

@@ -14,14 +14,13 @@ public final class JournalException extends KmsException {
   /** What is wrong. */
   public enum Problem {
     /** The disk has no room for another segment. Ends by itself once there is some. */
-    FULL(Kind.STORAGE_FULL, "the disk of this node's journal is full: make room on it"),
+    FULL(Kind.STORAGE_FULL, "the disk of this node's journal is full: free some space on it"),
     /** The disk fails to make another segment. Ends by itself once it does not. */
-    NO_SEGMENT(
-        Kind.UNAVAILABLE, "the disk of this node's journal makes no new file: look at the disk"),
+    NO_SEGMENT(Kind.UNAVAILABLE, "this node's journal cannot create a new file: check the disk"),
     /** Writes come faster than the disk takes them. Ends by itself. */
     BUSY(Kind.UNAVAILABLE, "this node's disk is slower than the writes to it: try again"),
     /** The record is longer than a segment. */
-    TOO_LARGE(Kind.TOO_LARGE, "a record takes at most %s bytes in the journal"),
+    TOO_LARGE(Kind.TOO_LARGE, "a record must take at most %s bytes in the journal"),
     /** A write or a sync failed; the journal takes nothing more until it is opened again. */
     FAILED(
         Kind.UNAVAILABLE,
@@ -31,14 +30,15 @@ public final class JournalException extends KmsException {
     /** What is on the disk is not what was written. */
     DAMAGED(
         Kind.UNAVAILABLE,
-        "this node's journal is damaged (%s). Move its files away, keep them, and restart the node:"
-            + " it gets the data from the other members. Where none has it, restore the files from"
-            + " a copy"),
+        "this node's journal is damaged (%s). Move its files away, keep them, and "
+            + "restart the node: it gets the data from the other members. If none has it, "
+            + "restore the files from a copy"),
     /** A later release wrote it. */
     LATER(
         Kind.UNAVAILABLE,
-        "this node's journal is of a later release (%s): start that one again. Or move the files"
-            + " away, keep them, and restart the node: it gets the data from the other members"),
+        "this node's journal was written by a later release (%s): start that one again."
+            + " Or move the files away, keep them, and restart the node: it gets the data "
+            + "from the other members"),
     /** Another process has it open. */
     LOCKED(
         Kind.UNAVAILABLE,

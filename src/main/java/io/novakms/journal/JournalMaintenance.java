@@ -80,7 +80,7 @@ final class JournalMaintenance {
     try {
       executor.execute(this::run);
     } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "the node ends: no more maintenance of its journal");
+      LOG.log(Level.DEBUG, "the node is stopping: maintenance of its journal has ended");
     }
   }
 

@@ -179,7 +179,8 @@ public final class NodeJournal {
       if (status.tornBytes() > 0) {
         LOG.log(
             Level.WARNING,
-            "cut {0} bytes of the journal, of a write that a crash tore and that was never answered",
+            "cut {0} bytes of the journal, from a write that a crash interrupted and that "
+                + "was never acknowledged",
             status.tornBytes());
       }
       if (!status.others().isEmpty()) {

@@ -74,7 +74,7 @@ final class SegmentScan {
     Frame later = reader.next(offset, tornEnd);
     while (later != null) {
       if (later.batchStart() > offset) {
-        throw damaged(offset, "a record is damaged, and later ones behind it are not");
+        throw damaged(offset, "a record is damaged, but later ones are intact");
       }
       later = reader.next(later.offset(), tornEnd);
     }

@@ -22,7 +22,7 @@ public record Ballot(long timeMs, long number) implements Comparable<Ballot> {
   /** Checks the time. */
   public Ballot {
     if (timeMs < 0) {
-      throw new IllegalArgumentException("the time of a ballot is 0 or more");
+      throw new IllegalArgumentException("the time of a ballot must not be negative");
     }
   }
 
@@ -35,7 +35,7 @@ public record Ballot(long timeMs, long number) implements Comparable<Ballot> {
     int dash = text.indexOf('-');
     byte[] number = Hex.decode(text.substring(dash + 1));
     if (dash < 1 || number.length != Long.BYTES) {
-      throw new IllegalArgumentException("a ballot is a time and a number");
+      throw new IllegalArgumentException("a ballot must consist of a time and a number");
     }
     return new Ballot(Long.parseLong(text.substring(0, dash)), ByteBuffer.wrap(number).getLong());
   }

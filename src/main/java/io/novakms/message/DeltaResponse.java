@@ -60,7 +60,7 @@ public record DeltaResponse(
     SyncJson.requireOk(answer, "its answer does not say that the batch was processed");
     JsonNode total = answer.path(TOTAL);
     if (!total.isMissingNode() && (!total.isIntegralNumber() || total.asLong() != sent)) {
-      throw new NotAcknowledgedException("its answer is about another number of records");
+      throw new NotAcknowledgedException("its response reports a different number of records");
     }
     return new DeltaResponse(
         sent,

@@ -41,7 +41,7 @@ public record Hashes(List<Long> all) {
   static Hashes read(JsonNode json) {
     byte[] bytes = Hex.decode(json.textValue());
     if (bytes.length % Long.BYTES != 0) {
-      throw new IllegalArgumentException("a hash has 16 hex digits");
+      throw new IllegalArgumentException("a hash must have 16 hex digits");
     }
     ByteBuffer numbers = ByteBuffer.wrap(bytes);
     List<Long> hashes = new ArrayList<>(bytes.length / Long.BYTES);

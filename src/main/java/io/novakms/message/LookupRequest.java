@@ -29,7 +29,7 @@ public record LookupRequest(MemoryState memory, List<RecordKey> keys) {
   public LookupRequest {
     keys = List.copyOf(keys);
     if (keys.isEmpty() || keys.size() > MOST_KEYS) {
-      throw new IllegalArgumentException("a request asks for 1 to " + MOST_KEYS + " keys");
+      throw new IllegalArgumentException("a request must ask for 1 to " + MOST_KEYS + " keys");
     }
   }
 

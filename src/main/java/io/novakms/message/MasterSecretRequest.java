@@ -34,7 +34,7 @@ public record MasterSecretRequest(
       return new MasterSecretRequest(
           SyncJson.sender(body), TeePublicKey.parse(hex), attestation(body));
     } catch (IllegalArgumentException e) {
-      throw new KmsException(Kind.BAD_REQUEST, "'ecdh_pubkey' is no P-384 public key");
+      throw new KmsException(Kind.BAD_REQUEST, "'ecdh_pubkey' is not a P-384 public key");
     }
   }
 

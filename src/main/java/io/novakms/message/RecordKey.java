@@ -21,7 +21,7 @@ public record RecordKey(AppId app, String key) {
    */
   static RecordKey of(JsonNode json) {
     if (!json.path(APP_ID).isTextual() || !json.path(KEY).isTextual()) {
-      throw new IllegalArgumentException("a key is two strings");
+      throw new IllegalArgumentException("a key must consist of two strings");
     }
     return new RecordKey(AppId.parse(json.path(APP_ID).textValue()), json.path(KEY).textValue());
   }

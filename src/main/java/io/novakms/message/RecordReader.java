@@ -52,11 +52,11 @@ public final class RecordReader {
     boolean none = value.isNull() || value.isMissingNode();
     JsonNode tombstone = json.path(StoredRecord.TOMBSTONE);
     if (!tombstone.isBoolean() && !tombstone.isNull() && !tombstone.isMissingNode()) {
-      throw new IllegalArgumentException("'tombstone' is true or false");
+      throw new IllegalArgumentException("'tombstone' must be true or false");
     }
     if (tombstone.asBoolean(none)) {
       if (!none && !text(value).isEmpty()) {
-        throw new IllegalArgumentException("a tombstone has no value");
+        throw new IllegalArgumentException("a tombstone must not have a value");
       }
       return null;
     }
@@ -86,7 +86,7 @@ public final class RecordReader {
 
   private VectorClock version(JsonNode json) {
     if (!json.isObject()) {
-      throw new IllegalArgumentException("'version' is an object");
+      throw new IllegalArgumentException("'version' must be an object");
     }
     Map<Wallet, Long> entries = new HashMap<>();
     for (Map.Entry<String, JsonNode> entry : json.properties()) {

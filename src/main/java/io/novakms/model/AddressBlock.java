@@ -23,7 +23,7 @@ public record AddressBlock(InetAddress network, int prefix) {
   public AddressBlock {
     if (prefix < 0 || prefix > bits(network)) {
       throw new IllegalArgumentException(
-          "a prefix is a number from 0 to 32 (IPv4) or 128 (IPv6), and not longer than the address");
+          "the prefix length must be from 0 to 32 for IPv4, or to 128 for IPv6");
     }
     if (!masked(network, prefix).equals(network)) {
       throw new IllegalArgumentException(
@@ -51,7 +51,7 @@ public record AddressBlock(InetAddress network, int prefix) {
     InetAddress address = parseAddress(text.substring(0, slash));
     String length = text.substring(slash + 1);
     if (!PREFIX.matcher(length).matches()) {
-      throw new IllegalArgumentException("the prefix after the slash is a number of bits");
+      throw new IllegalArgumentException("the prefix after the slash must be a number of bits");
     }
     return new AddressBlock(address, Integer.parseInt(length));
   }
@@ -128,7 +128,7 @@ public record AddressBlock(InetAddress network, int prefix) {
     try {
       return InetAddress.getByAddress(bytes);
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an address has 4 or 16 bytes", e);
+      throw new IllegalStateException("an IP address must have 4 or 16 bytes", e);
     }
   }
 }

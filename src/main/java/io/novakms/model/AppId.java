@@ -17,7 +17,7 @@ public record AppId(BigInteger value) {
   /** Checks the range of {@code uint256}. */
   public AppId {
     if (value == null || value.signum() < 0 || value.bitLength() > 256) {
-      throw new IllegalArgumentException("an app id is a whole number from 0 to 2^256 - 1");
+      throw new IllegalArgumentException("an app id must be a whole number from 0 to 2^256 - 1");
     }
   }
 
@@ -36,7 +36,7 @@ public record AppId(BigInteger value) {
         || decimal.isEmpty()
         || decimal.length() > MAX_DIGITS
         || !decimal.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw new IllegalArgumentException("an app id is a decimal number");
+      throw new IllegalArgumentException("an app id must be a decimal number");
     }
     return new AppId(new BigInteger(decimal));
   }

@@ -18,9 +18,9 @@ public record Custodian(String name, TeePublicKey publicKey) {
 
   /** Checks the name. */
   public Custodian {
-    Objects.requireNonNull(publicKey, "a custodian has a key");
+    Objects.requireNonNull(publicKey, "a custodian must have a key");
     if (!isName(name)) {
-      throw new IllegalArgumentException("a custodian's name is " + NAMES);
+      throw new IllegalArgumentException("a custodian's name must be " + NAMES);
     }
   }
 
@@ -38,7 +38,7 @@ public record Custodian(String name, TeePublicKey publicKey) {
   public static Custodian parse(String text) {
     int equals = text.indexOf('=');
     if (equals < 0) {
-      throw new IllegalArgumentException("a custodian is NAME=KEY");
+      throw new IllegalArgumentException("a custodian must be given as NAME=KEY");
     }
     return new Custodian(
         text.substring(0, equals).strip(), TeePublicKey.parse(text.substring(equals + 1).strip()));

@@ -16,7 +16,7 @@ public record Wallet(String address) implements Comparable<Wallet> {
   /** Checks that {@code address} is canonical; {@link #parse} accepts the other forms. */
   public Wallet {
     if (address == null || !isCanonical(address)) {
-      throw new IllegalArgumentException("a wallet is 0x and 40 lower-case hex digits");
+      throw new IllegalArgumentException("a wallet must be 0x and 40 lower-case hex digits");
     }
   }
 
@@ -37,7 +37,7 @@ public record Wallet(String address) implements Comparable<Wallet> {
    */
   public static Wallet of(byte[] bytes) {
     if (bytes.length != BYTES) {
-      throw new IllegalArgumentException("an address is 20 bytes, not " + bytes.length);
+      throw new IllegalArgumentException("an address must be 20 bytes, not " + bytes.length);
     }
     return new Wallet(Hex.encodePrefixed(bytes));
   }

@@ -147,7 +147,7 @@ public final class ClockSkewMonitor {
   private String describe(long ms, String against) {
     return String.format(
         Locale.ROOT,
-        "this node's clock is %d s %s %s; at most %d s are allowed: set it right (NTP)",
+        "this node's clock is %d s %s %s; at most %d s are allowed: correct the clock (NTP)",
         Math.abs(ms) / 1000,
         ms > 0 ? "ahead of" : "behind",
         against,

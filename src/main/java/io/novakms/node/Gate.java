@@ -305,7 +305,8 @@ public final class Gate {
     }
     if (Math.abs(aheadMsNow() - aheadMs) > maxStepMs) {
       String why =
-          "this node's clock was set since the last tick, which will hold it against others";
+          "this node's clock was set since the last tick; the next tick compares it with "
+              + "the other clocks";
       return seen.with(new Unavailable(Reason.CLOCK_SKEW, why, clock.instant()));
     }
     return leaseLeft(open).toNanos() <= 0 ? seen.with(expired(open)) : seen;

@@ -220,7 +220,7 @@ public final class Heartbeat {
         report = work.run(number, control);
       } catch (Error e) {
         LOG.log(Level.ERROR, "tick " + number + " failed", e);
-        control.doubt(Reason.INTERNAL_ERROR, "a fault of this node; its log has more");
+        control.doubt(Reason.INTERNAL_ERROR, "internal error; see this node's log");
         throw e;
       } finally {
         finish(this, report);

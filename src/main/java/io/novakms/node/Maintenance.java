@@ -187,7 +187,7 @@ public final class Maintenance {
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      throw new IllegalStateException("quiet can't fail", e);
+      throw new IllegalStateException("waiting for idle requests cannot fail", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -206,7 +206,8 @@ public final class Maintenance {
     Map<Wallet, PeerProgress> known = progress();
     SortedMap<Wallet, Delivered> members = new TreeMap<>();
     now.peers()
-        .forEach(peer -> members.put(peer.wallet(), new Delivered(0, "got nothing pushed yet")));
+        .forEach(
+            peer -> members.put(peer.wallet(), new Delivered(0, "has not received a push yet")));
     now.unknown()
         .keySet()
         .forEach(

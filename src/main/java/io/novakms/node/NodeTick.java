@@ -193,7 +193,7 @@ public final class NodeTick {
     /** Why this node's own record can't be used; empty where it can, or there is none. */
     private Optional<String> whyUnknown(Wallet wallet) {
       return snapshot.age(wallet).compareTo(lease) >= 0
-          ? Optional.of("the chain's node has not said it for as long as the lease lasts")
+          ? Optional.of("the provider has not returned it for a whole lease")
           : Optional.ofNullable(
               snapshot.unknown().getOrDefault(wallet, snapshot.contradicted().get(wallet)));
     }
@@ -203,13 +203,13 @@ public final class NodeTick {
       if (!now.equals(new TeeIdentity(tee.wallet(), tee.publicKey()))) {
         return close(
             Reason.TEE_KEY_MISMATCH,
-            "the TEE has other keys than when this node started; start the node anew");
+            "the TEE's keys have changed since this node started; restart the node");
       }
       TeePublicKey registered;
       try {
         registered = TeePublicKey.parse(self.instance().teePublicKey());
       } catch (IllegalArgumentException e) {
-        return close(Reason.TEE_KEY_MISMATCH, "the registered teePubkey is no P-384 key");
+        return close(Reason.TEE_KEY_MISMATCH, "the registered teePubkey is not a P-384 key");
       }
       return registered.equals(now.publicKey())
           ? Ended.ok("")
@@ -284,7 +284,7 @@ public final class NodeTick {
         ended = failed(step, Reason.TEE_UNREACHABLE, e.getMessage());
       } catch (RuntimeException e) {
         LOG.log(Level.ERROR, "tick " + number + " failed at step " + step.code(), e);
-        ended = failed(step, Reason.INTERNAL_ERROR, "a fault of this node; its log has more");
+        ended = failed(step, Reason.INTERNAL_ERROR, "internal error; see this node's log");
       }
       steps.add(
           new StepReport(

@@ -200,7 +200,7 @@ public final class StaleData {
     // Who has nothing has nothing that is stale.
     Membership emptied = member(clock.millis(), true);
     if (!kept.map(file -> file.write(emptied)).orElse(true)) {
-      return awaiting(why + ": this node begins empty once KMS_DATA_DIR takes files");
+      return awaiting(why + ": this node starts empty as soon as KMS_DATA_DIR is writable");
     }
     become(emptied);
     hasReturned = true;

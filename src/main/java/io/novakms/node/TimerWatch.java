@@ -36,7 +36,7 @@ final class TimerWatch {
     hasBeaten = true;
     if (warned) {
       warned = false;
-      LOG.log(Level.INFO, "the server's timer beats again");
+      LOG.log(Level.INFO, "the server's timer fires again");
     }
   }
 
@@ -48,8 +48,8 @@ final class TimerWatch {
       warned = true;
       LOG.log(
           Level.WARNING,
-          "the server''s timer has missed its time for {0} s, as it does when the clock steps back;"
-              + " the watchdog beats in its place",
+          "the server''s timer has missed its time for {0} s, as it does when the clock "
+              + "steps back; the watchdog starts ticks instead",
           Duration.ofNanos(silent).toSeconds());
     }
     return silent >= SILENCE.toNanos();

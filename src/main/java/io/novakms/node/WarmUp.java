@@ -85,7 +85,8 @@ public final class WarmUp {
         ? Optional.of(
             new NotReady(
                 Reason.WARMING_UP,
-                "this node answers requests of its own, to be quick for the first app"))
+                "this node is warming up with requests of its own, so that it responds quickly "
+                    + "to the first app"))
         : Optional.empty();
   }
 

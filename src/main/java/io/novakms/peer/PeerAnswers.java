@@ -76,7 +76,7 @@ final class PeerAnswers {
 
   private void requireBound(Peer peer, JsonNode opened, Signed request, int status) {
     if (!request.binding().isOfAnswerToPeer(opened.path(Binding.FIELD), status)) {
-      throw new PeerException(Fault.UNTRUSTED, "its answer is to another request");
+      throw new PeerException(Fault.UNTRUSTED, "its response belongs to another request");
     }
     binding.proved(peer);
   }

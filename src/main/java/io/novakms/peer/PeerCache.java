@@ -123,7 +123,7 @@ public final class PeerCache {
             Optional.of(snapshot.block()),
             Optional.of(clock.instant()));
     report("Not a peer", held.peers().rejected(), fresh.rejected());
-    report("A member that nothing can be sent to", held.peers().unusable(), fresh.unusable());
+    report("A member that cannot be contacted", held.peers().unusable(), fresh.unusable());
     held = new Held(fresh, snapshot.ages(), ticker.nanos(), true);
     return fresh;
   }
@@ -148,14 +148,14 @@ public final class PeerCache {
     if (!now.filled() || age > ttl.toNanos()) {
       throw new KmsException(
           KmsException.Kind.UNAVAILABLE,
-          "the membership on the chain was not read lately, so no peer can be recognised; try again"
-              + " later");
+          "the membership on the chain was not read recently, so no peer can be "
+              + "recognized; try again later");
     }
     Duration before = now.ages().getOrDefault(wallet, Duration.ZERO);
     if (now.peers().unknown().containsKey(wallet) || age + before.toNanos() > ttl.toNanos()) {
       throw new KmsException(
           KmsException.Kind.UNAVAILABLE,
-          "this member's record on the chain could not be read lately; try again later");
+          "this member's record on the chain could not be read recently; try again later");
     }
     Optional<Peer> peer = now.peers().peer(wallet);
     if (peer.filter(known -> known.key().isEmpty()).isPresent()) {

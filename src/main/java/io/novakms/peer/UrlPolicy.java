@@ -63,7 +63,7 @@ public final class UrlPolicy {
     URI uri = TypedUrl.parseOfWeb(url);
     require(
         uri.toString().chars().allMatch(c -> c > ' ' && c < 0x7f),
-        "it has a character that no URL has");
+        "it has a character that is not allowed in a URL");
     String scheme = uri.getScheme();
     require(!inEnclave || scheme.equals("https"), "it must start with https:// in an enclave");
     require(uri.getRawQuery() == null, "it must not have a query");

@@ -17,7 +17,7 @@ public record IncarnationView(Wallet member, long incarnation, Incarnations know
     Objects.requireNonNull(member, "member");
     Objects.requireNonNull(known, "known");
     if (incarnation < 0) {
-      throw new IllegalArgumentException("an incarnation is not negative");
+      throw new IllegalArgumentException("an incarnation must not be negative");
     }
   }
 

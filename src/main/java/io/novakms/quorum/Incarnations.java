@@ -22,7 +22,7 @@ public record Incarnations(Map<Wallet, Long> byWallet) {
   public Incarnations {
     byWallet = Collections.unmodifiableMap(new TreeMap<>(byWallet));
     if (byWallet.values().stream().anyMatch(incarnation -> incarnation < 1)) {
-      throw new IllegalArgumentException("an incarnation is a number from 1 on");
+      throw new IllegalArgumentException("an incarnation must be at least 1");
     }
   }
 

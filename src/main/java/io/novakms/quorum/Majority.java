@@ -11,7 +11,7 @@ public record Majority(int members) {
   /** Checks that there is a member. */
   public Majority {
     if (members < 1) {
-      throw new IllegalArgumentException("a cluster has one member at least");
+      throw new IllegalArgumentException("a cluster must have at least one member");
     }
   }
 

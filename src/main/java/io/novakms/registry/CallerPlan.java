@@ -60,7 +60,7 @@ final class CallerPlan implements ReadPlan {
         throw unknown();
       }
       Instance instance = instance(answers).orElseThrow(this::unknown);
-      check(instance.wallet().equals(wallet), "its record is of another wallet");
+      check(instance.wallet().equals(wallet), "its record belongs to another wallet");
       check(instance.status() == InstanceStatus.ACTIVE, "its instance is not ACTIVE");
       check(instance.zkVerified(), "its instance's attestation is not verified");
       checkApp(instance, answers.decode(app(instance), AppRecord::translate));
@@ -90,7 +90,7 @@ final class CallerPlan implements ReadPlan {
 
   private void checkApp(Instance instance, AppRecord app) {
     // App id 0 derives the cluster's own keys.
-    check(!instance.appId().equals(AppId.CLUSTER), "app id 0 is no app's");
+    check(!instance.appId().equals(AppId.CLUSTER), "app id 0 is reserved");
     check(app.id().equals(instance.appId()), "there is no such app");
     check(app.status() == AppStatus.ACTIVE, "its app is not ACTIVE");
   }
@@ -104,7 +104,7 @@ final class CallerPlan implements ReadPlan {
     try {
       return TeePublicKey.parse(instance.teePublicKey());
     } catch (IllegalArgumentException e) {
-      throw forbidden("its registered teePubkey is no P-384 key");
+      throw forbidden("its registered teePubkey is not a P-384 key");
     }
   }
 

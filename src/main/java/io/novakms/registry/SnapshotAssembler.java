@@ -164,12 +164,14 @@ final class SnapshotAssembler {
         if (found.isEmpty() || !found.get().appId().equals(app)) {
           contradicted.put(
               wallet,
-              found.isEmpty() ? "the registry has no instance" : "its instance is of another app");
+              found.isEmpty()
+                  ? "the registry has no instance"
+                  : "its instance belongs to another app");
           return;
         }
         Instance instance = found.get();
         if (!instance.wallet().equals(wallet)) {
-          throw UnreadableException.malformed("its record is of another wallet");
+          throw UnreadableException.malformed("its record belongs to another wallet");
         }
         // An older registry goes on listing what has stopped; a newer one does not.
         if (plan.isLegacy(answers) && instance.status() != InstanceStatus.ACTIVE) {

@@ -227,7 +227,7 @@ public final class SecretFetch {
       } catch (PeerException e) {
         return Answer.failed(peer, e);
       } catch (IllegalArgumentException | DecryptionException e) {
-        return Answer.without(peer, true, "an answer that is no sealed secret");
+        return Answer.without(peer, true, "a response that is not a sealed secret");
       }
     }
 

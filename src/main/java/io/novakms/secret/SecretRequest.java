@@ -78,7 +78,8 @@ final class SecretRequest {
               HandoverRole.ANSWER, peer.wallet(), signature, given.sealed().ephemeralPublicKey());
       ProvenImage finding = handovers.judge(terms, given.attestation());
       if (handovers.refuses(finding)) {
-        throw PeerException.unproven("this node takes no secret from it: " + finding.text());
+        throw PeerException.unproven(
+            "this node does not accept a secret from it: " + finding.text());
       }
     }
     return sealing.open(key, given.sealed());

@@ -52,7 +52,7 @@ public final class SecretSeal {
       reported = failure.getMessage();
       LOG.log(
           Level.WARNING,
-          "the master secret does not outlive a restart of this node: {0}",
+          "the master secret will not survive a restart of this node: {0}",
           failure.getMessage());
     }
   }

@@ -262,6 +262,6 @@ public final class EthereumTransaction implements Signable {
   private static KmsException tooLarge() {
     return new KmsException(
         KmsException.Kind.TOO_LARGE,
-        "'" + PATH + "' is over " + MAX_BYTES + " bytes, which no node of Ethereum takes");
+        "'" + PATH + "' is over " + MAX_BYTES + " bytes, which Ethereum nodes do not accept");
   }
 }

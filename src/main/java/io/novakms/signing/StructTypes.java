@@ -90,7 +90,7 @@ final class StructTypes {
       String name = struct.getKey();
       String where = path + "." + name;
       if (!isName(STRUCT_NAME, name) || LIKE_ATOMIC.matcher(name).matches()) {
-        throw refused(where, "is no name for a struct");
+        throw refused(where, "is not a valid struct name");
       }
       List<Member> members = members(where, struct.getValue());
       chars += name.length();
@@ -143,7 +143,7 @@ final class StructTypes {
           "has a type that is neither defined nor one of EIP-712, such as uint256");
     }
     if (path.endsWith("." + DOMAIN) && !type.equals(OF_DOMAIN.get(member.name()))) {
-      throw refused(path + "." + member.name(), "is nothing that a domain has in EIP-712");
+      throw refused(path + "." + member.name(), "is not a member of an EIP-712 domain");
     }
   }
 

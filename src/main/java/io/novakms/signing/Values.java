@@ -90,7 +90,7 @@ final class Values {
   static Wallet address(String path, JsonNode value) {
     Wallet address = Wallet.of(bytes(path, value, Wallet.BYTES));
     if (Eip55.isWrong(value.textValue())) {
-      throw refused(path, "has a wrong checksum (EIP-55): a digit of the address is another one");
+      throw refused(path, "has a wrong checksum (EIP-55): check the address for a mistyped digit");
     }
     return address;
   }
@@ -101,7 +101,7 @@ final class Values {
       throw refused(path, "has to be a string");
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(value.textValue())) {
-      throw refused(path, "holds half of a surrogate pair, which is no character");
+      throw refused(path, "contains an unpaired surrogate, which is not valid Unicode");
     }
     return value.textValue().getBytes(StandardCharsets.UTF_8);
   }

@@ -92,8 +92,8 @@ final class AppUsage {
       isOverReported = true;
       LOG.log(
           System.Logger.Level.WARNING,
-          "app {0} has more than MAX_APP_STORAGE_BYTES, {1}, from other nodes or the journal: it"
-              + " can replace and delete values, and add none",
+          "app {0} exceeds MAX_APP_STORAGE_BYTES, {1}, with records from other nodes or "
+              + "the journal: it can replace and delete values, but not add any",
           app,
           Long.toString(maxBytes));
     }

@@ -59,10 +59,10 @@ public final class DataRecord {
       String key, byte[] ciphertext, VectorClock version, long updatedAtMs, long ttlMs) {
     KeyText.requireStorable(key);
     if (updatedAtMs < 0) {
-      throw new IllegalArgumentException("updated_at_ms is 0 or more");
+      throw new IllegalArgumentException("updated_at_ms must not be negative");
     }
     if (ttlMs < 0) {
-      throw new IllegalArgumentException("ttl_ms is 0 or more");
+      throw new IllegalArgumentException("ttl_ms must not be negative");
     }
     this.key = key;
     this.ciphertext = ciphertext == null ? null : ValuePieces.of(ciphertext);

@@ -11,12 +11,12 @@ public final class KeyText {
    */
   public static void requireValid(String key) {
     if (key == null || key.isEmpty()) {
-      throw new IllegalArgumentException("'key' has at least one character");
+      throw new IllegalArgumentException("'key' must not be empty");
     }
     // A char takes a byte at least, so that a huge key is refused before it is walked through.
     if (key.length() > DataRecord.MAX_KEY_BYTES || utf8Bytes(key) > DataRecord.MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
-          "'key' has at most " + DataRecord.MAX_KEY_BYTES + " bytes in UTF-8");
+          "'key' must have at most " + DataRecord.MAX_KEY_BYTES + " bytes in UTF-8");
     }
     requireStorable(key);
   }
@@ -32,7 +32,8 @@ public final class KeyText {
       throw new IllegalArgumentException("'key' is missing");
     }
     if (!isWhole(key)) {
-      throw new IllegalArgumentException("'key' holds half of a surrogate pair");
+      throw new IllegalArgumentException(
+          "'key' contains an unpaired surrogate, which is not valid Unicode");
     }
   }
 

@@ -105,7 +105,7 @@ public final class RecordsUnderSecret {
       throw new KmsException(Kind.BAD_REQUEST, e.getMessage(), e);
     }
     if (ttlMs < 0) {
-      throw new KmsException(Kind.BAD_REQUEST, "ttl_ms is 0 or more");
+      throw new KmsException(Kind.BAD_REQUEST, "ttl_ms must not be negative");
     }
   }
 

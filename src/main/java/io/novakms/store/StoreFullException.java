@@ -29,13 +29,13 @@ public final class StoreFullException extends KmsException {
 
   /** The app has no room for a record that a member sends. */
   static StoreFullException ofAppForMembers() {
-    return new StoreFullException(true, "the app has no room for records of other nodes");
+    return new StoreFullException(true, "the app has no storage left for records from other nodes");
   }
 
   /** The node has no room for records of any app. */
   static StoreFullException ofNode() {
     return new StoreFullException(
-        false, "the storage of this node is full: no app can store more until one deletes");
+        false, "the storage of this node is full: no app can store more until values are deleted");
   }
 
   /** Whether the one app has no room; false where the whole node has none. */

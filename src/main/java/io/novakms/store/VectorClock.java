@@ -63,7 +63,7 @@ public final class VectorClock {
     entries.forEach(
         (wallet, counter) -> {
           if (counter < 0) {
-            throw new IllegalArgumentException("a counter of a vector clock is 0 or more");
+            throw new IllegalArgumentException("a counter of a vector clock must not be negative");
           }
           if (counter > 0) {
             positive.add(wallet);

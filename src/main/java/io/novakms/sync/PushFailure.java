@@ -66,7 +66,7 @@ public record PushFailure(Kind kind, String detail) {
     if (failure instanceof RejectedExecutionException) {
       return new PushFailure(Kind.NOT_SENT, "the server has no thread for it");
     }
-    return new PushFailure(Kind.INTERNAL, "a fault of this node; its log has more");
+    return new PushFailure(Kind.INTERNAL, "internal error; see this node's log");
   }
 
   private static Kind kind(PeerException failure) {

@@ -81,8 +81,8 @@ final class CapsuleClient {
   private static KmsException tooLarge(CapsuleRefusal cause) {
     return new KmsException(
         KmsException.Kind.TOO_LARGE,
-        "this node's TEE seals and opens no envelope that long: it takes bodies of "
-            + (MAX_BODY_BYTES + " bytes at most, in which the content stands as hex"),
+        "the envelope is too large for this node's TEE, which accepts bodies of "
+            + (MAX_BODY_BYTES + " bytes at most, with the content in hex"),
         cause);
   }
 

@@ -85,7 +85,7 @@ record CapsuleResponse(String path, Map<String, String> texts) {
   }
 
   private TeeException nonsense(String field, Throwable cause) {
-    return new TeeException("the TEE's answer to " + path + " makes no sense: see " + field, cause);
+    return new TeeException("the TEE's answer to " + path + " is malformed: see " + field, cause);
   }
 
   @Override

@@ -11,10 +11,10 @@ public record EncryptedPayload(byte[] nonce, byte[] ciphertext) {
   /** Checks the lengths. */
   public EncryptedPayload {
     if (nonce.length != 12) {
-      throw new IllegalArgumentException("a nonce is 12 bytes, not " + nonce.length);
+      throw new IllegalArgumentException("the nonce must be 12 bytes, not " + nonce.length);
     }
     if (ciphertext.length < 16) {
-      throw new IllegalArgumentException("a ciphertext has a tag of 16 bytes");
+      throw new IllegalArgumentException("the ciphertext must include a tag of 16 bytes");
     }
   }
 }

@@ -32,7 +32,8 @@ public record Envelope(TeePublicKey sender, EncryptedPayload sealed, String fiel
   /** Checks the field's name. */
   public Envelope {
     if (!field.equals(FIELD) && !field.equals(FIELD_ALIAS)) {
-      throw new IllegalArgumentException("the ciphertext is named encrypted_data or ciphertext");
+      throw new IllegalArgumentException(
+          "the ciphertext field must be named encrypted_data or ciphertext");
     }
   }
 

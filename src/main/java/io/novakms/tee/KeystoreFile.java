@@ -23,7 +23,7 @@ public final class KeystoreFile {
   private static final String WALLET = "wallet";
   private static final String ENVELOPE = "envelope";
   private static final String REMEDY =
-      "restore it from a copy, for this node's identity is in it and nowhere else";
+      "restore it from a copy, because it is the only place that holds this node's " + "identity";
 
   private final Pkcs12 file;
   private final Path secrets;

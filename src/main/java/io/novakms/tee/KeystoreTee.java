@@ -110,7 +110,7 @@ public final class KeystoreTee implements Tee {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8)).toString();
     } catch (CharacterCodingException e) {
       throw new KmsException(
-          KmsException.Kind.BAD_REQUEST, "what the envelope holds is not UTF-8", e);
+          KmsException.Kind.BAD_REQUEST, "the envelope's content is not UTF-8", e);
     }
   }
 }

@@ -227,7 +227,7 @@ final class Pkcs12 {
     if (hasPosixPermissions() && !OWNER_ONLY.containsAll(Files.getPosixFilePermissions(path))) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "Others than its owner may use the keystore {0}: chmod 600 it.",
+          "Users other than its owner can access the keystore {0}: chmod 600 it.",
           path);
     }
   }

@@ -127,7 +127,8 @@ public final class SealedSecretFile implements SealedSecrets {
         if (!format.equals(Integer.toString(FORMAT))) {
           wipe(keys);
           throw new TeeException(
-              file.path() + " is of a later release: start that one, or move the file elsewhere",
+              file.path()
+                  + " was written by a later release: start that one, or move the file elsewhere",
               null);
         }
       }

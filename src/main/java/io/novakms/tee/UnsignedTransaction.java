@@ -35,7 +35,7 @@ public record UnsignedTransaction(
     if (chainId < 0
         || Stream.of(nonce, maxPriorityFeePerGas, maxFeePerGas, gasLimit, value)
             .anyMatch(number -> number.signum() < 0)) {
-      throw new IllegalArgumentException("a transaction's numbers are not negative");
+      throw new IllegalArgumentException("a transaction's numbers must not be negative");
     }
   }
 }

@@ -70,7 +70,7 @@ public class HeartbeatTimer {
       heartbeat.watch();
     } catch (RuntimeException | Error e) {
       // An executor drops a periodic task that throws.
-      LOG.log(Level.ERROR, "the watchdog failed; it goes on", e);
+      LOG.log(Level.ERROR, "the watchdog failed, and continues", e);
     }
   }
 
@@ -81,7 +81,7 @@ public class HeartbeatTimer {
       heartbeat.beat();
     } catch (RuntimeException | Error e) {
       // A timer whose method throws may be cancelled by the server, and then nothing ticks again.
-      LOG.log(Level.ERROR, "a beat failed; the next one follows", e);
+      LOG.log(Level.ERROR, "a timer event failed; the next one runs as usual", e);
     }
   }
 

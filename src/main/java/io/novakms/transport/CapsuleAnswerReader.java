@@ -186,6 +186,6 @@ final class CapsuleAnswerReader {
   }
 
   private static IOException unreadable(String what) {
-    return new IOException("the answer is no HTTP/1.1 that can be read: see " + what);
+    return new IOException("the response is not valid HTTP/1.1: see " + what);
   }
 }

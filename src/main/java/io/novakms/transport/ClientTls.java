@@ -104,7 +104,8 @@ record ClientTls(SSLSocketFactory sockets, X509TrustManager trust) {
     } catch (GeneralSecurityException | IOException e) {
       LOG.log(
           Level.WARNING,
-          "{0} can''t be read, so its authorities are trusted only where others name them: {1}",
+          "{0} can''t be read, so its authorities are trusted only if another source "
+              + "lists them: {1}",
           file.get(),
           e.getClass().getSimpleName());
       return List.of();

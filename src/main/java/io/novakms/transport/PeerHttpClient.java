@@ -240,7 +240,7 @@ public final class PeerHttpClient implements PeerHttp {
     private static void checkAnnounced(Head head, int limit) {
       long bytes = head.header("content-length").map(Exchange::length).orElse(0L);
       if (bytes < 0) {
-        throw new PeerException(Fault.GARBLED, "its answer has a length that is none");
+        throw new PeerException(Fault.GARBLED, "its response has an invalid length");
       }
       if (bytes > limit) {
         throw tooLarge(limit);

@@ -67,7 +67,7 @@ class LeftLockIT {
 
       await().atMost(ENDED).until(() -> !process.isAlive());
       assertThat(Files.readString(node.server().log()))
-          .contains("a lock is held for ever")
+          .contains("a lock is never released")
           .contains("hands over what it has");
       other.awaitServing();
       assertThat(other.json("/status").at("/data_store/total_keys").asInt()).isEqualTo(1);

@@ -32,7 +32,7 @@ abstract class ShiftedClockContract {
   private static final Duration MAX_SKEW = Duration.ofSeconds(10);
   private static final Duration STEP = Duration.ofMillis(250);
   private static final String MISSED = "the server's timer has missed its time";
-  private static final String BEATS_AGAIN = "the server's timer beats again";
+  private static final String BEATS_AGAIN = "the server's timer fires again";
 
   private final Function<ServerPlan, ServerUnderTest> driver;
   private ShiftedClock clock;

@@ -175,7 +175,7 @@ class NodeBeanTest {
     assertThat(node.heart.gate().isDrained()).isFalse();
     assertThat(refusal("pullSnapshot", "0x12"))
         .isExactlyInstanceOf(IllegalArgumentException.class)
-        .hasMessage("an address is 0x and 40 hex digits");
+        .hasMessage("an address must be 0x and 40 hex digits");
     assertThat(refusal("pullSnapshot", node.tee.wallet().address()))
         .isExactlyInstanceOf(IllegalStateException.class)
         .hasMessageContaining("no other member");
@@ -237,7 +237,7 @@ class NodeBeanTest {
     CompositeData pulled = (CompositeData) invoke("pullSnapshot", peer.wallet().address());
 
     assertThat(pulled.get("complete")).isEqualTo(false);
-    assertThat(pulled.get("detail")).isEqualTo("the peer did not say how it is");
+    assertThat(pulled.get("detail")).isEqualTo("the peer did not report its status");
     assertThat(List.of("records", "merged", "rejected"))
         .allMatch(count -> pulled.get(count).equals(0L));
     assertThat(audit.last().path("outcome").textValue()).isEqualTo("ok");
@@ -266,7 +266,7 @@ class NodeBeanTest {
 
     assertThat(refusal("tickNow"))
         .isExactlyInstanceOf(IllegalStateException.class)
-        .hasMessage("a fault of this node; its log has more")
+        .hasMessage("internal error; see this node's log")
         .hasNoCause();
 
     assertThat(audit.lines()).hasSize(1);

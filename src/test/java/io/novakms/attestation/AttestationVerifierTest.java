@@ -247,7 +247,7 @@ class AttestationVerifierTest {
     for (int length = 0; length < document.length; length++) {
       assertRefused(Arrays.copyOf(document, length), "");
     }
-    assertRefused(Arrays.copyOf(document, document.length + 1), "behind its end");
+    assertRefused(Arrays.copyOf(document, document.length + 1), "after its end");
     assertRefused(new byte[AttestationVerifier.MAX_BYTES + 1], "at most 16384 bytes");
   }
 
@@ -255,7 +255,7 @@ class AttestationVerifierTest {
   void verifierTrustsAwsUnlessItIsTold() {
     assertThatExceptionOfType(AttestationException.class)
         .isThrownBy(() -> new AttestationVerifier().verify(AUTHORITY.document(fields())))
-        .withMessageContaining("comes from no AWS Nitro enclave");
+        .withMessageContaining("does not come from an AWS Nitro enclave");
     assertThatIllegalArgumentException().isThrownBy(() -> new AttestationVerifier("12"));
   }
 

@@ -24,7 +24,7 @@ class ProofOfPossessionTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_767_225_600);
   private static final WalletKey ALICE = TestNode.key(1);
   private static final WalletKey MALLORY = TestNode.key(2);
-  private static final String NOT_PROVEN = "the signature proves nothing here";
+  private static final String NOT_PROVEN = "the signature or its nonce is not valid";
 
   private final TestNode node = new TestNode(TestNode.key(3).wallet(), NOW);
 

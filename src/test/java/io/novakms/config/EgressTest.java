@@ -124,8 +124,8 @@ class EgressTest {
 
     assertThat(loaded("no_proxy", list).warnings())
         .containsExactly(
-            "NO_PROXY: '<local>' is no host, address or block, and has no effect",
-            "NO_PROXY: '10.0.0.0/99' is no host, address or block, and has no effect");
+            "NO_PROXY: '<local>' is not a host, address or block, and has no effect",
+            "NO_PROXY: '10.0.0.0/99' is not a host, address or block, and has no effect");
   }
 
   @Test

@@ -95,7 +95,7 @@ class ImageMeasurementsTest {
         NITRO_CLI.formatted(A, B, C, A).replace("PCR8", "PCR4"),
         "is the image signed?");
     assertFault("KMS_PEER_SIGNER", CERTIFICATE.replace("MIIB", "MIIC"), "can't be read");
-    assertFault("KMS_PEER_SIGNER", CERTIFICATE.replace("-----END", ""), "is not whole");
+    assertFault("KMS_PEER_SIGNER", CERTIFICATE.replace("-----END", ""), "is incomplete");
   }
 
   private static Measurement image(String pcr0, String pcr1, String pcr2) {

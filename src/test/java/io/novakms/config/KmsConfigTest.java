@@ -21,7 +21,7 @@ class KmsConfigTest {
   void leaseOutlastsOneFailedTick() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new KmsConfig.Tick(SECOND, Duration.ofMillis(1_999), SECOND))
-        .withMessage("a lease lasts at least two ticks");
+        .withMessage("a lease must last at least two ticks");
   }
 
   @Test

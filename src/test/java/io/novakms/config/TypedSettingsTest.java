@@ -106,7 +106,7 @@ class TypedSettingsTest {
   void spanInMillisecondsMayBeSaidInSeconds() {
     assertThat(load("KMS_WRITE_TIMEOUT_MS", "3s").writes().timeout())
         .isEqualTo(Duration.ofSeconds(3));
-    assertFault("KMS_NODE_TICK_SECONDS", "1500ms", "it is a part of a second");
+    assertFault("KMS_NODE_TICK_SECONDS", "1500ms", "not a whole number of seconds");
     assertFault("KMS_NODE_TICK_SECONDS", "5 ticks", "one of ms, s, m, h and d");
   }
 
@@ -129,7 +129,7 @@ class TypedSettingsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "KMS_METRICS_TOKEN, 0123456789 abcdef, it has a blank",
+    "KMS_METRICS_TOKEN, 0123456789 abcdef, it has a space",
     "KMS_METRICS_TOKEN, 0123456789abc, it has 13 characters",
     "MASTER_SECRET_HEX, 0x0123, 'it has 4 digits, not 64'",
     "NODE_PRIVATE_KEY, 0123, 'it has 4 digits, not 64'",
@@ -272,7 +272,7 @@ class TypedSettingsTest {
   @ValueSource(strings = {"C:\\ProgramData\\nova-kms", "d:/nova-kms", "\\\\server\\nova-kms"})
   @DisabledOnOs(OS.WINDOWS)
   void pathOfWindowsIsRefusedElsewhere(String typed) {
-    assertFault("KMS_DATA_DIR", typed, "it is a path of Windows");
+    assertFault("KMS_DATA_DIR", typed, "it is a Windows path");
   }
 
   @ParameterizedTest

@@ -24,19 +24,19 @@ import java.util.Optional;
  */
 public enum Forgery {
   NOTHING("missing: it sent no attestation"),
-  NO_BASE64("invalid: its attestation is no Base64"),
+  NO_BASE64("invalid: its attestation is not Base64"),
   OTHER_IMAGE("not allowed: its image is"),
   SIGNED_BY_ANOTHER("not allowed: its image is"),
   DEBUG_MODE("invalid: the enclave runs in debug mode"),
   OTHER_REQUEST("invalid: its attestation was made for another request"),
   OTHER_SIDE("invalid: its attestation was made for another request"),
-  OTHER_WALLET("invalid: its attestation is of another wallet"),
+  OTHER_WALLET("invalid: its attestation belongs to another wallet"),
   /** What the API gives that is open to the internet: anyone can have it of a genuine enclave. */
   AUXILIARY_API("invalid: its attestation does not have the key of this"),
   NO_KEY("invalid: its attestation does not have the key of this"),
   EXPIRED(
       "invalid: the certificates of the attestation document don't lead to its root, or were not valid when it was made"),
-  OTHER_ROOT("invalid: the attestation document comes from no AWS Nitro enclave");
+  OTHER_ROOT("invalid: the attestation document does not come from an AWS Nitro enclave");
 
   private static final TeePublicKey ENCLAVES_KEY = freshKey();
   private static final AttestationAuthority STRANGER = AttestationAuthority.create();

@@ -322,7 +322,7 @@ class CustodianToolTest extends ServedNode {
             "image      " + IMAGE.measurement(),
             "signed, PCR 8 " + IMAGE.signedBy("release").pcr8());
 
-    assertThat(run(2, "attest", "--node", url)).contains("comes from no AWS Nitro enclave");
+    assertThat(run(2, "attest", "--node", url)).contains("does not come from an AWS Nitro enclave");
   }
 
   @Test

@@ -45,7 +45,7 @@ class FrameCodecTest {
         .satisfies(
             e ->
                 assertThat(JournalException.of(e))
-                    .hasMessageContaining("of a later release (a file at byte 1024"));
+                    .hasMessageContaining("by a later release (a file at byte 1024"));
   }
 
   @Test

@@ -196,7 +196,7 @@ class InheritedJournalsTest {
     disk.capacity(0);
     JournaledNode node = newNode(Fixtures.NOW_MS);
 
-    assertThat(node.missing().orElseThrow().detail()).contains("make room");
+    assertThat(node.missing().orElseThrow().detail()).contains("free some space");
     disk.capacity(1 << 20);
     node.open();
 

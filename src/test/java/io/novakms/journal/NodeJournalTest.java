@@ -151,7 +151,7 @@ class NodeJournalTest {
     disk.copiesOnWrite();
     disk.capacity(0);
     node = newNode();
-    assertThat(node.missing().orElseThrow().detail()).contains("make room");
+    assertThat(node.missing().orElseThrow().detail()).contains("free some space");
 
     disk.capacity(1 << 20);
     node.open();

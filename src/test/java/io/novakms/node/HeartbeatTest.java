@@ -219,11 +219,11 @@ class HeartbeatTest {
       assertThat(log.lines())
           .singleElement()
           .asString()
-          .contains("the server's timer has missed its time for 10 s", "the watchdog beats");
+          .contains("the server's timer has missed its time for 10 s", "the watchdog starts ticks");
 
       heart.beat();
       heart.beat();
-      assertThat(log.lines()).hasSize(2).last().asString().contains("beats again");
+      assertThat(log.lines()).hasSize(2).last().asString().contains("fires again");
     }
   }
 

@@ -264,7 +264,7 @@ class StaleDataTest {
     downForLong();
     Path full = fillDisk();
 
-    assertThat(missing().orElseThrow().detail()).contains("once KMS_DATA_DIR takes files");
+    assertThat(missing().orElseThrow().detail()).contains("KMS_DATA_DIR is writable");
     assertThat(c.contents()).hasSize(2);
 
     Files.delete(full);

@@ -159,8 +159,8 @@ class AppDirectoryAnvilTest {
     register(wallet(3), new byte[0]);
     register(wallet(4), new byte[120]);
 
-    assertForbidden(wallet(3), "no P-384 key");
-    assertForbidden(wallet(4), "no P-384 key");
+    assertForbidden(wallet(3), "not a P-384 key");
+    assertForbidden(wallet(4), "not a P-384 key");
   }
 
   @Test

@@ -62,7 +62,8 @@ class AttestedFetchTest {
 
     assertThat(outcome.fetched()).isEmpty();
     assertThat(outcome.unproven()).isOne();
-    assertThat(outcome.detail()).contains("this node takes no secret from it: " + forgery.why);
+    assertThat(outcome.detail())
+        .contains("this node does not accept a secret from it: " + forgery.why);
   }
 
   @Test

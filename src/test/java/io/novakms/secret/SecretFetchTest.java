@@ -99,7 +99,7 @@ class SecretFetchTest {
     assertThat(outcome.fetched()).isEmpty();
     assertThat(outcome.unanswered()).isZero();
     assertThat(outcome.detail())
-        .contains("20 answered without the secret", "no sealed secret")
+        .contains("20 answered without the secret", "not a sealed secret")
         .doesNotContain("reached");
   }
 

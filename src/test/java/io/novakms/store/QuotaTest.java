@@ -138,7 +138,7 @@ class QuotaTest {
       }
       assertThat(log.lines())
           .singleElement(STRING)
-          .contains("app " + APP + " has more than MAX_APP_STORAGE_BYTES, 400,");
+          .contains("app " + APP + " exceeds MAX_APP_STORAGE_BYTES, 400,");
     }
 
     store.put(APP, "key-0", new byte[2], 0);

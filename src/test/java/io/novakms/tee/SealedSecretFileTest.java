@@ -117,7 +117,7 @@ class SealedSecretFileTest {
 
     assertThatThrownBy(() -> file(PASSWORD).find(ONE.hash()))
         .isInstanceOf(TeeException.class)
-        .hasMessageContaining("of a later release");
+        .hasMessageContaining("by a later release");
     assertThatThrownBy(() -> file(PASSWORD).keep(TestSecrets.secret(2)))
         .isInstanceOf(TeeException.class);
     assertThat(Files.readAllBytes(path())).isEqualTo(before);

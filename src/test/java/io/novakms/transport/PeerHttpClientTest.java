@@ -190,7 +190,7 @@ class PeerHttpClientTest {
 
     PeerException failure = fails(Fault.UNREACHABLE, getByTls(PLENTY));
 
-    assertThat(failure).hasMessageContaining("broke the connection off");
+    assertThat(failure).hasMessageContaining("closed the connection");
   }
 
   @Test

@@ -241,7 +241,7 @@ public class AppData {
         deletion,
         stamping,
         () -> {
-          throw new UndecidedException("the value changed meanwhile; ask once more");
+          throw new UndecidedException("the value changed during the request: try again");
         });
   }
 

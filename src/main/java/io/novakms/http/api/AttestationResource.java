@@ -33,7 +33,7 @@ public class AttestationResource {
   private static final int MOST_NONCE_BYTES = 64;
   private static final int MOST_BYTES = 1024;
   private static final BodyLimit LIMIT =
-      new BodyLimit(MOST_BYTES, MOST_BYTES + " bytes, which no nonce needs");
+      new BodyLimit(MOST_BYTES, MOST_BYTES + " bytes, the limit for an attestation request");
 
   private final RequestGuard guard;
   private final AtomicInteger underWay = new AtomicInteger();
@@ -58,7 +58,7 @@ public class AttestationResource {
     try {
       if (underWay.incrementAndGet() > MOST_AT_ONCE) {
         throw new RateLimitedException(
-            "others ask this node for the same just now", Duration.ofSeconds(1));
+            "this node is busy with other attestation requests", Duration.ofSeconds(1));
       }
       return Response.ok(document(nonce), CBOR).build();
     } finally {
@@ -67,7 +67,7 @@ public class AttestationResource {
   }
 
   private static byte[] nonce(Fields fields) {
-    byte[] nonce = fields.bytes("nonce", MOST_BYTES, "what a body holds");
+    byte[] nonce = fields.bytes("nonce", MOST_BYTES, "the size limit");
     if (nonce.length < LEAST_NONCE_BYTES || nonce.length > MOST_NONCE_BYTES) {
       String range = LEAST_NONCE_BYTES + " to " + MOST_NONCE_BYTES + " bytes";
       throw new KmsException(
@@ -82,6 +82,7 @@ public class AttestationResource {
         .orElseThrow(
             () ->
                 new KmsException(
-                    Kind.NOT_FOUND, "this node is in no enclave, and can't prove what it runs"));
+                    Kind.NOT_FOUND,
+                    "this node does not run in an enclave, so it has no attestation"));
   }
 }

@@ -133,7 +133,9 @@ final class ConditionalData {
     }
     throw there.isPresent() || other.isEmpty()
         ? conflict(there, creates)
-        : other.get().conflict("the private key beside it has another address: write that one");
+        : other
+            .get()
+            .conflict("the stored private key has a different address: write that address");
   }
 
   private boolean holds(AuthenticatedRequest<AppCaller> request, DataRecord record, byte[] value) {
@@ -193,9 +195,10 @@ final class ConditionalData {
     }
     return new ConflictException(
         creates
-            ? "there is another value, and under this key it is written once: read it, or delete it"
-                + " first"
-            : "there is another value than the request starts from: read it, and decide anew",
+            ? "this key is write-once and already has a different value: read it, or delete "
+                + "it first"
+            : "the current value does not meet the request's condition: read it before you "
+                + "try again",
         there.get().valueVersion(),
         there.get().updatedAtMs());
   }

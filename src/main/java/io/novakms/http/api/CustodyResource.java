@@ -38,7 +38,7 @@ import jakarta.ws.rs.core.Response;
 public class CustodyResource {
   private static final int MOST_BYTES = 256 * 1024;
   private static final BodyLimit LIMIT =
-      new BodyLimit(MOST_BYTES, MOST_BYTES + " bytes, which no share with its file has");
+      new BodyLimit(MOST_BYTES, MOST_BYTES + " bytes, the limit for a share with its custody file");
   private static final String ACTION = "custody.share";
 
   private final Custody custody;

@@ -26,7 +26,10 @@ record DataDeleteRequest(String key, WriteConcern writeConcern, Preconditions co
     for (String other : OF_OTHERS) {
       if (fields.has(other)) {
         throw new KmsException(
-            Kind.BAD_REQUEST, "a deletion has no '" + other + "'; another request has that");
+            Kind.BAD_REQUEST,
+            "a delete request must not contain '"
+                + other
+                + "', which belongs to a different kind of request");
       }
     }
     Preconditions conditions = Preconditions.of(fields);

@@ -25,19 +25,19 @@ public record DeriveRequest(String path, String context, int length) {
    */
   public DeriveRequest {
     if (path.isEmpty()) {
-      throw new KmsException(Kind.BAD_REQUEST, "'path' has at least one character");
+      throw new KmsException(Kind.BAD_REQUEST, "'path' must not be empty");
     }
     requireBounded("path", path);
     requireBounded("context", context);
     if (length < 1 || length > KeyDerivation.MAX_BYTES) {
       throw new KmsException(
-          Kind.BAD_REQUEST, "'length' is from 1 to " + KeyDerivation.MAX_BYTES + " bytes");
+          Kind.BAD_REQUEST, "'length' must be from 1 to " + KeyDerivation.MAX_BYTES + " bytes");
     }
     if (KeyDerivation.isReserved(path, context)) {
       throw new KmsException(
           Kind.BAD_REQUEST,
           "reserved_path",
-          "this path is reserved for keys that nodes keep to themselves: choose another",
+          "this path is reserved for the nodes' own keys: choose another",
           null);
     }
   }
@@ -60,7 +60,8 @@ public record DeriveRequest(String path, String context, int length) {
     if (text.length() > MAX_TEXT_BYTES
         || text.getBytes(StandardCharsets.UTF_8).length > MAX_TEXT_BYTES) {
       throw new KmsException(
-          Kind.BAD_REQUEST, "'" + name + "' has at most " + MAX_TEXT_BYTES + " bytes in UTF-8");
+          Kind.BAD_REQUEST,
+          "'" + name + "' must have at most " + MAX_TEXT_BYTES + " bytes in UTF-8");
     }
   }
 

@@ -47,7 +47,8 @@ public class HealthResource {
     if (node.leavesWritesToOthers()) {
       throw new KmsException(
           Kind.UNAVAILABLE,
-          "this node answers reads, and takes no writes, which other members do: see its journal");
+          "this node serves reads but cannot take writes, while other members can: check "
+              + "its journal");
     }
     Optional<String> certificate = node.certificates().problem();
     if (certificate.isPresent()) {

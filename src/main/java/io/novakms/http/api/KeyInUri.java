@@ -33,7 +33,7 @@ final class KeyInUri {
     Optional<String> inPath = inPath(request);
     Optional<String> inQuery = inQuery(request, QUERY_NAME);
     if (inPath.isPresent() && inQuery.isPresent()) {
-      throw refused("the key is named in the path, and as ?key=: name it once");
+      throw refused("the key is given both in the path and as ?key=: use only one of them");
     }
     return inPath.or(() -> inQuery);
   }
@@ -89,7 +89,7 @@ final class KeyInUri {
       String[] parts = parameter.split("=", 2);
       if (decoded(parts[0], true).equals(name)) {
         if (value.isPresent()) {
-          throw refused("?" + name + "= is there more than once: say it once");
+          throw refused("?" + name + "= must not occur more than once");
         }
         value = Optional.of(parts.length == 1 ? "" : decoded(parts[1], true));
       }
@@ -127,7 +127,7 @@ final class KeyInUri {
   }
 
   private static KmsException ambiguous() {
-    return refused("servers may read this path in another way: name the key as ?key=");
+    return refused("this path is ambiguous: pass the key as ?key=");
   }
 
   private static KmsException malformed() {

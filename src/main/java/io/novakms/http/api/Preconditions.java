@@ -31,8 +31,7 @@ record Preconditions(
     boolean isAbsent = fields.flag(ABSENT);
     if (isAbsent && fields.has(VERSION)) {
       throw new KmsException(
-          Kind.BAD_REQUEST,
-          "'if_absent' and 'if_version' can't both hold: there is a value, or none");
+          Kind.BAD_REQUEST, "'if_absent' and 'if_version' must not be used together");
     }
     return new Preconditions(
         isAbsent,

@@ -41,8 +41,7 @@ record SignRequest(
     byte[] message =
         switch (content) {
           case MESSAGE -> fields.text(MESSAGE).getBytes(StandardCharsets.UTF_8);
-          case MESSAGE_BASE64 ->
-              fields.bytes(MESSAGE_BASE64, Integer.MAX_VALUE, "what a text can have");
+          case MESSAGE_BASE64 -> fields.bytes(MESSAGE_BASE64, Integer.MAX_VALUE, "the size limit");
           default -> null;
         };
     Signable.Kind kind =
@@ -51,7 +50,8 @@ record SignRequest(
             .findFirst()
             .orElse(Signable.Kind.MESSAGE);
     if (!kind.isFor(key.algorithm())) {
-      throw refused("'" + content + "' is nothing that " + key.algorithm().word() + " signs");
+      throw refused(
+          "'" + content + "' is not a kind of input that " + key.algorithm().word() + " signs");
     }
     return new SignRequest(key.key(), key.algorithm(), kind, message, body.get(content));
   }

@@ -103,10 +103,11 @@ final class AwaitedBodies {
 
   private synchronized void enter(Exchange exchange, Object client) {
     if (ofClients.getOrDefault(client, Set.of()).size() >= MOST_OF_CLIENT) {
-      throw new RateLimitedException("too many of your bodies are late", RETRY_AFTER);
+      throw new RateLimitedException(
+          "too many of your request bodies are still being uploaded", RETRY_AFTER);
     }
     if (all >= MOST) {
-      throw new BusyException("too many bodies are late", RETRY_AFTER);
+      throw new BusyException("too many request bodies are still being uploaded", RETRY_AFTER);
     }
     all++;
     ofClients.computeIfAbsent(client, any -> new LinkedHashSet<>()).add(exchange);

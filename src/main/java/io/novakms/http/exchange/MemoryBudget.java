@@ -132,7 +132,7 @@ public class MemoryBudget {
 
     void requireRoom(long more) {
       if (bytes + more > most) {
-        throw over("your requests that are under way are too long together");
+        throw over("your requests in progress use too much memory together");
       }
     }
 
@@ -242,7 +242,7 @@ public class MemoryBudget {
       requireOpen();
       Owner owner = owners.getOrDefault(key, new Owner(key, share, most));
       if (owner.requests >= share.requests) {
-        throw owner.over("too many of your requests are under way");
+        throw owner.over("too many of your requests are in progress");
       }
       owner.requireRoom(held);
       owners.put(key, owner);
@@ -286,7 +286,7 @@ public class MemoryBudget {
       for (Owner owner : charged) {
         if (held + bytes > owner.most) {
           throw new KmsException(
-              Kind.TOO_LARGE, "this node's memory is too small for a request of this length");
+              Kind.TOO_LARGE, "the request or its response is too large for this node's memory");
         }
         owner.requireRoom(bytes);
       }

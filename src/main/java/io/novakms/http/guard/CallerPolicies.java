@@ -107,6 +107,6 @@ public class CallerPolicies {
     boolean known = members.rejected().containsKey(wallet);
     return new KmsException(
         known ? Kind.FORBIDDEN : Kind.UNAUTHORIZED,
-        "the registry does not vouch for " + wallet + " as a node of this KMS");
+        "the registry does not list " + wallet + " as a node of this KMS");
   }
 }

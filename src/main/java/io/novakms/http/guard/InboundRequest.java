@@ -45,7 +45,8 @@ public final class InboundRequest {
   Optional<String> header(String name) {
     List<String> values = Collections.list(request.getHeaders(name));
     if (values.size() > 1) {
-      throw new KmsException(Kind.UNAUTHORIZED, "the header " + name + " is there more than once");
+      throw new KmsException(
+          Kind.UNAUTHORIZED, "the header " + name + " must not occur more than once");
     }
     if (!values.isEmpty() && values.get(0).length() > MAX_HEADER_CHARS) {
       throw new KmsException(Kind.UNAUTHORIZED, "the header " + name + " is too long");

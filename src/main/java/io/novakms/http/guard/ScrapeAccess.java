@@ -47,11 +47,13 @@ public final class ScrapeAccess {
               .filter(sent -> new SensitiveText(sent).equals(settings.token().get()))
               .isPresent();
       if (!right) {
-        throw new KmsException(Kind.UNAUTHORIZED, "the metrics need KMS_METRICS_TOKEN as bearer");
+        throw new KmsException(
+            Kind.UNAUTHORIZED, "reading the metrics requires KMS_METRICS_TOKEN as a bearer token");
       }
     } else if (!isAllowed(request)) {
       throw new KmsException(
-          Kind.FORBIDDEN, "the metrics are for addresses of KMS_METRICS_ALLOW, or set a token");
+          Kind.FORBIDDEN,
+          "this address may not read the metrics: add it to KMS_METRICS_ALLOW, or set a token");
     }
   }
 

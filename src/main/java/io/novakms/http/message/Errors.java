@@ -19,7 +19,7 @@ public final class Errors {
   /** The one text that a caller gets to read about a fault of this node. */
   private static final ErrorBody FAULT =
       new ErrorBody(
-          Kind.INTERNAL.code(), "a fault of this node; its log tells more under X-Request-Id");
+          Kind.INTERNAL.code(), "internal error; search this node's log for the X-Request-Id");
 
   private Errors() {}
 
@@ -81,10 +81,10 @@ public final class Errors {
       case 404 -> new ErrorBody(Kind.NOT_FOUND.code(), "there is no such route; GET / lists them");
       case 405 ->
           new ErrorBody(
-              Kind.METHOD_NOT_ALLOWED.code(), "the route has other methods; see the header Allow");
-      case 406 -> new ErrorBody("not_acceptable", "answers are application/json; accept that");
-      case 412 ->
-          new ErrorBody("precondition_failed", "If-Match names another answer than there is now");
+              Kind.METHOD_NOT_ALLOWED.code(),
+              "this route does not support the method; see the Allow header");
+      case 406 -> new ErrorBody("not_acceptable", "the Accept header must allow application/json");
+      case 412 -> new ErrorBody("precondition_failed", "If-Match does not match the current ETag");
       case 413 -> new ErrorBody(Kind.TOO_LARGE.code(), "the request is larger than is allowed");
       case 415 ->
           new ErrorBody("unsupported_media_type", "a body has to be sent as application/json");

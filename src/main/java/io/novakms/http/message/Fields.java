@@ -27,7 +27,7 @@ public final class Fields {
   /** The fields of {@code body}, which has to be a JSON object. */
   public Fields(JsonNode body) {
     if (!body.isObject()) {
-      throw refused("what the envelope holds has to be a JSON object");
+      throw refused("the envelope must contain a JSON object");
     }
     this.body = body;
   }
@@ -43,7 +43,7 @@ public final class Fields {
       throw refused("'" + name + "' has to be a string");
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw refused("'" + name + "' holds half of a surrogate pair, which is no character");
+      throw refused("'" + name + "' contains an unpaired surrogate, which is not valid Unicode");
     }
     return text;
   }

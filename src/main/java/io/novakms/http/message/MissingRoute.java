@@ -31,8 +31,8 @@ public final class MissingRoute {
         ? Optional.of(
             new KmsException(
                 Kind.BAD_REQUEST,
-                "this is no route: a value is read at /kms/data/<key> or /kms/data?key=<key>,"
-                    + " spelled just so, and with nothing before it"))
+                "there is no such route: read a value at exactly /kms/data/<key> or "
+                    + "/kms/data?key=<key>, without a path prefix"))
         : Optional.empty();
   }
 

@@ -46,7 +46,7 @@ public final class AbiReader {
   public int offset(int field) {
     int offset = length(number(field));
     if (offset > data.length - base) {
-      throw UnreadableException.unanswered("an offset points behind its end");
+      throw UnreadableException.unanswered("an offset points past its end");
     }
     return offset;
   }
@@ -80,7 +80,7 @@ public final class AbiReader {
   public boolean bool(int field) {
     BigInteger value = number(field);
     if (value.bitLength() > 1) {
-      throw UnreadableException.unanswered("a truth value is neither 0 nor 1");
+      throw UnreadableException.unanswered("a boolean is neither 0 nor 1");
     }
     return value.signum() != 0;
   }

@@ -122,7 +122,7 @@ public final class ProviderPoll {
     } catch (RuntimeException e) {
       // The outermost entry of this task: no caller would see the exception.
       LOG.log(Level.ERROR, "a fault of this node while it asked " + provider.name(), e);
-      return failed(provider, "a fault of this node; its log has more");
+      return failed(provider, "internal error; see this node's log");
     }
   }
 

@@ -61,7 +61,7 @@ final class RpcCodec {
               + " calls (CHAIN_MAX_BATCH_CALLS sets how many it may be)");
     }
     if (batch == null || !batch.isArray()) {
-      throw new MalformedException("something that is no answer to a JSON-RPC batch");
+      throw new MalformedException("something that is not a JSON-RPC batch response");
     }
     RpcResponse[] answers = new RpcResponse[count];
     for (JsonNode answer : batch) {

@@ -229,7 +229,7 @@ public final class HashSubmitter {
       return deliver(newest.get(), pending, pending);
     }
     return waiting(
-        "the transaction waits to be mined since "
+        "the transaction has been waiting to be mined for "
             + age.toSeconds()
             + " s; one with higher fees replaces it after "
             + resubmitAfter.toSeconds()
@@ -253,7 +253,7 @@ public final class HashSubmitter {
   private Submission send(
       TransactionProbe probe, SecretHash hash, PendingTransaction before, Fees fees) {
     if (probe.isUnpayable()) {
-      return unpayable("the chain's node says that it has not enough");
+      return unpayable("the provider says that its balance is too low");
     }
     BigInteger cost = fees.cost(probe.gasLimit());
     Optional<BigInteger> balance = probe.balance();
@@ -293,7 +293,7 @@ public final class HashSubmitter {
     }
     pending = sent.mayBeThere() ? attempt : refused;
     if (sent.outcome() == SubmitOutcome.UNPAYABLE) {
-      return unpayable("the chain's node says that it has not enough");
+      return unpayable("the provider says that its balance is too low");
     }
     if (sent.outcome() == SubmitOutcome.NONCE_USED) {
       return waiting("another transaction of this wallet was mined meanwhile");

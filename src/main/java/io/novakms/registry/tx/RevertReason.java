@@ -25,13 +25,13 @@ public final class RevertReason {
               "MasterSecretHashAlreadySet(): another node has set the hash already",
               "NotAuthorizedToSetHash(): this wallet has no ACTIVE instance of the KMS on an"
                   + " ENROLLED version, or KMSRegistry's kmsAppId or novaAppRegistry is not set",
-              "ZeroMasterSecretHash(): zero is no hash",
+              "ZeroMasterSecretHash(): the hash must not be zero",
               "NotOwner(): only the contract's owner may do this",
               "AppNotFound(): the registry has no app of this id",
               "VersionNotFound(): the app has no such version",
               "InstanceNotFound(): the registry has no such instance",
               "WalletInUse(address): the wallet has an ACTIVE instance already",
-              "KmsAppIdAlreadySet(): this KMSRegistry is another app's for good",
+              "KmsAppIdAlreadySet(): this KMSRegistry permanently belongs to another app",
               "NotAContract(address): there is no contract at the address of the registry")
           .collect(
               Collectors.toUnmodifiableMap(

@@ -38,7 +38,7 @@ public record ClusterIdentity(
     Objects.requireNonNull(kmsRegistry, KMS_REGISTRY);
     Objects.requireNonNull(secretHash, SECRET_HASH);
     if (chainId.signum() <= 0) {
-      throw new IllegalArgumentException("a chain's id is positive");
+      throw new IllegalArgumentException("a chain id must be positive");
     }
   }
 

@@ -191,7 +191,8 @@ public final class Custody implements SecretListener {
       if (!offer.file().cluster().secretHash().equals(hash)) {
         throw bad(
             CustodyFileReader.BAD_FILE,
-            "the custody file is of another master secret than the one with the chain's hash");
+            "the custody file belongs to another master secret than the one whose hash is "
+                + "on the chain");
       }
       taken = true;
       return count(giver, offer, entry, hash);

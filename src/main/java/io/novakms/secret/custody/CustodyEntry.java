@@ -26,11 +26,11 @@ public record CustodyEntry(Custodian custodian, int index, String commitment, Se
 
   /** Checks the index and the form of the commitment, and that all is there. */
   public CustodyEntry {
-    Objects.requireNonNull(custodian, "a share has a custodian");
+    Objects.requireNonNull(custodian, "a share must have a custodian");
     Objects.requireNonNull(sealed, SEALED);
     commitment = Hex.encode(Hex.decode(commitment, SecretShare.COMMITMENT_BYTES));
     if (index < 1 || index > SecretShare.MAX_INDEX) {
-      throw new IllegalArgumentException("an index is 1 to 255");
+      throw new IllegalArgumentException("an index must be from 1 to 255");
     }
   }
 

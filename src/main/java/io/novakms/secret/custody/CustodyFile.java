@@ -63,11 +63,11 @@ public record CustodyFile(
         threshold >= LEAST && threshold <= entries.size() && entries.size() <= MAX_ENTRIES,
         "2 <= threshold <= custodians <= 64");
     for (int i = 0; i < entries.size(); i++) {
-      require(entries.get(i).index() == i + 1, "the indices count from 1");
+      require(entries.get(i).index() == i + 1, "the indices must count from 1");
     }
     require(
         KmsConfig.Custody.isGroup(entries.stream().map(CustodyEntry::custodian).toList()),
-        "no two custodians have one name or one key");
+        "two custodians must not have the same name or key");
   }
 
   /** The entry of the custodian with {@code key}; empty where there is none. */

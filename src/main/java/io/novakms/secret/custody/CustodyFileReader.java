@@ -52,7 +52,7 @@ public final class CustodyFileReader {
     try {
       json = StrictJson.object(withoutLayout(copy));
     } catch (KmsException e) {
-      throw bad("it is no whole JSON: fetch it from a node again, or take another copy");
+      throw bad("it is not complete JSON: fetch it from a node again, or take another copy");
     }
     return read(json);
   }

@@ -215,7 +215,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
 
   private Decided decide(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
     if (!waiting.begin()) {
-      throw lost(waiting.count() + " conditional writes wait for other members");
+      throw lost(waiting.count() + " conditional writes are already waiting for other members");
     }
     long begun = claims.context.ticker().nanos();
     CompletableFuture<Void> over = new CompletableFuture<>();
@@ -287,7 +287,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
 
   private static String why(Operation operation) {
     return operation.isFull()
-        ? "members keep claims of too many keys; try again in some minutes"
+        ? "members keep claims of too many keys; try again in a few minutes"
         : "too few members agreed in time; missing: " + operation.missing();
   }
 

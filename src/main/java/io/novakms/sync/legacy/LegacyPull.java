@@ -323,7 +323,7 @@ final class LegacyPull {
             throw new NotAcknowledgedException(
                 "some of its records can't be taken now: " + download.total());
           } else if (attempt.age() > PERIOD.toNanos()) {
-            throw new NotAcknowledgedException("its pages don't end");
+            throw new NotAcknowledgedException("its snapshot pages never end");
           } else {
             next(attempt);
           }
@@ -386,7 +386,7 @@ final class LegacyPull {
     // What changed since the last time may be asked for with each question.
     boolean isWorthALine = attempt.cursor.isEmpty() && download.total().merged() > 0;
     Level level = isWorthALine ? Level.INFO : Level.DEBUG;
-    LOG.log(level, "took what peer {0} has: {1}", attempt.wallet(), download.total());
+    LOG.log(level, "took the records of peer {0}: {1}", attempt.wallet(), download.total());
   }
 
   /** Whether a page was refused after others were given: it is asked for once more. */
@@ -448,7 +448,7 @@ final class LegacyPull {
     } else if (status == FORBIDDEN ? peer.forbade(now) : peer.failed(now)) {
       LOG.log(
           Level.WARNING,
-          "what peer {0} has could not be taken: {1}; it is tried again",
+          "the records of peer {0} could not be taken: {1}; this will be retried",
           attempt.wallet(),
           why);
     }

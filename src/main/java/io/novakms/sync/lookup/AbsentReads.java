@@ -138,7 +138,7 @@ public final class AbsentReads {
     if (!waiting.begin()) {
       UndecidedException stalled =
           new UndecidedException(
-              waiting.count() + " questions whether there is a value wait for other members");
+              waiting.count() + " lookups are already waiting for other members; try again");
       for (String key : keys) {
         count(Duration.ZERO);
         found.put(key, Attempt.failed(stalled));

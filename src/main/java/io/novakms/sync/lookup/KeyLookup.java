@@ -135,7 +135,8 @@ final class KeyLookup {
   /** What is known, in words. */
   String describe(boolean isCaughtUp, Optional<Members> members) {
     int known = caughtUp.size() + (isCaughtUp ? 1 : 0);
-    return "nothing is found here, and whether there is a value is not known: "
+    return "this node has no value for the key, and it is not known whether another member"
+        + " has one: "
         + members
             .map(Members::majority)
             .map(all -> known + " of " + all.members() + " members confirm it, of " + all.size())

@@ -145,7 +145,7 @@ public final class ReplicatedWrites {
       KmsException stalled =
           refused(
               waiting.count()
-                  + " writes wait for other members, and none is answered; nothing was stored");
+                  + " writes are already waiting for members that do not respond; nothing was stored");
       return Collections.nCopies(writes.size(), Attempt.failed(stalled));
     }
     List<Started> started = new ArrayList<>();
@@ -312,8 +312,8 @@ public final class ReplicatedWrites {
     if (storedBytes > most) {
       throw new KmsException(
           Kind.TOO_LARGE,
-          "too few members of the cluster can take this value: beside legacy nodes, one"
-              + " under this key may have "
+          "too few members of the cluster can take this value: with legacy nodes, a value"
+              + " under this key may have at most "
               + Math.max(0, most - StoredValues.OVERHEAD_BYTES)
               + " bytes");
     }

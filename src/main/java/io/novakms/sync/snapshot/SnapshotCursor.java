@@ -46,7 +46,7 @@ record SnapshotCursor(UUID epoch, long position) {
   }
 
   static KmsException notOurs() {
-    return new KmsException(Kind.BAD_REQUEST, "'cursor' is none that this node gave");
+    return new KmsException(Kind.BAD_REQUEST, "'cursor' was not issued by this node");
   }
 
   /** The opaque text. */

@@ -124,7 +124,7 @@ public final class SnapshotDownload {
     while (!last) {
       Duration left = Duration.ofNanos(end - context.ticker().nanos());
       if (left.isNegative() || left.isZero()) {
-        return new End(Outcome.OUT_OF_TIME, "the time was over before all of it had come", time);
+        return new End(Outcome.OUT_OF_TIME, "it did not arrive completely in time", time);
       }
       time = left.compareTo(context.requestTime()) < 0 ? left : context.requestTime();
       try {
@@ -138,7 +138,7 @@ public final class SnapshotDownload {
       }
       if (total.withoutRoom() > 0) {
         return new End(
-            Outcome.TOO_LARGE, "this node has no room for it: raise KMS_MAX_STORE_BYTES", time);
+            Outcome.TOO_LARGE, "this node has no space for it: raise KMS_MAX_STORE_BYTES", time);
       }
       if (total.ofUnknownApps() > 0) {
         return new End(
@@ -238,7 +238,7 @@ public final class SnapshotDownload {
       return true;
     }
     if (merged.total() == 0 || cursor.equals(next) || next.get().length() > MAX_CURSOR_CHARS) {
-      throw new NotAcknowledgedException("the pages of its snapshot lead nowhere");
+      throw new NotAcknowledgedException("the pages of its snapshot make no progress");
     }
     cursor = next;
     records = (int) Math.min(4L * records, context.settings().batchSize());

@@ -62,7 +62,7 @@ public final class SnapshotOnDemand {
   private PullReport pull(VerifiedSecret secret, Peer peer, long end) throws InterruptedException {
     Optional<PeerStatus> status = ask(peer, end);
     if (status.isEmpty()) {
-      return new PullReport(false, "the peer did not say how it is", 0, 0, 0);
+      return new PullReport(false, "the peer did not report its status", 0, 0, 0);
     }
     if (!secret.hash().equals(under)) {
       // Records under another secret are gone.

@@ -168,10 +168,10 @@ public final class SnapshotPull {
           : Optional.of(sources.endOfAttempt(peers));
     }
     if (sources.noneServes(peers) && hasOwnSecret()) {
-      return open(Level.INFO, "no snapshot is to be had: no other member serves yet");
+      return open(Level.INFO, "no snapshot is available: no other member serves yet");
     }
     if (sources.allWait(peers)) {
-      return open(Level.WARNING, "no snapshot is to be had: all other members wait for one, too");
+      return open(Level.WARNING, "no snapshot is available: all other members wait for one, too");
     }
     return Optional.of(sources.endOfAttempt(peers));
   }

@@ -67,8 +67,8 @@ public class LockWatchdog {
     if (isOfTheMachine(thrown) && watches.compareAndSet(false, true)) {
       LOG.log(
           Level.WARNING,
-          "an error of the Java machine may have left a lock held: this node looks for threads"
-              + " that wait for one in vain");
+          "a JVM error may have left a lock held: this node now watches for threads that "
+              + "are stuck on one");
       lookLater();
     }
   }
@@ -93,7 +93,8 @@ public class LockWatchdog {
       hasReported = true;
       LOG.log(
           Level.ERROR,
-          "a lock is held for ever, and the thread {0} waits for it; only a restart mends that. {1}",
+          "a lock is never released, and the thread {0} waits for it; only a restart "
+              + "fixes that. {1}",
           thread,
           end.isPresent()
               ? "This node ends by itself as soon as enough others serve"

@@ -110,7 +110,7 @@ class ProviderPollTest {
 
     List<Reply<String>> replies = poll(Duration.ofMinutes(5)).ask(faulty, some -> false);
 
-    assertThat(failures(replies)).hasSize(3).containsOnly("a fault of this node; its log has more");
+    assertThat(failures(replies)).hasSize(3).containsOnly("internal error; see this node's log");
   }
 
   @Test

@@ -270,7 +270,7 @@ class CustodyFileTest {
             new Custodian("anna", ben.custodian().publicKey()),
             new Custodian("ben", anna.custodian().publicKey()))) {
       CustodyEntry twin = new CustodyEntry(same, 2, ben.commitment(), ben.sealed());
-      assertThatThrownBy(() -> with(2, List.of(anna, twin))).hasMessageContaining("no two");
+      assertThatThrownBy(() -> with(2, List.of(anna, twin))).hasMessageContaining("two custodians");
     }
   }
 

@@ -116,7 +116,7 @@ class LookupWaitTest {
 
     assertThat(refused).hasSize(WaitingRequests.MOST_STALLED);
     assertThat(refused.get(0))
-        .isEqualTo("32 questions whether there is a value wait for other members");
+        .isEqualTo("32 lookups are already waiting for other members; try again");
     assertThat(refused.subList(1, refused.size())).noneMatch(refused.get(0)::equals);
     assertThat(reads.waiting()).isZero();
     assertThat(reads.undecided()).isEqualTo(WaitingRequests.MOST_STALLED + 1);
