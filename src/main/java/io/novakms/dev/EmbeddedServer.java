@@ -38,9 +38,7 @@ final class EmbeddedServer implements AutoCloseable {
    */
   EmbeddedServer(Beans beans, int port, Path scratch) throws IOException {
     Registry.disableRegistry();
-    // Tomcat keeps the first server's directory in this property, and would create it again.
-    System.setProperty("catalina.home", Files.createDirectories(scratch).toString());
-    tomcat.setBaseDir(scratch.toString());
+    tomcat.setBaseDir(Files.createDirectories(scratch).toString());
     tomcat.setConnector(connector(port));
     ((StandardHost) tomcat.getHost()).setErrorReportValveClass("");
     Context war = deploy(beans, Files.createDirectories(scratch.resolve("empty")));
@@ -70,6 +68,9 @@ final class EmbeddedServer implements AutoCloseable {
       tomcat.destroy();
     } catch (LifecycleException e) {
       throw new IllegalStateException("the embedded server did not stop", e);
+    } finally {
+      // Tomcat keeps its directory in this property, and a later server would create it again.
+      System.clearProperty("catalina.home");
     }
   }
 
