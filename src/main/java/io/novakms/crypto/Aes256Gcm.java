@@ -1,6 +1,7 @@
 package io.novakms.crypto;
 
 import java.security.GeneralSecurityException;
+import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -23,11 +24,13 @@ public final class Aes256Gcm {
   /** Length of the tag behind a ciphertext. */
   public static final int TAG_BYTES = 16;
 
+  private final Supplier<Cipher> newCipher;
   private final InstancePool<Cipher> ciphers;
 
   /** AES by the library in {@code providers}. */
   public Aes256Gcm(CryptoProviders providers) {
-    this.ciphers = new InstancePool<>(providers::aesGcm);
+    this.newCipher = providers::aesGcm;
+    this.ciphers = new InstancePool<>(newCipher);
   }
 
   /**
@@ -66,33 +69,30 @@ public final class Aes256Gcm {
 
   /** Writes ciphertext and tag into {@code output} from {@code offset} on. */
   void seal(SecretKey key, byte[] nonce, byte[] plaintext, byte[] output, int offset) {
-    seal(key, nonce, plaintext, output, offset, false);
+    ciphers.with(cipher -> encrypt(cipher, key, nonce, plaintext, output, offset));
   }
 
-  /** As above, for a nonce that is derived from the plaintext and may therefore come again. */
+  /**
+   * As above, for a nonce that is derived from the plaintext and may therefore come again.
+   *
+   * <p>It uses a new cipher, because a used one refuses its last nonce. Initializing a pooled
+   * cipher twice is not an alternative: the Amazon provider then encrypts under the cipher's
+   * previous key.
+   */
   void sealRepeatably(SecretKey key, byte[] nonce, byte[] plaintext, byte[] output, int offset) {
-    seal(key, nonce, plaintext, output, offset, true);
+    encrypt(newCipher.get(), key, nonce, plaintext, output, offset);
   }
 
-  private void seal(
-      SecretKey key, byte[] nonce, byte[] plaintext, byte[] output, int offset, boolean repeats) {
+  private static int encrypt(
+      Cipher cipher, SecretKey key, byte[] nonce, byte[] plaintext, byte[] output, int offset) {
     checkNonce(nonce);
-    ciphers.with(
-        cipher -> {
-          try {
-            if (repeats) {
-              // A cipher refuses the nonce that it was last given. This one encrypts nothing.
-              byte[] other = nonce.clone();
-              other[0] ^= 1;
-              cipher.init(Cipher.ENCRYPT_MODE, key, parameters(other));
-            }
-            cipher.init(Cipher.ENCRYPT_MODE, key, parameters(nonce));
-            return cipher.doFinal(plaintext, 0, plaintext.length, output, offset);
-          } catch (GeneralSecurityException e) {
-            // Its text is the provider's own, and says nothing of key or plaintext.
-            throw new IllegalStateException("AES-256-GCM could not encrypt", e);
-          }
-        });
+    try {
+      cipher.init(Cipher.ENCRYPT_MODE, key, parameters(nonce));
+      return cipher.doFinal(plaintext, 0, plaintext.length, output, offset);
+    } catch (GeneralSecurityException e) {
+      // Its text is the provider's own, and says nothing of key or plaintext.
+      throw new IllegalStateException("AES-256-GCM could not encrypt", e);
+    }
   }
 
   /**

@@ -37,6 +37,18 @@ class StoredValuesTest {
   }
 
   @Test
+  void repeatableValueIsSealedUnderItsOwnKeyAfterManyOfAnotherApp() {
+    for (int i = 0; i < 8; i++) {
+      DataKey own = keys.dataKey(AppId.of(1 + i / 4));
+
+      byte[] sealed = values.seal(own, PLAINTEXT, new byte[] {(byte) i});
+
+      assertThat(new StoredValues(CryptoProviders.available()).open(own, sealed))
+          .isEqualTo(PLAINTEXT);
+    }
+  }
+
+  @Test
   void oneValueSealedTwiceLooksDifferent() {
     assertThat(values.seal(key, PLAINTEXT)).isNotEqualTo(stored);
   }
