@@ -276,6 +276,17 @@ class PeerClientTest {
   }
 
   @Test
+  void concurrentRequestsReuseTheNoncesOfEarlierResponses() throws Exception {
+    for (int round = 0; round < 10; round++) {
+      for (CompletableFuture<JsonNode> one : List.of(ask(peer), ask(peer), ask(peer))) {
+        get(one);
+      }
+    }
+
+    assertThat(peer.noncesFetched()).isLessThanOrEqualTo(3);
+  }
+
+  @Test
   void refusedKeptNonceIsReplacedByAFreshOneOnce() throws Exception {
     get(ask(peer));
     get(ask(peer.lying(Lie.STALE_NEXT_NONCE)));

@@ -293,7 +293,7 @@ final class ClaimMember {
 
   /** Forgets the request ids that are over. */
   void sweepIds() {
-    traces.ids.sweep(clock.millis(), recordKey -> memory.of(recordKey) != Kept.NOTHING);
+    traces.ids.sweep(clock.millis());
   }
 
   /** As {@link ClaimRecovery#forgottenMs}, even if the clock was behind at the start. */

@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /**
  * The request ids for which this member has made a promise within {@link RecentWrites#KEPT}. A
@@ -72,13 +71,14 @@ final class ClaimedIds {
     }
   }
 
-  /** Forgets ids that are over at {@code nowMs}, and those of keys that are no longer claimed. */
-  synchronized void sweep(long nowMs, Predicate<RecordKey> isClaimed) {
-    keys.keySet().removeIf(isClaimed.negate());
+  /** Forgets the ids that are over at {@code nowMs}. */
+  synchronized void sweep(long nowMs) {
+    long overMs = nowMs - RecentWrites.KEPT.toMillis();
     count = 0;
     for (OfKey ids : keys.values()) {
-      ids.firstClaims.values().removeIf(atMs -> atMs < nowMs - RecentWrites.KEPT.toMillis());
+      ids.firstClaims.values().removeIf(atMs -> atMs < overMs);
       count += ids.firstClaims.size();
     }
+    keys.values().removeIf(ids -> ids.firstClaims.isEmpty() && ids.sinceMs < overMs);
   }
 }

@@ -5,23 +5,25 @@ import io.novakms.message.Predecessor;
 import io.novakms.message.RecordKey;
 import io.novakms.message.WriteName;
 import io.novakms.message.WriteTrace;
+import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.ReplacedRecords;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 
 /**
  * What a member remembers of writes beside promises and proposals: which ids claimed a key, which
  * records it held, and which of them it showed to a claim. Safe for use by many threads.
  */
 final class WriteTraces {
-  /** Keys share slots, which can only make a record look shown that was not. */
-  private static final int SLOTS = 1_024;
+  /** The keys of an app share slots, which can only make a record look shown that was not. */
+  private static final int SLOTS = 256;
 
   final ClaimedIds ids = new ClaimedIds();
 
@@ -29,15 +31,12 @@ final class WriteTraces {
   private final Clock clock;
   private final Ticker ticker;
   private final long startNanos;
-  private final Slot[] shown = Stream.generate(Slot::new).limit(SLOTS).toArray(Slot[]::new);
+
+  /** The latest time of a record that was shown to a claim. Each array is its own lock. */
+  private final Map<AppId, long[]> shown = new ConcurrentHashMap<>();
 
   // Guarded by the lock of this object; negative until it is first needed.
   private long memorySinceMs = -1;
-
-  /** The latest time of a record that was shown to a claim. Guarded by its own lock. */
-  private static final class Slot {
-    private long latestMs;
-  }
 
   WriteTraces(ReplacedRecords replaced, Clock clock, Ticker ticker) {
     this.replaced = replaced;
@@ -66,16 +65,20 @@ final class WriteTraces {
 
   /** Returns the record of a key for a claim, and remembers that it was shown. */
   Optional<DataRecord> show(RecordsUnderSecret stored, RecordKey recordKey) {
-    Slot slot = slot(recordKey);
-    synchronized (slot) {
+    long[] slots = slots(recordKey);
+    int slot = slot(recordKey);
+    synchronized (slots) {
       Optional<DataRecord> record = stored.record(recordKey.app(), recordKey.key());
-      record.ifPresent(held -> slot.latestMs = Math.max(slot.latestMs, held.updatedAtMs()));
+      record.ifPresent(held -> slots[slot] = Math.max(slots[slot], held.updatedAtMs()));
       return record;
     }
   }
 
   /** Describes the record of a key before a delta is merged. */
   Optional<Predecessor> predecessor(RecordsUnderSecret stored, RecordKey recordKey) {
+    if (stored.record(recordKey.app(), recordKey.key()).isEmpty()) {
+      return Optional.empty();
+    }
     return whileHidden(
         recordKey,
         shownMs ->
@@ -91,9 +94,9 @@ final class WriteTraces {
    */
   <T> T whileHidden(RecordKey recordKey, LongFunction<T> action) {
     long beforeStartMs = startMs() - 1;
-    Slot slot = slot(recordKey);
-    synchronized (slot) {
-      return action.apply(Math.max(slot.latestMs, beforeStartMs));
+    long[] slots = slots(recordKey);
+    synchronized (slots) {
+      return action.apply(Math.max(slots[slot(recordKey)], beforeStartMs));
     }
   }
 
@@ -127,7 +130,11 @@ final class WriteTraces {
         .orElseGet(() -> replaced.timeOf(mark).orElse(0));
   }
 
-  private Slot slot(RecordKey recordKey) {
-    return shown[Math.floorMod(recordKey.key().hashCode(), SLOTS)];
+  private long[] slots(RecordKey recordKey) {
+    return shown.computeIfAbsent(recordKey.app(), none -> new long[SLOTS]);
+  }
+
+  private static int slot(RecordKey recordKey) {
+    return Math.floorMod(recordKey.key().hashCode(), SLOTS);
   }
 }
