@@ -109,7 +109,14 @@ public final class Structs {
   }
 
   public static String newerApp(long id, long latestVersion, long status, Wallet appWallet) {
+    return newerApp(id, latestVersion, status, appWallet, wallet(97));
+  }
+
+  /** The same, of an app that {@code owner} owns. */
+  public static String newerApp(
+      long id, long latestVersion, long status, Wallet appWallet, Wallet owner) {
     List<Type<?>> fields = appFields(id, latestVersion, status);
+    fields.set(1, new Address(owner.address()));
     fields.add(new Address(appWallet.address()));
     return struct(fields.toArray(Type[]::new));
   }

@@ -21,6 +21,7 @@ import io.novakms.testing.SimulatedRequest;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,7 @@ final class AppClient {
 
   private final String name;
   private final AppId app;
+  private final boolean isOwner;
   private final Process process;
   private final PeerHttp http;
   private final SimulatedTee tee;
@@ -49,6 +51,7 @@ final class AppClient {
   AppClient(int number, Timeline timeline, Network network, Chance chance) {
     this.name = "app-" + number;
     this.app = AppId.of(2 + (number - 1) / INSTANCES);
+    this.isOwner = (number - 1) % INSTANCES == 0;
     this.process = new Process(name, timeline, chance.of("threads"), 1);
     this.http = network.open(name, process);
     CryptoProviders crypto = RepeatableCrypto.of(chance.secure());
@@ -89,6 +92,11 @@ final class AppClient {
     return app;
   }
 
+  /** Returns whether this is the first instance of its app, whose wallet also owns the app. */
+  boolean isOwner() {
+    return isOwner;
+  }
+
   Process process() {
     return process;
   }
@@ -109,6 +117,40 @@ final class AppClient {
     return kept && reply.status() == FORBIDDEN
         ? once(node, method, target, inner).asAnother()
         : reply;
+  }
+
+  /** Sends {@code fields} as a person does, signed with this instance's wallet. */
+  Reply callAsPerson(Machine node, String route, ObjectNode fields) {
+    Optional<String> nonce = freshNonce(node);
+    if (nonce.isEmpty()) {
+      return Reply.NONE;
+    }
+    Wallet wallet = node.wallet();
+    TeePublicKey key = node.keys().envelopeKeys().publicKey();
+    Instant now = MachineClock.BEGINNING.plusNanos(node.clock().nanosOfTimeline());
+    fields
+        .putObject("bound")
+        .put("method", "POST")
+        .put("route", route)
+        .put("at_ms", now.toEpochMilli())
+        .put("signer", tee.wallet().address());
+    byte[] body =
+        envelopes.seal(key, fields, Envelope.FIELD).toString().getBytes(StandardCharsets.UTF_8);
+    String timestamp = Long.toString(now.getEpochSecond());
+    CallerKind kind = CallerKind.PERSON;
+    String signature =
+        tee.sign(
+            ProofOfPossession.message(kind, nonce.get(), wallet, timestamp)
+                + ProofOfPossession.coveredRequest(route, body));
+    Map<String, String> headers =
+        Map.of(
+            kind.signatureHeader(), signature,
+            kind.nonceHeader(), nonce.get(),
+            kind.timestampHeader(), timestamp);
+    // A next nonce of a person is of no use to the app, so it is kept under a name of its own.
+    return send(new PeerHttp.Request(URI.create(node.url() + route), headers, Optional.of(body)))
+        .map(answer -> opened("person", wallet, key, signature, answer))
+        .orElse(Reply.NONE);
   }
 
   private Reply once(Machine node, String method, String target, ObjectNode inner) {

@@ -25,6 +25,7 @@ final class AppWork {
   private static final int LARGE = 600_000;
 
   private static final String RACED = "raced";
+  private static final String SECRET = "api.key";
   private static final String AT_LAST = "at-last";
   private static final Duration RACES = Duration.ofMinutes(2);
   private static final int NOT_FOUND = 404;
@@ -104,6 +105,8 @@ final class AppWork {
         read(node, history.latest(client.app(), FormerConduct.KEY).orElseGet(this::key));
       } else if (choice < 48) {
         batch(node);
+      } else if (choice < 54) {
+        secret(node);
       } else if (choice < 75) {
         put(node, key(), 0);
       } else if (choice < 80) {
@@ -151,6 +154,30 @@ final class AppWork {
     record("batch of " + operations.size(), node, reply);
     for (int i = 0; i < operations.size(); i++) {
       operations.get(i).check().applyAsInt(reply.isOk() ? result(reply, i) : reply);
+    }
+  }
+
+  /** The owner changes a secret, which the app reads. Any other wallet must always be refused. */
+  private void secret(Machine node) {
+    String key = "nova-kms/secrets/" + SECRET;
+    String routes = "/apps/" + client.app() + "/secrets/";
+    if (chance.once(0.4)) {
+      read(node, key);
+    } else if (client.isOwner()) {
+      boolean sets = chance.once(0.8);
+      Begun write = sets ? beginPut(node, key, 0) : beginDelete(node, key);
+      write.fields().put("name", SECRET).remove("key");
+      write
+          .check()
+          .applyAsInt(
+              client.callAsPerson(node, routes + (sets ? "set" : "delete"), write.fields()));
+    } else {
+      ObjectNode fields = object().put("name", SECRET).put("value", "");
+      AppClient.Reply reply = client.callAsPerson(node, routes + "set", fields);
+      if (reply.isOk()) {
+        cluster.broken("isolated", node.name() + " let another wallet than the owner set a secret");
+      }
+      record("set a secret without permission", node, reply);
     }
   }
 

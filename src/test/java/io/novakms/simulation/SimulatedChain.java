@@ -55,6 +55,7 @@ final class SimulatedChain {
   private final Map<String, TreeMap<Long, Optional<String>>> state = new HashMap<>();
 
   private final Map<Wallet, TreeMap<Long, Integer>> nonces = new HashMap<>();
+  private final Map<AppId, Wallet> owners = new HashMap<>();
   private final Map<String, Mined> receipts = new HashMap<>();
   private final Set<Wallet> members = new LinkedHashSet<>();
   private final Map<Wallet, Structs.InstanceFields> instances = new HashMap<>();
@@ -133,9 +134,13 @@ final class SimulatedChain {
     return members;
   }
 
-  /** Registers an active instance of {@code app}. */
+  /** Registers an active instance of {@code app}. The first one's wallet also owns the app. */
   void app(AppId app, Wallet wallet, TeePublicKey key) {
-    set(next(), apps.getApp(app), Structs.newerApp(app.value().longValueExact(), 1, 0, wallet));
+    Wallet owner = owners.computeIfAbsent(app, first -> wallet);
+    set(
+        next(),
+        apps.getApp(app),
+        Structs.newerApp(app.value().longValueExact(), 1, 0, wallet, owner));
     version(app, VersionStatus.ENROLLED);
     register(app, wallet, key, "https://app.example");
   }

@@ -2,6 +2,7 @@ package io.novakms.testing;
 
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.http.api.AppData;
+import io.novakms.http.api.AppsResource;
 import io.novakms.http.api.DirectRoutes;
 import io.novakms.http.api.KeyOperations;
 import io.novakms.http.api.StatusResource;
@@ -36,6 +37,7 @@ public final class NodeEntry {
 
   private final StatusResource status;
   private final SyncResource sync;
+  private final AppsResource apps;
   private final DirectRoutes routes;
   private final Clock clock;
   private final ClientAddressResolver clients;
@@ -61,22 +63,20 @@ public final class NodeEntry {
             node.metrics());
     this.status = new StatusResource(node.observer(), node.config(), node.audit());
     this.sync = new SyncResource(guard, node.sync());
-    this.routes =
-        new DirectRoutes(
-            guard,
-            new AppData(
-                node.store(),
-                node.values(),
-                node.writes(),
-                node.absent(),
-                node.repair(),
-                node.claims(),
-                node.catchUp(),
-                node.config()),
-            node.nonces(),
-            node.limits(),
-            new KeyOperations(node.chainFacts(), node.metrics()),
-            node.metrics());
+    AppData data =
+        new AppData(
+            node.store(),
+            node.values(),
+            node.writes(),
+            node.absent(),
+            node.repair(),
+            node.claims(),
+            node.catchUp(),
+            node.config());
+    KeyOperations keys = new KeyOperations(node.chainFacts(), node.metrics());
+    PersonBeans people = new PersonBeans(node);
+    this.apps = new AppsResource(people.guard(), people.admins(), people.secrets(data), keys);
+    this.routes = new DirectRoutes(guard, data, node.nonces(), node.limits(), keys, node.metrics());
   }
 
   /** Answers a request from the address {@code client}. */
@@ -105,6 +105,12 @@ public final class NodeEntry {
     }
     if (path.equals("/sync")) {
       return sync.sync(received);
+    }
+    if (path.endsWith("/secrets/set")) {
+      return apps.setSecret(received, path.split("/")[2]);
+    }
+    if (path.endsWith("/secrets/delete")) {
+      return apps.deleteSecret(received, path.split("/")[2]);
     }
     return routes.of(received).orElseThrow().method().apply(received);
   }
