@@ -85,7 +85,8 @@ class DocsTest {
   @Test
   void everyAttackThatIsPlayedIsExplained() {
     String explained = text(ROOT.resolve("docs/secure.md"));
-    assertThat(explained).contains(AttackedServer.attacks().keySet());
+    assertThat(AttackedServer.attacks().keySet())
+        .allSatisfy(attack -> assertThat(explained).containsIgnoringCase(attack));
     assertThat(explained).contains(AttackedServer.attacksOverHttp2().keySet());
   }
 

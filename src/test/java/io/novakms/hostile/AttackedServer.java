@@ -28,7 +28,7 @@ public interface AttackedServer {
     attacks.put("slow heads", hostile -> hostile.slowHeads(CONNECTIONS));
     attacks.put("slow bodies", hostile -> hostile.slowBodies(CONNECTIONS));
     attacks.put("slow chunks", hostile -> hostile.slowChunks(CONNECTIONS));
-    attacks.put("bodies that wait for a word", hostile -> hostile.expecting(CONNECTIONS));
+    attacks.put("bodies that wait for 100 Continue", hostile -> hostile.expecting(CONNECTIONS));
     attacks.put("pipelined and unread", hostile -> hostile.unread(CONNECTIONS, 16));
     attacks.put("slow reading", hostile -> hostile.slowReading(CONNECTIONS));
     attacks.put("idle connections", hostile -> hostile.idle(IDLE));
