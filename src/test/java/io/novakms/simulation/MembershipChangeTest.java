@@ -64,6 +64,30 @@ class MembershipChangeTest {
   }
 
   @Test
+  void membersJoinAndLeaveBesideAnOlderReleaseAndConditionalWritesResumeAfterIt() {
+    start(Map.of());
+    Machine older = cluster.add();
+    older.speakEarlierProtocol();
+    older.start();
+    cluster.pass(MINUTE);
+    Machine joined = join();
+    cluster.remove(a);
+    cluster.pass(MINUTE);
+
+    assertThat(cluster.put(older, "old", "x", false).status()).isEqualTo(200);
+    assertThat(cluster.put(joined, "new", "x", false).status()).isEqualTo(200);
+    assertThat(cluster.status(b).at("/cluster/membership/settled").asBoolean()).isTrue();
+
+    older.kill();
+    cluster.pass(MINUTE);
+    assertThat(cluster.put(b, "old", "y", true).status()).as("it may be cut off").isEqualTo(503);
+
+    cluster.remove(older);
+    cluster.awaitSettled();
+    assertThat(cluster.put(b, "old", "y", true).status()).isEqualTo(409);
+  }
+
+  @Test
   void nodeWithAStalledProviderClosesAfterTheClusterHasGrownAndOpensWhenItRecovers() {
     start(Map.of());
     cluster.stall(a, FOREVER);
@@ -240,7 +264,7 @@ class MembershipChangeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 4})
+  @ValueSource(longs = {1, 2, 3, 5})
   void promisesHoldInSeededHistories(long seed) {
     assertThat(new MembershipRun(seed).run()).isEmpty();
   }
@@ -248,7 +272,7 @@ class MembershipChangeTest {
   @Tag("long")
   @Test
   void promisesHoldInMoreSeededHistories() {
-    LongStream.range(5, 45)
+    LongStream.range(4, 40)
         .forEach(seed -> assertThat(new MembershipRun(seed).run()).as("seed " + seed).isEmpty());
   }
 

@@ -14,10 +14,8 @@ public final class MembershipMain {
     int violating = 0;
     for (long seed = first; seed < first + seeds; seed++) {
       List<String> violations = new MembershipRun(seed).run();
-      if (!violations.isEmpty()) {
-        violating++;
-        System.out.println("seed " + seed + ": " + violations);
-      }
+      violating += violations.isEmpty() ? 0 : 1;
+      System.out.println("seed " + seed + ": " + (violations.isEmpty() ? "ok" : violations));
     }
     System.out.println(seeds + " seeds from " + first + ", violating: " + violating);
     System.exit(violating == 0 ? 0 : 1);

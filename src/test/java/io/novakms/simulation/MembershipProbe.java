@@ -38,6 +38,13 @@ final class MembershipProbe {
     round(true);
   }
 
+  /** All nodes compete for a lock, which may be lost later together with all of its holders. */
+  void raceWithoutKeeping() {
+    String key = "lock-" + ++rounds;
+    compete(key, true, false);
+    acknowledged.remove(key);
+  }
+
   /** Ends all faults, checks that the cluster recovers with all values, and returns the result. */
   List<String> finish() {
     cluster.heal();

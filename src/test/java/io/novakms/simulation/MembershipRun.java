@@ -13,6 +13,7 @@ import java.util.Map;
 final class MembershipRun {
   private static final int STEPS = 9;
   private static final int MAX_NODES = 7;
+  private static final Map<String, String> MAX_AGE = Map.of("CHAIN_MAX_AGE_SECONDS", "120");
   private static final Duration FOREVER = Duration.ofDays(1);
 
   /** Long enough for a block and two ticks. */
@@ -28,32 +29,42 @@ final class MembershipRun {
 
   /** Returns the violations of the history that the seed chooses. */
   List<String> run() {
-    return switch ((int) (seed % 4)) {
-      case 0 -> upgrade();
-      case 1 -> growth();
+    return switch ((int) (seed % 6)) {
+      case 1 -> growthBehindAPartition();
+      case 2 -> growthWithAStalledProvider();
+      case 3 -> upgrade();
+      case 4 -> removalOfAStalledMajority();
       default -> randomChanges();
     };
   }
 
-  /**
-   * The cluster grows while some nodes share a stalled provider, and is then split between those
-   * and the others. The split may also begin before the growth.
-   */
-  List<String> growth() {
+  /** The cluster grows while a majority of its members is cut off and sees no new blocks. */
+  private List<String> growthBehindAPartition() {
     try (ChangingCluster cluster = new ChangingCluster(seed, 3, Map.of())) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
-      List<Machine> pair = List.copyOf(cluster.members().subList(0, 2));
-      boolean isEarly = chance.once(0.4);
-      pair.subList(0, chance.between(1, 2)).forEach(node -> cluster.stall(node, FOREVER));
-      if (isEarly) {
-        cluster.isolate(pair);
-        probe.round();
-      }
-      for (int added = chance.between(2, 3); added > 0; added--) {
-        cluster.add().start();
-        cluster.pass(chance.once(0.5) ? NOTICE.multipliedBy(2) : Duration.ZERO);
-      }
-      cluster.pass(NOTICE.multipliedBy(2));
+      List<Machine> pair = cluster.members().subList(0, 2);
+      pair.forEach(node -> cluster.stall(node, FOREVER));
+      cluster.isolate(pair);
+      probe.round();
+      grow(cluster);
+      probe.round();
+      return probe.finish();
+    }
+  }
+
+  /**
+   * The cluster grows while one node is cut off and sees no new blocks. That node then reaches one
+   * other member, with which it forms a majority of the former membership. A long lease keeps it
+   * from closing, so that only the quorums protect the data.
+   */
+  private List<String> growthWithAStalledProvider() {
+    try (ChangingCluster cluster =
+        new ChangingCluster(seed, 3, Map.of("KMS_GATE_LEASE_SECONDS", "600"))) {
+      MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
+      List<Machine> pair = cluster.members().subList(0, 2);
+      cluster.stall(pair.get(0), FOREVER);
+      cluster.isolate(pair.subList(0, 1));
+      grow(cluster);
       cluster.isolate(pair);
       probe.round();
       probe.round();
@@ -61,11 +72,34 @@ final class MembershipRun {
     }
   }
 
+  /** Two of three members are removed while they are cut off and see no new blocks. */
+  private List<String> removalOfAStalledMajority() {
+    try (ChangingCluster cluster = new ChangingCluster(seed, 3, MAX_AGE)) {
+      MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
+      List<Machine> pair = cluster.members().subList(0, 2);
+      pair.forEach(node -> cluster.stall(node, FOREVER));
+      cluster.isolate(pair);
+      pair.forEach(cluster::remove);
+      for (int step = 0; step < STEPS; step++) {
+        cluster.pass(Duration.ofMillis(chance.below(40_000)));
+        probe.raceWithoutKeeping();
+      }
+      return probe.finish();
+    }
+  }
+
+  private void grow(ChangingCluster cluster) {
+    for (int added = chance.between(2, 3); added > 0; added--) {
+      cluster.add().start();
+      cluster.pass(chance.once(0.5) ? NOTICE.multipliedBy(2) : Duration.ZERO);
+    }
+    cluster.pass(NOTICE.multipliedBy(3));
+  }
+
   /** Draws additions, removals, stalls, lags and partitions in any order. */
-  List<String> randomChanges() {
+  private List<String> randomChanges() {
     int size = chance.oneOf(List.of(3, 3, 4, 5));
-    try (ChangingCluster cluster =
-        new ChangingCluster(seed, size, Map.of("CHAIN_MAX_AGE_SECONDS", "120"))) {
+    try (ChangingCluster cluster = new ChangingCluster(seed, size, MAX_AGE)) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
       // If a majority is removed, its values are lost with it.
       int removals = (size - 1) / 2;
@@ -99,7 +133,7 @@ final class MembershipRun {
    * Every node is replaced by one with a new wallet on a new version, while a record of that
    * version belongs to a node that never starts. Each old record is removed last.
    */
-  List<String> upgrade() {
+  private List<String> upgrade() {
     try (ChangingCluster cluster = new ChangingCluster(seed, 3, Map.of())) {
       MembershipProbe probe = new MembershipProbe(cluster, chance.of("probe"));
       cluster.enrollVersion();

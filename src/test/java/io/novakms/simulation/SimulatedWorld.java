@@ -9,6 +9,7 @@ import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHttp;
 import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.tee.Tee;
+import io.novakms.wiring.Substitutes;
 import io.novakms.wiring.World;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -80,6 +81,11 @@ final class SimulatedWorld implements World {
       PeerHttp peers = network.open(machine.name(), process);
       return machine.isEarlier() ? new EarlierProtocol(peers) : peers;
     };
+  }
+
+  @Override
+  public Substitutes substitutes() {
+    return machine.isEarlier() ? new WithoutMemberships() : Substitutes.NONE;
   }
 
   @Override
