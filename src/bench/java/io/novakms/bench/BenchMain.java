@@ -28,6 +28,7 @@ public final class BenchMain {
           new EnclavePart(),
           new EnclaveStartPart(),
           new ServersPart(),
+          new VersionsPart(),
           new ExchangePart(),
           new BatchPart(),
           new PagingPart(),
