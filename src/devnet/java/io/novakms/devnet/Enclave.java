@@ -92,6 +92,8 @@ final class Enclave implements NodePlace {
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(List.of("PATH"));
     environment.put("HOME", "/");
+    // Without a locale, Java cannot read its classes from a clone whose path is not ASCII.
+    environment.put("LC_ALL", "C.UTF-8");
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     for (String name : List.of("http_proxy", "https_proxy", "HTTP_PROXY", "HTTPS_PROXY")) {
       environment.put(name, "http://127.0.0.1:" + EGRESS + "/");
