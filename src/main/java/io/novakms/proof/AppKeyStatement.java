@@ -27,7 +27,9 @@ public record AppKeyStatement(
     String publicKey,
     Optional<PolicyHash> policyHash,
     long generation) {
-  private static final PolicyHash NO_POLICY = new PolicyHash("0".repeat(64));
+  /** The hash that is signed for a key without a policy. */
+  public static final PolicyHash NO_POLICY = new PolicyHash("0".repeat(64));
+
   private static final JsonNode TYPES =
       StrictJson.value(
           """

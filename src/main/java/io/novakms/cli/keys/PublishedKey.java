@@ -74,7 +74,8 @@ record PublishedKey(
             .orElseThrow(() -> invalid("its algorithm is unknown")),
         Hex.encode(Hex.decode(fields.text("public_key"))),
         Optional.ofNullable(json.get("policy_hash"))
-            .map(hash -> new PolicyHash(Hex.encode(Hex.decode(hash.asText(), HASH_BYTES)))),
+            .map(hash -> new PolicyHash(Hex.encode(Hex.decode(hash.asText(), HASH_BYTES))))
+            .filter(hash -> !hash.equals(AppKeyStatement.NO_POLICY)),
         fields.number("generation", 0, 0, MAX_GENERATION));
   }
 

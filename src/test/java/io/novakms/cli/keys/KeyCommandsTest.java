@@ -110,6 +110,14 @@ class KeyCommandsTest {
   }
 
   @Test
+  void zeroHashDoesNotMakeAnUnrestrictedKeyLookRestricted() {
+    ObjectNode proof = owner().run("key", "show", "k", "--app", 2, "--json").json().deepCopy();
+    proof.put("policy_hash", "0x" + "00".repeat(32));
+
+    assertThat(outsider(proof).run("key", "verify", "-").ok().out()).contains("has no policy");
+  }
+
+  @Test
   void rejectsAValidProofOfAnotherAppOrPolicy() {
     JsonNode unrestricted = owner().run("key", "show", "treasury", "--app", 2, "--json").json();
 

@@ -2,6 +2,7 @@ package io.novakms.cli.keys;
 
 import static io.novakms.policy.PolicyVectors.CASES;
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
+import static io.novakms.policy.PolicyVectors.cases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -93,6 +94,21 @@ class PolicyCheckCommandTest {
     assertThat(early.status()).isEqualTo(1);
     assertThat(early.out()).contains("Denied: ", "'nonce_limit'");
     assertThat(later.ok().out()).contains("Allowed.");
+  }
+
+  @Test
+  void testsTypedData() throws IOException {
+    JsonNode permit =
+        cases(CASES, "evaluations")
+            .filter(one -> one.getName().equals("a permit for another spender"))
+            .findFirst()
+            .orElseThrow()
+            .getPayload();
+    Path file =
+        Files.writeString(directory.resolve("td.json"), permit.at("/request/typed_data") + "");
+
+    assertThat(check(permit.get("policy").toString(), "--typed-data", file).out())
+        .contains("Denied: ", "'fields.spender'");
   }
 
   @Test
