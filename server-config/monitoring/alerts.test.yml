@@ -165,8 +165,8 @@ tests:
             exp_annotations:
               summary: 'a is closed: secret_unavailable.'
               description: >-
-                docs/troubleshooting.md explains each reason. The node's console page and /status
-                have what exactly was seen. Don't restart it only because it is closed.
+                docs/troubleshooting.md explains each reason. The node's console and /status show
+                the details. Do not restart a node only because it is closed.
               runbook: docs/operate.md#is-it-well
     promql_expr_test:
       - expr: ALERTS{alertname="KmsNodeClosed",alertstate="firing"}

@@ -55,10 +55,12 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No node of the KMS {{ $labels.cluster }} serves.
+          summary: >-
+            No node of the KMS {{ $labels.cluster }} is serving.
           description: >-
-            Apps get no keys and no data. Find out why before you restart anything: a restart costs a
-            node its secret and its data. Read the reasons on the nodes' console pages.
+            Apps get no keys and no data. Read the reason on each node's console before you restart
+            anything, because a restart discards the master secret and the data in the node's
+            memory.
           runbook: docs/recover.md
 
       - alert: KmsFewNodesServe
@@ -69,10 +71,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Only one node of the KMS {{ $labels.cluster }} serves.
+          summary: >-
+            Only one node of the KMS {{ $labels.cluster }} is serving.
           description: >-
-            With it goes the secret, unless it is seeded, and all data. Leave that node alone, and
-            bring back the others one after the other.
+            That node may hold the last copy of the master secret and the data. Do not restart it.
+            Bring the other nodes back one at a time.
           runbook: docs/recover.md#most-nodes-are-lost
 
       - alert: KmsNodeDown
@@ -83,9 +86,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} can''t be scraped.'
           description: >-
-            The process is gone, the machine can't be reached, or the node refuses the scrape (403:
-            token or address; a certificate that Prometheus does not trust). Ask it GET /health. If
-            the process is gone, start it again.
+            The process has ended, the machine is unreachable, the node refuses the token or address
+            with 403, or Prometheus does not trust its certificate. Try GET /health. If the process
+            has ended, start it again.
           runbook: docs/recover.md#one-node-is-lost
 
       # Over all reasons together, since a node in trouble goes from one to another.
@@ -101,8 +104,8 @@ groups:
             {{ with printf "nova_kms_gate_state{instance=%q} == 1" $labels.instance | query }}{{
             . | first | label "state" }}{{ end }}.
           description: >-
-            docs/troubleshooting.md explains each reason. The node's console page and /status have
-            what exactly was seen. Don't restart it only because it is closed.
+            docs/troubleshooting.md explains each reason. The node's console and /status show the
+            details. Do not restart a node only because it is closed.
           runbook: docs/operate.md#is-it-well
 
       - alert: KmsNodeLeftDrained
@@ -113,8 +116,8 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has been drained for an hour.'
           description: >-
-            An operator closed it for maintenance. Resume it, or finish what was begun; a restart
-            resumes it, too.
+            An operator closed the node for maintenance. Finish the maintenance and resume the node.
+            A restart also resumes it.
           runbook: docs/upgrade.md
 
       - alert: KmsGateFlapping
@@ -122,10 +125,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} opens and closes again and again.'
+          summary: >-
+            {{ $labels.instance }} keeps opening and closing.
           description: >-
-            Its log has one line of io.novakms.gate for each change, with the reason. Most often the
-            chain or the TEE answers too slowly for its lease.
+            The log category io.novakms.gate has the reason for each change. Usually the chain or
+            the TEE responds too slowly for the lease.
           runbook: docs/operate.md#is-it-well
 
       - alert: KmsNodeRestarting
@@ -135,9 +139,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} was started more than twice within an hour.'
           description: >-
-            With each start it forgets the secret and the data, and fetches them anew. Look for the
-            end of its log before the starts: out of memory, or a supervisor that restarts a node
-            that is closed for a good reason.
+            After each start the node must fetch the master secret and the data again. Read the log
+            before each start: look for an out-of-memory error, or for a supervisor that restarts
+            the node because it is closed.
           runbook: docs/recover.md#one-node-is-lost
 
   - name: nova-kms-heartbeat
@@ -152,8 +156,8 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} closes in {{ $value | humanizeDuration }} unless a tick succeeds.'
           description: >-
-            Its last ticks could not verify it. See on its console page which step fails; most often
-            it is the chain or the TEE.
+            The latest ticks could not verify the node. Its console shows which step fails, usually
+            because of the chain or the TEE.
           runbook: docs/recover.md#the-chain-is-unreachable
 
       - alert: KmsTicksFailing
@@ -164,8 +168,8 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the ticks of {{ $labels.instance }} fail.'
           description: >-
-            They could not find out what they have to know: the chain, the TEE or a peer does not
-            answer. The step is on the console page, and in the log under io.novakms.node.
+            The chain, the TEE or a peer does not respond. The console and the log category
+            io.novakms.node show which step fails.
           runbook: docs/operate.md#is-it-well
 
       - alert: KmsTicksHang
@@ -173,10 +177,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A tick of {{ $labels.instance }} hung and was given up, or met a fault.
+          summary: >-
+            A tick of {{ $labels.instance }} was abandoned because it hung, or ended with an
+            internal error.
           description: >-
-            The log under io.novakms.node has the story. Look at the machine: memory, garbage
-            collections, threads, a file system that hangs.
+            The log category io.novakms.node has the details. Check the memory, garbage collection,
+            threads and file systems of the machine.
           runbook: docs/operate.md#is-it-well
 
       - alert: KmsNoTicks
@@ -187,10 +193,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} ticks no more.'
+          summary: >-
+            {{ $labels.instance }} has stopped ticking.
           description: >-
-            It is closed by now, and doesn't come back by itself. Take a thread dump for the report,
-            and restart it: the liveness probe asks for the same.
+            The node is closed and will not recover by itself. Take a thread dump for a bug report,
+            and restart the node. The liveness probe also fails.
           runbook: docs/operate.md#is-it-well
 
   - name: nova-kms-chain
@@ -203,8 +210,9 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the chain requests of {{ $labels.instance }} fail.'
           description: >-
-            One node: look at its NODE_URL from its machine. All of them: the RPC provider, or the
-            chain. When they all fail for a lease, the node closes.
+            If only one node is affected, test its NODE_URL from its machine. If all are affected,
+            check the RPC provider and the chain. A node closes if all of its requests fail for a
+            whole lease.
           runbook: docs/recover.md#the-chain-is-unreachable
 
       # Fit the ten minutes to the chain: a few times what passes between two blocks.
@@ -217,8 +225,8 @@ groups:
           summary: >-
             {{ $labels.instance }} last read a block that is {{ $value | humanizeDuration }} old.
           description: >-
-            The chain, or the RPC node, makes no progress, so removals and revocations are not seen.
-            CHAIN_MAX_AGE_SECONDS makes nodes close by themselves then.
+            The chain or the RPC provider makes no progress, so the node does not see removals and
+            revocations. Set CHAIN_MAX_AGE_SECONDS to make nodes close in this case.
           runbook: docs/recover.md#the-chain-is-unreachable
 
   - name: nova-kms-replication
@@ -270,9 +278,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} can''t reach {{ $value }} of its peers.'
           description: >-
-            GET /nodes says which. If the other nodes reach them, look at names, firewalls and
-            certificates between the two. If a node is gone for good, have it removed from the
-            registry.
+            cluster.unreachable_members in /status names them. If other nodes reach them, check DNS,
+            firewalls and certificates between the nodes. If a node is gone for good, remove its
+            record from the registry.
           runbook: docs/operate.md#add-a-node-remove-a-node
 
       - alert: KmsPeerRejected
@@ -283,9 +291,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} refuses {{ $value }} of the instances that the registry lists.'
           description: >-
-            The registry lists them and does not vouch for them: stopped, not verified, or on a
-            version that is revoked. They don't count as members. The log under io.novakms.peer says
-            which one and why. Correct the record, or remove it.
+            These instances are stopped, not verified or on a revoked version, so they do not count
+            as members. The log category io.novakms.peer names each one with the reason. Correct or
+            remove their records.
           runbook: docs/operate.md#add-a-node-remove-a-node
 
       - alert: KmsMemberUnusable
@@ -294,12 +302,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} can send nothing to {{ $value }} of the members, by their record.'
+          summary: >-
+            {{ $labels.instance }} can't use the registry records of {{ $value }} members.
           description: >-
-            They count in every majority, and get nothing: a typing mistake in the URL or teePubkey
-            that is registered, a private address without KMS_ALLOW_PRIVATE_PEERS=true, or a record
-            that the chain's node does not give. unusable_members in /status says which and why.
-            Correct the registration.
+            These members count in every majority but receive nothing. The cause is a mistyped URL
+            or teePubkey, a private address without KMS_ALLOW_PRIVATE_PEERS=true, or a record that
+            the provider does not return. cluster.unusable_members in /status has the details.
+            Correct the record.
           runbook: docs/membership.md#a-record-with-a-mistake
 
       - alert: KmsPushFailing
@@ -310,8 +319,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} can''t push to {{ $labels.peer }}.'
           description: >-
-            What apps write on one is missing on the other. The log under io.novakms.sync says what
-            the peer answered. If that node is gone for good, have it removed from the registry.
+            The peer lacks values that apps wrote to this node. The log category io.novakms.sync
+            shows the peer's response. If the peer is gone for good, remove its record from the
+            registry.
           runbook: docs/replication.md
 
       - alert: KmsWritesNotReplicated
@@ -324,9 +334,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} answers writes with 503 not_replicated.'
           description: >-
-            Fewer members than KMS_WRITE_CONCERN demands acknowledge its writes within
-            KMS_WRITE_TIMEOUT_MS. Look which members it can't push to (peer_push_failing), and
-            bring them back; a member that is gone for good has to leave the registry, as it counts.
+            Too few members for KMS_WRITE_CONCERN acknowledge its writes within
+            KMS_WRITE_TIMEOUT_MS. nova_kms_peer_push_failing shows which members fail. Bring them
+            back, or remove the records of those that are gone for good, because they still count.
           runbook: docs/replication.md#when-a-write-is-answered
 
       - alert: KmsReadsUndecided
@@ -338,9 +348,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} answers reads with 503 undecided.'
           description: >-
-            It has no value under some keys, and too few members confirm that there is none. Look
-            which members are down or have not caught up (nova_kms_vouching), and bring them back; of
-            one that is gone for good, say so, or remove it from the registry.
+            The node lacks a value for some keys, and too few members confirm that none exists. Find
+            the members that are down or have not caught up (nova_kms_vouching), and bring them
+            back. If a member is gone for good, remove its record or declare it lost.
           runbook: docs/recover.md#most-nodes-are-lost
 
       - alert: KmsKeysNotProtected
@@ -349,11 +359,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} lets apps replace values that are to be written once.'
+          summary: >-
+            {{ $labels.instance }} lets apps overwrite write-once keys.
           description: >-
-            {{ $value }} members run a release without conditional writes, so that two
-            instances of an app can overwrite each other's new wallet (KMS_CREATE_ONLY_KEYS). The log
-            and the console name the members: upgrade them, or have them removed from the registry.
+            {{ $value }} members run a release without conditional writes, so two instances of an
+            app can overwrite each other's new wallet (KMS_CREATE_ONLY_KEYS). The log and the
+            console name the members. Upgrade them, or remove them from the registry.
           runbook: docs/app-api.md#keys-that-are-written-once
 
       - alert: KmsNotVouching
@@ -364,8 +375,8 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has not caught up.'
           description: >-
-            It waits for members to be accounted for (nova_kms_vouching_awaited_members; /status names
-            them). Restart no other node before it has caught up.
+            The node still needs the data of the members in node.awaited_members of /status. Do not
+            restart another node until this one has caught up.
           runbook: docs/replication.md#when-a-node-says-that-there-is-no-value
 
       - alert: KmsCopiesDiffer
@@ -378,11 +389,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} and {{ $value }} other nodes don''t come to hold the same.'
+          summary: >-
+            The data of {{ $labels.instance }} keeps differing from that of {{ $value }} other
+            nodes.
           description: >-
-            Comparisons repair what differs within two SYNC_INTERVAL_SECONDS. These still differ, or
-            fail: look which members it can't reach, which records are refused
-            (nova_kms_repair_refused_records), and at the log under io.novakms.sync.
+            Comparisons normally repair differences within two SYNC_INTERVAL_SECONDS. Check which
+            members the node cannot reach, whether records are refused
+            (nova_kms_repair_refused_records), and the log category io.novakms.sync.
           runbook: docs/replication.md#repair
 
       - alert: KmsPushLagGrowing
@@ -393,11 +406,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.peer }} lacks {{ $value | humanize }} changes of {{ $labels.instance }}, and more each minute.'
+          summary: >-
+            {{ $labels.peer }} lacks {{ $value | humanize }} changes of {{ $labels.instance }}, and
+            the backlog is growing.
           description: >-
-            More is written than is pushed. Look at the peer's load and at the network between the
-            two; larger batches (SYNC_BATCH_SIZE) and a shorter SYNC_INTERVAL_SECONDS help. Don't
-            stop {{ $labels.instance }} before it has caught up: drain it first.
+            Apps write faster than the node can push. Check the peer's load and the network. A
+            larger SYNC_BATCH_SIZE and a shorter SYNC_INTERVAL_SECONDS help. Drain
+            {{ $labels.instance }} before you stop it.
           runbook: docs/replication.md
 
       # A peer's series begin with its membership. What it refused before the first scrape is offered
@@ -409,11 +424,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.peer }} does not take some records of {{ $labels.instance }}.'
+          summary: >-
+            {{ $labels.peer }} rejects some records of {{ $labels.instance }}.
           description: >-
-            The two differ in these. Compare their limits (MAX_KV_VALUE_SIZE_BYTES,
-            MAX_SYNC_PAYLOAD_BYTES) and their clocks; the outcomes of merges on the peer name the
-            reason.
+            The two nodes now hold different data. Compare their clocks and limits
+            (MAX_KV_VALUE_SIZE_BYTES, MAX_SYNC_PAYLOAD_BYTES). The outcome label of
+            nova_kms_merge_records_total on the peer gives the reason.
           runbook: docs/replication.md#what-is-checked
 
       - alert: KmsClockSkew
@@ -425,11 +441,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The clock of {{ $labels.instance }}, or of a peer of it, is wrong.
+          summary: >-
+            The clock of {{ $labels.instance }} or of one of its peers is wrong.
           description: >-
-            Records or requests came from what is another time by its clock. Compare the clocks of
-            all nodes, and set right the one that differs: whose clock is ahead wins over others'
-            writes.
+            The times of records, requests or peers do not match this node's clock. Compare the
+            clocks of all nodes, and correct the one that differs.
           runbook: docs/operate.md#what-it-needs
 
       - alert: KmsVersionsDiffer
@@ -439,7 +455,8 @@ groups:
           severity: info
         annotations:
           summary: The KMS {{ $labels.cluster }} has run {{ $value }} versions for six hours.
-          description: An upgrade was not finished.
+          description: >-
+            An upgrade was started but not finished. Upgrade the remaining nodes.
           runbook: docs/upgrade.md
 
   - name: nova-kms-requests
@@ -456,8 +473,8 @@ groups:
             {{ $labels.instance }} is open, and answers {{ $value | humanizePercentage }} of the
             apps' requests with 5xx.
           description: >-
-            500 is a fault of the node: its log has more, by the X-Request-Id that the app got. 503
-            means that the chain or the TEE was away just then.
+            Status 500 is an internal error: search the log for the X-Request-Id that the app
+            received. Status 503 means that the chain, the TEE or too many members were unavailable.
           runbook: docs/app-api.md
 
       - alert: KmsRequestsSlow
@@ -470,8 +487,9 @@ groups:
             One in a hundred requests of apps to {{ $labels.instance }} takes over
             {{ $value | humanizeDuration }}.
           description: >-
-            Look at the CPU and garbage collections, whether native code does the arithmetic, and how
-            long the chain takes: an app that was not seen before is looked up there.
+            Check the CPU load, garbage collection, whether native cryptography is in use
+            (nova_kms_crypto_native), and the latency of the chain, on which the node looks up each
+            app that it has not seen before.
           runbook: docs/benchmarks.md
 
       # Five times the day's usual, and enough to matter.
@@ -486,8 +504,8 @@ groups:
         annotations:
           summary: '{{ $value | humanize }} callers a second are refused: {{ $labels.caller }}, {{ $labels.reason }}.'
           description: >-
-            A new version of an app that does it wrong, an app that was revoked and goes on, or
-            an attempt to guess. The audit log has address and wallet of those that proved one.
+            Likely causes are a faulty new version of an app, a revoked app that keeps calling, or
+            an attack. The audit log has the address and wallet of each authenticated caller.
           runbook: docs/audit.md
 
       # Any denial matters: a correct app does not ask for what its own policy forbids.
@@ -511,10 +529,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} apps of the KMS {{ $labels.cluster }} use 95 % or more of what they may store.'
+          summary: >-
+            {{ $value }} apps of the KMS {{ $labels.cluster }} use 95 % or more of their storage
+            quota.
           description: >-
-            Their writes will be refused with 507. Let their developers delete data, or raise
-            MAX_APP_STORAGE_BYTES on every node. The audit log shows who writes.
+            Their writes will soon be refused with 507. Ask their developers to delete data, or
+            raise MAX_APP_STORAGE_BYTES on every node. The audit log shows which apps write.
           runbook: docs/app-api.md
 
       - alert: KmsStoreNearlyFull
@@ -525,10 +545,11 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The records of the node {{ $labels.instance }} of the KMS {{ $labels.cluster }} take over 90 % of what they may.
+          summary: >-
+            The store of {{ $labels.instance }} in the KMS {{ $labels.cluster }} is over 90 % full.
           description: >-
-            At the limit it refuses writes of every app with 507, and records of other nodes, so that
-            it lacks them. Raise KMS_MAX_STORE_BYTES, with -Xmx, on one node after the other.
+            At the limit, the node refuses the writes of every app with 507, and rejects records
+            from other nodes. Raise KMS_MAX_STORE_BYTES and -Xmx on one node at a time.
           runbook: docs/operate.md
 
       - alert: KmsWritesRefusedForSpace
@@ -539,8 +560,9 @@ groups:
         annotations:
           summary: Apps of the KMS {{ $labels.cluster }} got 507 for writes.
           description: >-
-            They are over MAX_APP_STORAGE_BYTES, or all of them over KMS_MAX_STORE_BYTES; nothing that was stored is lost. The audit log names
-            them. Let them delete data, or raise the limit on every node.
+            An app has reached MAX_APP_STORAGE_BYTES, or the store has reached KMS_MAX_STORE_BYTES.
+            No stored value is lost. The audit log names the apps. Ask them to delete data, or raise
+            the limit on every node.
           runbook: docs/app-api.md
 
       - alert: KmsRequestsWithoutMemory
@@ -550,10 +572,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The node {{ $labels.instance }} of the KMS {{ $labels.cluster }} refuses requests, since the memory for bodies and answers is taken.
+          summary: >-
+            {{ $labels.instance }} in the KMS {{ $labels.cluster }} refuses requests because its
+            memory for request and response bodies is exhausted.
           description: >-
-            Many clients together fill KMS_REQUEST_MEMORY_BYTES; one alone gets only its share. Where
-            it is honest traffic, raise it, with -Xmx; else stop it in front of the node.
+            Many clients together have filled KMS_REQUEST_MEMORY_BYTES; a single client is limited
+            to a share of it. If the traffic is legitimate, raise the setting and -Xmx. Otherwise
+            block the traffic in front of the node.
           runbook: docs/deploy-front.md
 
       # All data is in the heap. Old generations have a limit that counts, others may have none (-1).
@@ -567,8 +592,9 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap.'
           description: >-
-            When it is out of memory it ends, and so will the others, which hold the same data. Raise
-            -Xmx on one node after the other; compare with nova_kms_store_bytes whether it is data.
+            The node exits when it runs out of memory, and the other nodes hold the same data. Raise
+            -Xmx on one node at a time. nova_kms_store_bytes shows how much of the heap is stored
+            data.
           runbook: docs/operate.md#what-it-needs
 
   - name: nova-kms-attestation
@@ -581,11 +607,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} handed no master secret over: the other node proved no allowed image.'
+          summary: >-
+            {{ $labels.instance }} refused a transfer of the master secret because the other node
+            did not prove an allowed image.
           description: >-
-            Either a node of an image that is not allowed was started, or somebody tries to get the
-            secret. Events attestation.request and attestation.answer of the audit log name the node,
-            its image and the reason.
+            Either a node with an image that is not allowed was started, or an attacker is trying to
+            get the secret. The audit events attestation.request and attestation.answer name the
+            node, its image and the reason.
           runbook: docs/upgrade.md#where-images-have-to-prove-themselves
 
       - alert: KmsImageNotProven
@@ -596,11 +624,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} can''t prove what it runs.'
+          summary: >-
+            {{ $labels.instance }} can't prove which image it runs.
           description: >-
-            It serves on, and can neither give the master secret to a node of its own image nor get it
-            after a restart. node.attestation.problem in /status says why; an enclave in debug mode
-            never can.
+            The node keeps serving, but it can't give the master secret to another node, or get it
+            back after a restart. node.attestation.problem in /status gives the reason. An enclave
+            in debug mode can never prove its image.
           runbook: docs/secure.md#the-secret-only-to-the-same-program
 
   - name: nova-kms-custody
@@ -617,11 +646,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'No rehearsal of {{ $labels.cluster }}''s custody is known from the last 90 days.'
+          summary: >-
+            No recovery by the custodians of {{ $labels.cluster }} was rehearsed in the last 90
+            days.
           description: >-
-            Whether the custodians could bring the master secret back is unknown. Have as many of
-            them as are needed give their shares with --rehearse to one node. Where Prometheus keeps
-            less than 90 days, a restart of the nodes lets it forget earlier.
+            It is unknown whether the custodians can recover the master secret. Have a threshold of
+            them give their shares to one node with --rehearse. If Prometheus keeps less than 90
+            days of data, this alert can fire early after a restart of the nodes.
           runbook: docs/custody.md#rehearse
 
       - alert: KmsCustodyFileMissing
@@ -633,10 +664,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} serves, and has no custody file.'
+          summary: >-
+            {{ $labels.instance }} is serving but has no custody file.
           description: >-
-            It could not make one: GET /custody says why, mostly that the TEE did not sign or the
-            chain did not tell its id. Files that were fetched before stay good.
+            The node could not create the file. GET /custody gives the reason, usually that the TEE
+            did not sign or the chain did not report its id. Files that were downloaded earlier
+            remain valid.
           runbook: docs/custody.md#the-file
 
   - name: nova-kms-journal
@@ -663,11 +696,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'The journal of {{ $labels.instance }} takes no records, so the node takes no writes.'
+          summary: >-
+            The journal of {{ $labels.instance }} can't be written, so the node refuses writes.
           description: >-
-            It still answers reads. nova_kms_journal_state says why. full: make room on the disk of
-            KMS_DATA_DIR, and it goes on by itself. no_segment: look at the disk and at the rights of
-            the directory. failed: look at the disk, and restart the node.
+            The node still serves reads. nova_kms_journal_state gives the cause. If it is full, free
+            space on the disk of KMS_DATA_DIR, and the node continues by itself. If it is
+            no_segment, check the disk and the permissions of the directory. If it is failed, check
+            the disk and restart the node.
           runbook: docs/recover.md#a-journal-that-cant-be-used
 
       - alert: KmsJournalLagging
@@ -681,8 +716,8 @@ groups:
         annotations:
           summary: '{{ $value }} records wait for the disk of {{ $labels.instance }}.'
           description: >-
-            No sync of its journal has ended for 30 seconds, and writes wait for one. Look at the disk
-            of KMS_DATA_DIR, and at what else writes to it.
+            No sync of the journal has finished for 30 seconds, and writes are waiting. Check the
+            disk of KMS_DATA_DIR, and which other programs write to it.
           runbook: docs/operate.md#the-journals-disk
 
   - name: nova-kms-certificates
@@ -731,11 +766,12 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: '{{ $labels.instance }} does {{ $labels.part }} without native code.'
+          summary: >-
+            {{ $labels.instance }} runs {{ $labels.part }} without native code.
           description: >-
-            It serves, several times slower, with Bouncy Castle or Java's own. The WAR has all native
-            libraries for Linux on x86-64 with glibc: see the log at the start for why they did not
-            load.
+            The node uses Bouncy Castle or the JDK instead, and is several times slower. The WAR
+            includes native libraries for Linux on x86-64 with glibc. The startup log says why they
+            were not loaded.
           runbook: docs/benchmarks.md
 
   - name: nova-kms-logs

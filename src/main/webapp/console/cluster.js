@@ -9,7 +9,7 @@ export const STATES = {
   closed: ['s-stopped', 'Closed'],
   faulty: ['s-failed', 'Faulty'],
   unreachable: ['s-unreachable', 'Unreachable'],
-  unusable: ['s-unreachable', 'Wrong record'],
+  unusable: ['s-unreachable', 'Unusable record'],
   unknown: ['s-none', 'Not asked yet'],
 };
 
@@ -19,7 +19,7 @@ const FAULTS = {
   refused: 'it refused to answer',
   untrusted: 'another node answers there',
   too_large: 'its answer is too large',
-  garbled: 'its answer is no status',
+  garbled: 'its response is not a status',
 };
 
 /** A longer list is cut by the node. */
@@ -51,7 +51,7 @@ export function renderCluster(state) {
     if (body.children[i] !== row.line) body.insertBefore(row.line, body.children[i] ?? null);
     fill(row, member, i, members);
   });
-  text($('cluster-line'), state.chain.block === null ? 'The registry was not read yet' : `${total === 1 ? 'One node' : `${count(total)} nodes`}${rejected ? `, and ${count(rejected)} listed that ${rejected === 1 ? 'is' : 'are'} none` : ''}`);
+  text($('cluster-line'), state.chain.block === null ? 'The registry was not read yet' : `${total === 1 ? 'One node' : `${count(total)} nodes`}${rejected ? `, and ${some(rejected, 'rejected instance')}` : ''}`);
   show($('cut'), members.length < total);
   text($('cut'), members.length > MOST_SHOWN ? `${count(members.length)} of ${count(total)} are shown, those in trouble first.`
     : `${some(total - members.length, 'more node')} can’t be asked: see below why.`);
@@ -122,7 +122,7 @@ function fill(row, member, i, members) {
   text(row.why, member.reason?.replaceAll('_', ' ') ?? FAULTS[member.probe?.fault] ?? '');
   const holds = holdsSecret(member);
   reicon(row.key, holds ? 's-key' : 's-keyless', holds ? 'held' : 'none');
-  text(row.secret, holds === null ? 'not said' : holds ? member.secret : 'none');
+  text(row.secret, holds === null ? 'unknown' : holds ? member.secret : 'none');
   text(row.sees, member.sees ? `${member.sees.length} of ${members.length - 1}` : '–');
   attr(row.sees.parentElement, 'data-less', member.sees && member.sees.length < members.length - 1 ? '' : null);
   const push = member.push;

@@ -65,6 +65,14 @@ export function place(url) {
   }
 }
 
+/** Names a member by its host, with its wallet if the host is unknown or another member has it too. */
+export function hostOf(member, members) {
+  const host = bounded(place(member.url));
+  if (!host) return shortWallet(member.wallet);
+  const isShared = members.some((other) => other !== member && other.url === member.url);
+  return isShared ? `${host} (${shortWallet(member.wallet)})` : host;
+}
+
 /** Where a node's own console is; null where its URL is not one to follow. */
 export function consoleOf(url) {
   try {

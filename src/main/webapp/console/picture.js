@@ -2,7 +2,7 @@
 
 import { $, attr, draw, make, text } from './dom.js';
 import { STATES, holdsSecret } from './cluster.js';
-import { count, place, some } from './format.js';
+import { count, hostOf, place, some } from './format.js';
 
 const WIDTH = 460;
 const HEIGHT = 420;
@@ -112,7 +112,7 @@ function node(member, i, layout) {
     transform: `translate(${round(x)} ${round(y)})`,
   });
   const title = draw('title');
-  text(title, `Node ${i + 1}, ${place(member.url)}: ${word}${member.reason ? ` (${member.reason})` : ''}, ${secretWords(holds)}${lagWords(member)}`);
+  text(title, `${place(member.url)}: ${word}${member.reason ? ` (${member.reason})` : ''}, ${secretWords(holds)}${lagWords(member)}`);
   group.append(title, draw('circle', { class: 'disc', r: size }));
   if (member.self) group.append(draw('circle', { class: 'halo', r: size + 5 }));
   if (member.state !== 'open') group.append(draw('path', { class: 'strike', d: strike(member.state, size) }));
@@ -147,7 +147,7 @@ function labels(member, word, size, above) {
 
 const clip = (name) => (name.length > 20 ? `${name.slice(0, 19)}…` : name);
 const round = (n) => Math.round(n * 10) / 10;
-const secretWords = (holds) => (holds === null ? 'secret not said' : holds ? 'holds the secret' : 'holds no secret');
+const secretWords = (holds) => (holds === null ? 'secret unknown' : holds ? 'holds the secret' : 'holds no secret');
 const lagWords = (member) => (member.push ? (member.push.lag === 0 ? ', in step' : `, ${count(member.push.lag)} behind`) : '');
 
 /** The picture in words: for those who can't see it, and a summary for all others. */
@@ -159,13 +159,14 @@ function describe(members, sight, { cluster, chain }) {
     const witnesses = telling.filter((i) => i !== j);
     return witnesses.length > 0 && witnesses.every((i) => sight(i, j) === false);
   });
+  const named = (places) => hosts(members, places);
   const lines = [];
   if (unseen.length > 0) lines.push(`No node sees ${named(unseen)}.`);
   for (const i of telling) {
     const blind = others(i).filter((j) => sight(i, j) === false && !unseen.includes(j));
-    if (blind.length > 0) lines.push(`${cap(named([i]))} does not see ${named(blind)}.`);
+    if (blind.length > 0) lines.push(`${named([i])} does not see ${named(blind)}.`);
   }
-  if (silent.length > 0) lines.push(`What ${named(silent)} ${silent.length === 1 ? 'sees' : 'see'} is not known.`);
+  if (silent.length > 0) lines.push(`It is not known which nodes ${named(silent)} can see.`);
   text($('picture-line'), members.length === 1
     ? aloneLine(cluster.total - 1, chain)
     : lines.length === 0 ? `All ${count(members.length)} nodes see each other.` : 'Not all nodes see each other:');
@@ -187,11 +188,10 @@ function aloneLine(others, chain) {
     : `This node can’t ask the ${others === 1 ? 'other one' : `${count(others)} others`}: the list of nodes says why.`;
 }
 
-const cap = (words) => words.charAt(0).toUpperCase() + words.slice(1);
-
-/** `node 2`, `nodes 2, 3 and 7`; of many only the first. */
-function named(places) {
-  const numbers = places.map((i) => String(i + 1));
-  const most = numbers.length > 8 ? [...numbers.slice(0, 7), `${numbers.length - 7} more`] : numbers;
-  return most.length === 1 ? `node ${most[0]}` : `nodes ${most.slice(0, -1).join(', ')} and ${most.at(-1)}`;
+/** Lists the hosts of the members at `places`; of many only the first. */
+function hosts(members, places) {
+  const first = places.length > 8 ? places.slice(0, 7) : places;
+  const names = first.map((i) => hostOf(members[i], members));
+  if (first.length < places.length) names.push(`${places.length - first.length} more`);
+  return names.length === 1 ? names[0] : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

@@ -1,5 +1,4 @@
-// Why a gate is closed, and what an operator does about it: the table of docs/troubleshooting.md,
-// word for word. A test holds the two together.
+// Why a gate is closed, and what an operator does about it. docs/troubleshooting.md has the same table.
 
 /** By reason code: what it means, and what to do. */
 export const REASONS = {

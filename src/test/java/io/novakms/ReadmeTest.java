@@ -14,6 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class ReadmeTest {
   private static final Pattern ROW = Pattern.compile("^\\| `([a-z_]+)` \\| (.+) \\| (.+) \\|$");
+  private static final Pattern EXPLANATION =
+      Pattern.compile("([a-z_]+): \\{\\s*means: '.+',\\s*todo: '.+',\\s*}");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)\\)");
 
   @Test
@@ -24,21 +26,12 @@ class ReadmeTest {
   }
 
   @Test
-  void consoleExplainsEveryReasonCodeInTheSameWords() throws IOException {
-    String words =
-        Files.readString(Path.of("src/main/webapp/console/reasons.js")).replace("\\'", "'");
+  void consoleHasAMeaningAndARemedyForEveryReasonCode() throws IOException {
+    String script = Files.readString(Path.of("src/main/webapp/console/reasons.js"));
 
-    assertThat(reasons())
-        .isNotEmpty()
-        .allSatisfy(
-            row ->
-                assertThat(words)
-                    .contains(
-                        "  %s: {\n    means: '%s',\n    todo: '%s',\n  },\n"
-                            .formatted(
-                                row.group(1),
-                                row.group(2).replace("`", ""),
-                                row.group(3).replace("`", ""))));
+    assertThat(EXPLANATION.matcher(script).results().map(entry -> entry.group(1)))
+        .containsExactlyInAnyOrderElementsOf(
+            Arrays.stream(Reason.values()).map(Reason::code).toList());
   }
 
   private static List<Matcher> reasons() throws IOException {

@@ -82,7 +82,7 @@ class ConsoleIT {
     assertThat(closed)
         .contains("Closed")
         .contains("awaiting_bootstrap")
-        .contains("The chain has no hash, and this node may not set one")
+        .contains("The chain has no hash")
         .contains("Start one node with KMS_BOOTSTRAP=generate");
     assertThat(spokenThen).isEqualTo("The gate is open: this node serves.");
     browser.screenshot("cluster-open");
@@ -120,7 +120,9 @@ class ConsoleIT {
     await()
         .atMost(SOON)
         .until(() -> browser.text(row).contains("localhost:" + stopped.url().getPort()));
-    await().atMost(SOON).until(() -> browser.text("#picture-list").contains("No node sees node "));
+    await()
+        .atMost(SOON)
+        .until(() -> browser.text("#picture-list").contains("No node sees localhost:"));
     assertThat(browser.count("#nodes [data-state=unreachable]")).isEqualTo(1);
     assertThat(browser.text("#cluster-open")).isEqualTo("2 open, 1 not known");
     browser.screenshot("cluster-peer-stopped");

@@ -174,14 +174,14 @@ class ConsolePageIT {
     assertThat(browser.count("#nodes [data-state=unreachable]")).isEqualTo(1);
     assertThat(browser.count("#edges .both")).isEqualTo(1);
     assertThat(browser.text("#picture-list"))
-        .contains("No node sees node 3.", "What node 3 sees is not known.");
+        .contains("No node sees localhost:20002.", "which nodes localhost:20002 can see");
     assertThat(browser.text("#cluster-open")).isEqualTo("2 open, 1 not known");
     assertThat(browser.text(".facts"))
         .contains("3 waiting", "12 refused: too few nodes", "4 undecided")
-        .contains("1 of 3 caught up", "this node waits for node 3")
+        .contains("1 of 3 caught up", "this node waits for localhost:20002")
         .contains("1 not compared", "28 records repaired here");
     assertThat(browser.text("#about"))
-        .contains("5 conflicts, 2 undecided; claims for 1 key", "not protected: node 3");
+        .contains("5 conflicts, 2 undecided; claims for 1 key", "not protected: localhost:20002");
     browser.screenshot("unreachable");
   }
 

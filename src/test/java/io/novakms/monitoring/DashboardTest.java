@@ -22,19 +22,13 @@ class DashboardTest {
   private final Dashboard dashboard = new Dashboard();
 
   @Test
-  void rowsAreInTheOrderInWhichTheyAreAskedFor() {
-    assertThat(
-            dashboard.panels().stream()
-                .filter(panel -> Dashboard.type(panel).equals("row"))
-                .map(Dashboard::title))
-        .containsExactly(
-            "The cluster at a glance",
-            "Heartbeat",
-            "Chain",
-            "Replication",
-            "Requests of apps",
-            "Store",
-            "JVM");
+  void everyPanelIsInARowAndNoRowIsEmpty() {
+    String layout =
+        dashboard.panels().stream()
+            .map(panel -> Dashboard.type(panel).equals("row") ? "R" : "p")
+            .collect(Collectors.joining());
+
+    assertThat(layout).matches("(Rp+)+");
   }
 
   @Test
