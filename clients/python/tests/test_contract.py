@@ -15,6 +15,7 @@ from nova_kms import (
     Conflict,
     Delete,
     Derive,
+    Expired,
     Get,
     GetPublicKey,
     NovaKms,
@@ -58,6 +59,22 @@ def test_write_with_an_id_counts_once(either: NovaKms, name: str) -> None:
     first = either.put(name, b"a", if_absent=True, id="start")
 
     assert either.put(name, b"a", if_absent=True, id="start").version == first.version
+
+
+def test_id_of_another_write_is_refused(either: NovaKms, name: str) -> None:
+    either.put(name, b"a", id="mine")
+
+    with pytest.raises(Refused) as refused:
+        either.put(name, b"b", id="mine")
+    assert (refused.value.code, either.get(name)) == ("id_reused", b"a")
+
+
+def test_repeated_put_learns_that_its_lock_is_gone(either: NovaKms, name: str) -> None:
+    lock = either.put(name, b"me", if_absent=True, ttl=600, id="mine")
+    either.delete(name, if_version=lock.version)
+
+    with pytest.raises(Expired):
+        either.put(name, b"me", if_absent=True, ttl=600, id="mine")
 
 
 def test_wallet_keys_are_written_once(either: NovaKms, name: str) -> None:

@@ -13,6 +13,7 @@ from programs import VECTORS
 from nova_kms import (
     AsyncNovaKms,
     Expired,
+    Get,
     NovaKms,
     Policy,
     PolicyDenied,
@@ -98,6 +99,15 @@ def test_injected_failure_comes_before_or_after_the_effect() -> None:
     with pytest.raises(Undecided):
         kms.put("b", b"v")
     assert kms.keys() == ["b"]
+
+
+def test_injected_failure_meets_the_first_operation_of_a_batch() -> None:
+    kms = FakeKms()
+    kms.fail_next()
+
+    first, *others = kms.batch(Get(str(i)) for i in range(20))
+
+    assert (type(first), others) == (Undecided, [None] * 19)
 
 
 def test_repeated_put_learns_that_its_lock_has_expired() -> None:

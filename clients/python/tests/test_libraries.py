@@ -175,6 +175,17 @@ def test_eth_account_recovers_typed_data(either: NovaKms, data: Any) -> None:
     assert Account.recover_message(signable, signature=signed.signature) == account.address
 
 
+def test_domain_is_ordered_as_eth_account_orders_it(either: NovaKms) -> None:
+    account = either.account("k")
+    domain = members("address verifyingContract,uint256 chainId,string version,string name")
+    data = {**PERMIT, "types": {**PERMIT["types"], "EIP712Domain": domain}}
+
+    signed = account.sign_typed_data(full_message=data)
+
+    signable = encode_typed_data(full_message=data)
+    assert Account.recover_message(signable, signature=signed.signature) == account.address
+
+
 def test_account_never_signs_a_bare_digest(either: NovaKms) -> None:
     account = either.account("k")
     another_message = PERMIT2

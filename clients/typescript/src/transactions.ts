@@ -54,6 +54,7 @@ const LIBRARY_FIELDS = [
   'to',
   'value',
   'data',
+  'input',
   'accessList',
   'authorizationList',
   // These are not signed, and are listed so that a blob transaction is refused.

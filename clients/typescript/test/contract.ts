@@ -32,6 +32,15 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     assert.equal(await kms.delete('lock', { ifVersion: second.version }), true);
   });
 
+  await t.test('a repeated id reports a different write or a lost lock', async () => {
+    const lock = (value: string) =>
+      kms.put('lease', value, { ifAbsent: true, ttlMs: 600_000, id: 'mine' });
+    const { version } = await lock('me');
+    await assert.rejects(lock('other'), { code: 'id_reused' });
+    await kms.delete('lease', { ifVersion: version });
+    await assert.rejects(lock('me'), { name: 'Expired' });
+  });
+
   await t.test('wallet keys are written once', async () => {
     await kms.put('wallet/eth/app/1', 'a');
     await kms.put('wallet/eth/app/1', 'a');

@@ -16,7 +16,7 @@ from hexbytes import HexBytes
 from .errors import Refused
 from .ethereum import checksummed, prefixed, read_address
 from .transactions import authorization_fields, transaction_fields
-from .typed_data import hash_parts, typed_data_fields
+from .typed_data import DOMAIN, hash_parts, typed_data_fields
 from .values import Signature
 
 _PERSONAL_MESSAGE = b"E"
@@ -90,7 +90,7 @@ class KmsAccount(LocalAccount):
         parts = {"domain": domain_data, "types": message_types, "message": message_data}
         if full_message is not None and any(part is not None for part in parts.values()):
             raise ValueError("pass either full_message or its three parts")
-        return _signed_message(self._sign(typed_data=full_message or parts))
+        return _signed_message(self._sign(typed_data=_as_eth_account_reads(full_message or parts)))
 
     def sign_transaction(
         self, transaction_dict: Mapping[str, Any], blobs: Any = None
@@ -129,13 +129,22 @@ class KmsAccount(LocalAccount):
         )
 
 
+def _as_eth_account_reads(data: Mapping[str, Any]) -> dict[str, Any]:
+    """Drops what eth-account ignores: other members, and the declared order of the domain."""
+    read = {name: data.get(name) for name in ("types", "primaryType", "domain", "message")}
+    if isinstance(types := read["types"], Mapping):
+        read["types"] = {name: members for name, members in types.items() if name != DOMAIN}
+    return read
+
+
 def _typed_data_with(hashes: bytes, candidates: Iterable[object]) -> Mapping[str, Any] | None:
     for candidate in candidates:
         if isinstance(candidate, dict) and "types" in candidate:
             try:
-                if hash_parts(typed_data_fields(candidate)) == hashes:
-                    return candidate
-            except ValueError:
+                data = _as_eth_account_reads(candidate)
+                if hash_parts(typed_data_fields(data)) == hashes:
+                    return data
+            except (ValueError, TypeError, AttributeError):
                 continue
     return None
 

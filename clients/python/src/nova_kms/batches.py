@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from .answer import FINAL, FORBIDDEN, NOT_FOUND, OK, SERVER_ERROR, STORAGE_FULL, TOO_LARGE, Answer
 from .errors import NotReplicated, NovaKmsError, PolicyDenied, Unavailable, Undecided
 from .operations import Delete, Get, Operation, Put, malformed
-from .request import BATCH, Deadline, NoBatches, Request, Way
+from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Request, Way
 from .runtime import gather
 from .values import PublicKey, Signature, Value, Written
 
@@ -36,6 +36,7 @@ class Batches:
     def __init__(self, way: Way) -> None:
         self._way = way
         self._next_try = 0.0
+        self._at_once = MAX_IN_FLIGHT
 
     async def run(self, operations: Sequence[Operation], deadline: Deadline) -> list[BatchResult]:
         """Returns one result or error for each operation."""
@@ -54,7 +55,9 @@ class Batches:
                     too_large = []
                 singles += [e for e in chunk if e.position not in results and e not in too_large]
             todo = again
-        rest = await gather([functools.partial(self._single, e, deadline) for e in singles])
+        rest = await gather(
+            [functools.partial(self._single, e, deadline) for e in singles], self._at_once
+        )
         results.update(zip((entry.position for entry in singles), rest, strict=True))
         return [results[position] for position in range(len(operations))]
 
@@ -67,7 +70,8 @@ class Batches:
         request = Request("POST", BATCH, {}, entries=[(e.operation.op, e.request) for e in chunk])
         try:
             answers = _answers(await self._way.ask(request, deadline), len(chunk))
-        except NoBatches:
+        except NoBatches as e:
+            self._at_once = e.at_once
             self._next_try = time.monotonic() + _SECONDS_WITHOUT_BATCHES
             return []
         except NovaKmsError as e:

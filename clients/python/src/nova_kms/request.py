@@ -99,7 +99,10 @@ class Request:
 
 
 class NoBatches(Exception):
-    """The batch must be sent as single requests."""
+    """The batch must be sent as single requests, ``at_once`` of them at a time."""
+
+    def __init__(self, at_once: int = MAX_IN_FLIGHT) -> None:
+        self.at_once = at_once
 
 
 class Deadline:

@@ -23,7 +23,6 @@ from .errors import Unavailable
 
 T = TypeVar("T")
 
-_MAX_WORKERS = 8
 _MAX_WAIT = 86_400.0
 
 
@@ -129,8 +128,8 @@ async def sleep(seconds: float) -> None:
         call.session.check()
 
 
-async def gather(jobs: Sequence[Callable[[], Awaitable[T]]]) -> list[T]:
-    """Runs up to eight jobs at once. Returns their results in order, or raises the first error."""
+async def gather(jobs: Sequence[Callable[[], Awaitable[T]]], at_once: int = 8) -> list[T]:
+    """Runs jobs concurrently. Returns their results in order, or raises the first error."""
     todo = deque(enumerate(jobs))
     results: dict[int, T] = {}
     errors: list[Exception] = []
@@ -146,7 +145,7 @@ async def gather(jobs: Sequence[Callable[[], Awaitable[T]]]) -> list[T]:
             except Exception as e:
                 errors.append(e)
 
-    workers = range(min(len(jobs), _MAX_WORKERS))
+    workers = range(min(len(jobs), at_once))
     call = _CALL.get()
     if call is None:
         await asyncio.gather(*(work() for _ in workers))

@@ -42,7 +42,8 @@ class FakeNode:
 
     async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
         if request.path == BATCH:
-            raise NoBatches
+            # In order, so that an injected failure always meets the same operation.
+            raise NoBatches(at_once=1)
         with self._lock:
             fault = self.faults.popleft() if self.faults else None
             if fault is not None and not fault.after_effect:
