@@ -62,13 +62,13 @@ final class CapsuleScenes {
               stage.get("a b").isError("refused");
             }),
         must(
-            "the runtime gets keys with slashes, plus and percent signs",
+            "the runtime writes keys with slashes, plus and percent signs",
             "Send the key unchanged in the JSON body.",
             TRUSTING,
             stage -> {
               for (String key : List.of("b+c", "ключ/ü", "100%2F", "a&b=c#d?e;f")) {
-                stage.put(key, "of " + key);
-                stage.get(key).isValue("of " + key);
+                Reply written = stage.ask("put", "key", key, "value", "of " + key).done();
+                stage.isStored(written, key, "of " + key);
               }
             }),
         must(

@@ -33,6 +33,8 @@ final class DevNode implements AutoCloseable {
                 ? List.of(ROOT.resolve("target/bin/nova-kms").toString())
                 : List.of(given.split(" ")));
     command.addAll(List.of("dev", "--port", "0", "--json", "--exit-with-stdin"));
+    // The command lifts this limit, but bursts must work with production's.
+    command.addAll(List.of("--set", "NONCE_RATE_LIMIT_PER_MINUTE=30"));
     Path log = Files.createDirectories(Path.of("target")).resolve("nova-kms-dev.log");
     process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
     String line =
