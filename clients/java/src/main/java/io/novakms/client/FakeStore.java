@@ -35,7 +35,7 @@ final class FakeStore {
   private long writes;
 
   Optional<JsonNode> get(Fields request, long now) {
-    String key = key(request);
+    String key = request.get("key").text();
     return live(key, now).map(stored -> describe(key, stored).put("value", stored.base64()));
   }
 

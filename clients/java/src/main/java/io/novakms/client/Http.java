@@ -21,6 +21,9 @@ final class Http {
   /** The longest answer: a list of many keys. */
   private static final int MAX_ANSWER_BYTES = 64 << 20;
 
+  /** The longest valid key, fully encoded. Servers refuse much longer URLs without a proof. */
+  private static final int MAX_PARAMETER_CHARS = 3 * 2048;
+
   static {
     // Before the first HttpClient of this library, which makes the JDK read the property.
     new EnvironmentProxy(System.getenv()).allowPassword();
@@ -121,7 +124,11 @@ final class Http {
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
       throw new IllegalArgumentException("a key must not contain half of a surrogate pair");
     }
-    return URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
+    String encoded = URLEncoder.encode(value, StandardCharsets.UTF_8).replace("+", "%20");
+    if (encoded.length() > MAX_PARAMETER_CHARS) {
+      throw new IllegalArgumentException("a key must have at most 2048 bytes of UTF-8");
+    }
+    return encoded;
   }
 
   /** Rejects a URL that cannot be called. The message omits it, since it may hold an API key. */

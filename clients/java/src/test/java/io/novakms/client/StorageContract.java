@@ -70,6 +70,8 @@ interface StorageContract {
   default void invalidKeysAreRefused() {
     assertThatThrownBy(() -> kms().put("", ONE)).isInstanceOf(Refused.class);
     assertThatThrownBy(() -> kms().put("k".repeat(2049), ONE)).isInstanceOf(Refused.class);
+    assertThatIllegalArgumentException().isThrownBy(() -> kms().get("k".repeat(20_000)));
+    assertThat(kms().get("")).isEmpty();
   }
 
   @Test
