@@ -25,6 +25,7 @@ class DeadCodeTest {
           // The parts of a node, and a world, outside of a container.
           "store.DataStore.<init>(Wallet, StoreLimits, Clock, RandomGenerator)",
           "quorum.KnownIncarnations.<init>(Supplier, Supplier, Predicate, Clock)",
+          "peer.PeerClocks.<init>(Clock, Ticker)",
           "transport.CapsuleHttp.<init>(String, Duration)",
           "transport.Outbound.open(Egress, Optional)",
           "transport.PeerHttpClient.open(Peers, UrlPolicy, Scheduler)",
@@ -49,6 +50,9 @@ class DeadCodeTest {
           "crypto.StrictJson.object(String)",
           "secret.custody.CustodianKey.publicKey()",
           "store.DataRecord.tombstone(String, VectorClock, long)",
+          // A write with any timestamp.
+          "store.RecordsUnderSecret.delete(AppId, String)",
+          "store.RecordsUnderSecret.put(AppId, String, byte[], long)",
           // A batch of one.
           "sync.lookup.AbsentReads.find(VerifiedSecret, AppId, String)",
           "sync.push.ReplicatedWrites.write(AppId, String, WriteConcern, Supplier)",

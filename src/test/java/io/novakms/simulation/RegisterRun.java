@@ -17,6 +17,7 @@ import io.novakms.sync.claim.Condition;
 import io.novakms.sync.claim.ConditionalWrite;
 import io.novakms.sync.claim.ConditionalWrite.SealedValue;
 import io.novakms.sync.claim.Outcome;
+import io.novakms.sync.claim.WriteIdentity;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import io.novakms.testing.TestSettings;
 import java.io.PrintWriter;
@@ -392,7 +393,8 @@ final class RegisterRun {
                     condition,
                     value,
                     Optional.of("request " + call.uid),
-                    WriteConcern.MAJORITY));
+                    WriteConcern.MAJORITY,
+                    new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0)));
     if (outcome instanceof Outcome.Refused) {
       // It describes the key at the time of an earlier attempt, which is a call of its own here.
       return RegisterHistory.UNKNOWN;

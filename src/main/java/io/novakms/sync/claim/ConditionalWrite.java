@@ -39,17 +39,6 @@ public record ConditionalWrite(
     Objects.requireNonNull(identity, "identity");
   }
 
-  /** Creates a conditional write that is recognized by its id alone. */
-  public ConditionalWrite(
-      AppId app,
-      String key,
-      Condition condition,
-      Optional<SealedValue> value,
-      Optional<String> id,
-      WriteConcern concern) {
-    this(app, key, condition, value, id, concern, WriteIdentity.UNKNOWN);
-  }
-
   /** Returns the record that this writes at {@code timeMs}. */
   DataRecord record(long timeMs, VectorClock clock) {
     byte[] sealed = value.map(SealedValue::ciphertext).orElse(null);

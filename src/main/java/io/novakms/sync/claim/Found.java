@@ -35,11 +35,8 @@ record Found(
    *
    * @param promisedMs the time of its latest promise before it was asked
    */
-  record Answer(Optional<DataRecord> record, Proposal accepted, long promisedMs, WriteTrace trace) {
-    Answer(Optional<DataRecord> record, Proposal accepted, long promisedMs) {
-      this(record, accepted, promisedMs, WriteTrace.NONE);
-    }
-  }
+  record Answer(
+      Optional<DataRecord> record, Proposal accepted, long promisedMs, WriteTrace trace) {}
 
   /**
    * What follows from the answers of a majority.

@@ -17,10 +17,6 @@ public record WriteIdentity(
     Optional<String> version,
     Optional<Once> once,
     long deletionMark) {
-  /** The identity of a conditional write of which nothing more is known. */
-  public static final WriteIdentity UNKNOWN =
-      new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0);
-
   /** Returns whether the client says that it has sent no other attempt. */
   boolean isFirstAttempt() {
     return once.filter(attempt -> !attempt.isRetry()).isPresent();

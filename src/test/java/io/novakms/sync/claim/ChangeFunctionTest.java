@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.message.Ballot;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecentWrites.Effect;
+import io.novakms.message.WriteTrace;
 import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
@@ -50,7 +51,8 @@ class ChangeFunctionTest {
     assertProposesAgain(found(answer(old, 0), answer(later, 0)));
     assertProposesAgain(found(answer(later, 21), answer(later, 0)));
     Proposal accepted = new Proposal(new Ballot(20, 1), Optional.of(later), RecentWrites.NONE);
-    assertProposesAgain(found(answer(old, 0), new Answer(Optional.of(old), accepted, 20)));
+    assertProposesAgain(
+        found(answer(old, 0), new Answer(Optional.of(old), accepted, 20, WriteTrace.NONE)));
   }
 
   private void assertProposesAgain(Found found) {
@@ -66,8 +68,8 @@ class ChangeFunctionTest {
     RecentWrites past = RecentWrites.NONE.with("other", new Effect(20, later.valueVersion()), NOW);
     Proposal accepted = new Proposal(new Ballot(20, 1), Optional.of(later), past);
     Answer[] answers = {
-      new Answer(Optional.of(later), accepted.stored(), 30),
-      new Answer(Optional.of(old), accepted, 40)
+      new Answer(Optional.of(later), accepted.stored(), 30, WriteTrace.NONE),
+      new Answer(Optional.of(old), accepted, 40, WriteTrace.NONE)
     };
 
     assertThat(decide(create("id"), found(answers)))
@@ -81,7 +83,8 @@ class ChangeFunctionTest {
   void requestThatTookEffectBeforeIsAnsweredAsThen() {
     RecentWrites past = RecentWrites.NONE.with("id", new Effect(15, "version"), NOW);
     Proposal accepted = new Proposal(new Ballot(20, 1), Optional.empty(), past);
-    Found found = found(new Answer(Optional.of(later), accepted, 20), answer(later, 0));
+    Found found =
+        found(new Answer(Optional.of(later), accepted, 20, WriteTrace.NONE), answer(later, 0));
 
     Propose proposal = (Propose) decide(create("id"), found);
 
@@ -94,7 +97,9 @@ class ChangeFunctionTest {
     Proposal first = new Proposal(new Ballot(20, 1), Optional.of(later), RecentWrites.NONE);
     Proposal second = new Proposal(new Ballot(30, 1), Optional.empty(), RecentWrites.NONE);
     Found found =
-        found(new Answer(Optional.empty(), first, 20), new Answer(Optional.empty(), second, 30));
+        found(
+            new Answer(Optional.empty(), first, 20, WriteTrace.NONE),
+            new Answer(Optional.empty(), second, 30, WriteTrace.NONE));
     assertThat(found.record()).isEmpty();
   }
 
@@ -124,7 +129,10 @@ class ChangeFunctionTest {
     RecentWrites since50 = new RecentWrites(50, Map.of());
     Answer answer =
         new Answer(
-            Optional.empty(), new Proposal(new Ballot(60, 1), Optional.empty(), since50), 60);
+            Optional.empty(),
+            new Proposal(new Ballot(60, 1), Optional.empty(), since50),
+            60,
+            WriteTrace.NONE);
     Found found = found(answer, answer);
 
     assertThat(create("id").decide(found, NOW, VectorClock.EMPTY, 50))
@@ -165,7 +173,8 @@ class ChangeFunctionTest {
             Condition.ABSENT,
             Optional.of(new SealedValue(value(9), 0)),
             Optional.empty(),
-            WriteConcern.MAJORITY));
+            WriteConcern.MAJORITY,
+            new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0)));
   }
 
   private static Found found(Answer... answers) {
@@ -173,7 +182,7 @@ class ChangeFunctionTest {
   }
 
   private static Answer answer(DataRecord record, long promisedMs) {
-    return new Answer(Optional.ofNullable(record), Proposal.NONE, promisedMs);
+    return new Answer(Optional.ofNullable(record), Proposal.NONE, promisedMs, WriteTrace.NONE);
   }
 
   private static DataRecord record(int value, long atMs, long ttlMs) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.message.Ballot;
 import io.novakms.message.ClaimResponse.Verdict;
 import io.novakms.message.RecordKey;
+import io.novakms.message.WriteTrace;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
@@ -39,7 +40,7 @@ class OperationTest {
   @Test
   void expiredValueIsAbsentOnlyOnceAMajorityAcceptedItsDeletion() {
     DataRecord expired = new DataRecord("key", new byte[28], VectorClock.EMPTY, 1, 1);
-    Found.Answer has = new Found.Answer(Optional.of(expired), Proposal.NONE, 0);
+    Found.Answer has = new Found.Answer(Optional.of(expired), Proposal.NONE, 0, WriteTrace.NONE);
     operation.claim();
 
     majorityAnswers(has);
@@ -57,7 +58,7 @@ class OperationTest {
     operation.failed(slow, members.get(3));
 
     operation.expired(slow);
-    majorityAnswers(new Found.Answer(Optional.empty(), Proposal.NONE, 0));
+    majorityAnswers(new Found.Answer(Optional.empty(), Proposal.NONE, 0, WriteTrace.NONE));
 
     assertThat(operation.result()).isCompleted();
   }
@@ -68,7 +69,7 @@ class OperationTest {
     operation.claim();
     Round first = asked;
 
-    majorityAnswers(new Found.Answer(Optional.of(expired), Proposal.NONE, 0));
+    majorityAnswers(new Found.Answer(Optional.of(expired), Proposal.NONE, 0, WriteTrace.NONE));
 
     assertThat(operation.isOver(first)).isTrue();
     assertThat(operation.isOver(asked)).isFalse();

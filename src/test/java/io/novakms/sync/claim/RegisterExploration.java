@@ -567,7 +567,8 @@ public final class RegisterExploration {
                       condition,
                       call.kind == Kind.SWAP ? Optional.of(VALUES.get(call.uid)) : Optional.empty(),
                       Optional.of("request " + call.uid).filter(id -> sendsIds),
-                      WriteConcern.MAJORITY)));
+                      WriteConcern.MAJORITY,
+                      new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0))));
     }
 
     /** Time-outs: of requests, and of the memory of others that is waited for. */
