@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SkewedClocksTest {
   private static final List<Integer> ERRORS_MS = List.of(-20_000, -2_000, -200, 200, 5_000, 20_000);
 
-  private final DataCalls calls = new DataCalls(3);
+  private DataCalls calls;
 
   @AfterEach
   void end() {
@@ -28,6 +28,7 @@ class SkewedClocksTest {
 
   @Test
   void laterWriteWinsEvenIfItsNodeHasNotSeenTheEarlierOne() {
+    calls = new DataCalls(3);
     calls.separate(0, 1);
     for (int errorMs : ERRORS_MS) {
       calls.node(1).clock().setOffset(Duration.ofMillis(errorMs));
@@ -42,6 +43,7 @@ class SkewedClocksTest {
 
   @Test
   void laterDeletionWinsEvenIfItsNodeHasNotSeenTheEarlierWrite() {
+    calls = new DataCalls(3);
     ok(calls.send(0, value("k", "first").put("write_concern", "all")));
     calls.separate(0, 1);
     calls.node(1).clock().setOffset(Duration.ofMillis(240));
@@ -54,6 +56,7 @@ class SkewedClocksTest {
 
   @Test
   void lockIsHeldForItsTtlWhicheverNodeGrantsIt() {
+    calls = new DataCalls(3);
     for (int errorMs : ERRORS_MS) {
       calls.node(1).clock().setOffset(Duration.ofMillis(errorMs));
       for (int granting = 0; granting < 2; granting++) {
@@ -70,7 +73,19 @@ class SkewedClocksTest {
   }
 
   @Test
+  void nodeThatCannotBeOutvotedNamesTheClocks() {
+    calls = new DataCalls(2);
+    calls.node(1).clock().setOffset(Duration.ofSeconds(20));
+
+    Reply reply = calls.send(1, value("k", "").put("if_absent", true));
+
+    assertThat(reply.code()).isEqualTo("undecided");
+    assertThat(reply.message()).contains("clock");
+  }
+
+  @Test
   void concurrentWritesToOneKeyAtAllNodesAreAllAcknowledged() {
+    calls = new DataCalls(3);
     calls.node(1).clock().setOffset(Duration.ofMillis(100));
     List<CompletableFuture<Reply>> writes = new ArrayList<>();
 

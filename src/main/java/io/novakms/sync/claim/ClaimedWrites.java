@@ -286,6 +286,9 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   }
 
   private static String why(Operation operation) {
+    if (operation.isAhead()) {
+      return "this node's clock is too far ahead of another member's; correct the nodes' clocks";
+    }
     return operation.isFull()
         ? "members keep claims of too many keys; try again in a few minutes"
         : "too few members agreed in time; missing: " + operation.missing();

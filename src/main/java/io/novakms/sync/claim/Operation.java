@@ -187,6 +187,11 @@ final class Operation {
     return isFull;
   }
 
+  /** Returns whether a member refused a ballot as too far ahead of its own clock. */
+  synchronized boolean isAhead() {
+    return mostMs != Long.MAX_VALUE;
+  }
+
   /** Asks what there is, and promises nothing: enough where all have the same. */
   void look() {
     begin(Optional.empty(), Optional.empty(), null);
