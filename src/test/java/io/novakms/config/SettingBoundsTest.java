@@ -29,7 +29,7 @@ class SettingBoundsTest {
         "-1",
         "+1",
         "1.5",
-        "1e3",
+        "1e-3",
         "0x10",
         "1_000",
         "ten",

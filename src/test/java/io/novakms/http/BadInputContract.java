@@ -133,7 +133,7 @@ public interface BadInputContract {
     assertThat(status.header("Content-Type")).isEqualTo("application/json");
     assertThat(StrictJson.object(status.body()).fieldNames())
         .toIterable()
-        .containsExactly("node", "cluster", "chain", "last_tick", "data_store");
+        .containsExactly("node", "cluster", "chain", "last_tick", "data_store", "log");
     assertThat(status.body()).contains("\"synced_from\":null", "\"kms_app_id\":1,");
   }
 

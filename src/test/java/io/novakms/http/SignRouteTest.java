@@ -246,8 +246,8 @@ class SignRouteTest extends ServedApp {
         "{\"key\": \"k\", \"digest\": null} | 'digest'",
         "{\"key\": \"k\", \"algorithm\": \"secp256r1\", \"message\": \"m\"} | 'algorithm'",
         "{\"key\": \"k\", \"algorithm\": null, \"message\": \"m\"} | 'algorithm'",
-        "{\"key\": \"k\", \"algorithm\": \"ed25519\", \"digest\": \"00\"} | 'digest' is nothing",
-        "{\"key\": \"k\", \"algorithm\": \"p256\", \"transaction\": {}} | 'transaction' is nothing",
+        "{\"key\": \"k\", \"algorithm\": \"ed25519\", \"digest\": \"00\"} | 'digest' is not a kind",
+        "{\"key\": \"k\", \"algorithm\": \"p256\", \"transaction\": {}} | 'transaction' is not a kind",
         "{\"key\": \"k\", \"transaction\": {}} | 'transaction.chain_id' is missing",
         "{\"key\": \"k\", \"transaction\": null} | 'transaction' has to be",
         "{\"key\": \"k\", \"typed_data\": {}} | 'typed_data.domain' is missing"
