@@ -49,7 +49,12 @@ final class OwnImage {
 
   /** Asks the TEE what runs here; nothing is proven to anyone by that. */
   void learn() {
-    document(new byte[NONCE_BYTES], tee.publicKey());
+    try {
+      document(new byte[NONCE_BYTES], tee.publicKey());
+    } catch (TeeException e) {
+      // Payara 7 logs a stack trace for every exception that ends one of its threads.
+      failed(e.getMessage());
+    }
   }
 
   /**

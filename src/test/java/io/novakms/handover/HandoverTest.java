@@ -23,10 +23,15 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
+import io.novakms.tee.CapsuleTee;
+import io.novakms.tee.Tee;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
+import java.net.ConnectException;
+import java.net.URI;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +77,26 @@ class HandoverTest {
     assertThat(finding.text()).startsWith(forgery.why);
     assertThat(giver.handovers.judged().of(new Judged(HandoverRole.REQUEST, finding.verdict())))
         .isOne();
+  }
+
+  @Test
+  void unreachableTeeIsLoggedAndNotThrownWhileTheNodeLearnsItsImage() {
+    Tee unreachable =
+        new CapsuleTee(
+            URI.create("http://127.0.0.1:18000"),
+            Duration.ofSeconds(1),
+            CryptoProviders.available(),
+            (base, timeout) ->
+                (path, json, limit) ->
+                    () -> {
+                      throw new ConnectException();
+                    });
+
+    try (LogLines log = new LogLines("io.novakms.handover")) {
+      TestHandovers.of("require", AUTHORITY, unreachable).learnOwnImage();
+
+      assertThat(log.lines()).singleElement().asString().contains("CAPSULE_API_URL");
+    }
   }
 
   @Test
