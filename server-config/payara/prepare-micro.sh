@@ -124,6 +124,8 @@ END
   fail "the application did not start, see above"
 }
 [ -s "$home/classes.part" ] || fail "Java left no archive of classes: is there room in $home?"
+# start-micro.sh notices by it that the jar has been replaced.
+wc -c < "$jar" > "$home/jar.size"
 # The server's user may be another one than who prepares it.
 chmod -R a+rX "$home"
 mv "$home/classes.part" "$home/classes.jsa"

@@ -78,6 +78,12 @@ while [ "$left" -gt 0 ]; do
     set -- "$@" -jar "$jar"
     continue
   fi
+  # Otherwise an update of the server would silently have no effect.
+  if [ -r "$jar" ] && [ "$(wc -c < "$jar")" != "$(cat "$home/jar.size" 2> /dev/null)" ]; then
+    echo "start-micro.sh: $home was not prepared from this $jar, and is not used: run prepare-micro.sh again" >&2
+    set -- "$@" -jar "$jar"
+    continue
+  fi
   root=$PWD/payara-micro.root
   rm -rf "$root"
   mkdir "$root"

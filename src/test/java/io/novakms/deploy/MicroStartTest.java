@@ -275,6 +275,21 @@ class MicroStartTest {
     assertThat(directory.resolve("micro/classes.jsa")).exists();
   }
 
+  @Test
+  void replacedJarIsStartedInsteadOfTheServerThatWasUnpackedBefore() throws Exception {
+    Files.writeString(directory.resolve("micro.jar"), "version 6");
+    installPreparable("micro was successfully deployed in 3 milliseconds.");
+    assertThat(preparing()).contains("prepared: ");
+    installJava();
+    assertThat(started("-jar", "micro.jar")).contains("@micro/java.options");
+
+    Files.writeString(directory.resolve("micro.jar"), "version 7, which is larger");
+
+    assertThat(started("-jar", "micro.jar"))
+        .endsWith("-jar", "micro.jar")
+        .anyMatch(line -> line.contains("run prepare-micro.sh again"));
+  }
+
   /** A server that unpacks itself, leaves an archive of classes, and logs {@code line}. */
   private void installPreparable(String line) throws IOException {
     Files.writeString(

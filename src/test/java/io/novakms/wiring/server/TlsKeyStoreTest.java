@@ -33,6 +33,22 @@ class TlsKeyStoreTest {
     assertThat(fault(file, PASSWORD, null)).isEmpty();
   }
 
+  /** cert-manager can choose the alias only in this format. */
+  @Test
+  void jksFileOpensLikeAPkcs12File() throws Exception {
+    char[] password = PASSWORD.toCharArray();
+    KeyStore issued = KeyStore.getInstance(file.toFile(), password);
+    KeyStore jks = KeyStore.getInstance("JKS");
+    jks.load(null, null);
+    jks.setKeyEntry(
+        ALIAS, issued.getKey(ALIAS, password), password, issued.getCertificateChain(ALIAS));
+    try (OutputStream out = Files.newOutputStream(file)) {
+      jks.store(out, password);
+    }
+
+    assertThat(fault(file, PASSWORD, ALIAS)).isEmpty();
+  }
+
   @Test
   void wrongPasswordIsSaidWithoutIt() {
     assertThat(fault(file, PASSWORD + "\r", ALIAS))
