@@ -180,6 +180,18 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.web3j</groupId>
+      <artifactId>rlp</artifactId>
+      <version>${web3j.version}</version>
+      <exclusions>
+        <!-- Its dependencies come with core, whose exclusions then apply to them. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp</artifactId>
       <version>${okhttp.version}</version>
