@@ -21,6 +21,7 @@ import {
   type PublicKeyOptions,
   type PutOptions,
 } from './operations.js';
+import { checkOptions } from './options.js';
 import { asPolicy } from './policy.js';
 import type { Way } from './request.js';
 import { ADMINS, awaitSecret, secretKey } from './secrets.js';
@@ -177,9 +178,11 @@ export class NovaKms {
 
   /**
    * Returns a secret that an admin set with `nova-kms secret set`. It keeps asking for `waitMs`,
-   * and then rejects with `SecretNotSet`, or with `Undecided` if the absence is not proven.
+   * and then rejects with `SecretNotSet`, or with `Undecided` if the absence is not proven. The
+   * time limit applies to each read.
    */
   async secret(name: string, options?: { waitMs?: number } & CallOptions): Promise<Value> {
+    checkOptions(options, 'waitMs');
     const get = op.get(secretKey(name));
     const waitMs = milliseconds('waitMs', options?.waitMs ?? 0);
     return awaitSecret(
@@ -223,6 +226,7 @@ export class NovaKms {
 
   /** Returns a viem account. `KmsSigner` from `nova-kms/ethers` turns it into an ethers signer. */
   async account(key: string, options?: PolicyOptions & CallOptions): Promise<KmsAccount> {
+    checkOptions(options, 'policy');
     const fixed = { policy: asPolicy(options?.policy), timeoutMs: options?.timeoutMs };
     const { address, publicKey } = await this.publicKey(key, fixed);
     return kmsAccount(address as Hex, publicKey, (content) => this.sign(key, content, fixed));

@@ -11,6 +11,7 @@ import {
   type Hex,
 } from './ethereum.js';
 import { defined, optionalNumber, optionalText, readText, type Json } from './json.js';
+import { checkOptions } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { DATA, Once, type Request } from './request.js';
 import { wireAuthorization, wireTransaction, type Delegation } from './transactions.js';
@@ -84,16 +85,17 @@ const CONTENTS = ['message', 'digest', 'typedData', 'transaction', 'authorizatio
 
 /** Makes the entries of a batch. The arguments are those of the client's methods. */
 export const op = {
-  derive(
-    path: string,
-    { context = '', length = 32, policy }: DeriveOptions = {},
-  ): Operation<Secret> {
+  derive(path: string, options: DeriveOptions = {}): Operation<Secret> {
+    checkOptions(options, 'context', 'length', 'policy');
+    const { context = '', length = 32, policy } = options;
     const fields = { path: readText('path', path), context: readText('context', context), length };
     const request = keyRequest('derive', fields, 'path', policy);
     return { request: () => request, result: (response) => new Secret(base64(response, 'key')) };
   },
 
-  get(key: string, { consistent }: GetOptions = {}): Operation<Value | undefined> {
+  get(key: string, options: GetOptions = {}): Operation<Value | undefined> {
+    checkOptions(options, 'consistent');
+    const { consistent } = options;
     const fields = { key: readText('key', key), ...(consistent && { consistent: true }) };
     return {
       request: () => ({ op: 'get', method: 'GET', path: DATA, fields, echo: 'key' }),
@@ -103,6 +105,7 @@ export const op = {
   },
 
   put(key: string, value: Uint8Array | string, options: PutOptions = {}): Operation<Written> {
+    checkOptions(options, 'ttlMs', 'ifAbsent', 'ifVersion', 'id', 'writeConcern');
     const { ttlMs, ifAbsent } = options;
     if (ttlMs !== undefined && !(Number.isSafeInteger(ttlMs) && ttlMs > 0)) {
       throw new TypeError('ttlMs must be a positive integer; leave it out for no expiry');
@@ -122,16 +125,16 @@ export const op = {
   },
 
   delete(key: string, options: DeleteOptions = {}): Operation<boolean> {
+    checkOptions(options, 'ifVersion', 'id', 'writeConcern');
     return {
       request: write('delete', key, {}, options),
       result: (response) => response !== undefined,
     };
   },
 
-  publicKey(
-    key: string,
-    { algorithm = 'secp256k1', policy, proof }: PublicKeyOptions = {},
-  ): Operation<PublicKey> {
+  publicKey(key: string, options: PublicKeyOptions = {}): Operation<PublicKey> {
+    checkOptions(options, 'algorithm', 'policy', 'proof');
+    const { algorithm = 'secp256k1', policy, proof } = options;
     const fields = { key: readText('key', key), algorithm, ...(proof && { proof: true }) };
     const request = keyRequest('public_key', fields, 'key', policy);
     return {
@@ -145,11 +148,9 @@ export const op = {
     };
   },
 
-  sign(
-    key: string,
-    content: Content,
-    { algorithm = 'secp256k1', policy }: KeyOptions = {},
-  ): Operation<Signature> {
+  sign(key: string, content: Content, options: KeyOptions = {}): Operation<Signature> {
+    checkOptions(options, 'algorithm', 'policy');
+    const { algorithm = 'secp256k1', policy } = options;
     const converted = convert(content);
     const request = keyRequest(
       'sign',

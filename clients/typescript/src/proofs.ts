@@ -31,7 +31,7 @@ const APP_KEY = {
   generation: 'uint32',
 };
 const ENDORSED = ['chain_id', 'kms_registry', 'master_secret_hash', 'signer', 'latest_generation'];
-const MS_PER_NODE = 5000;
+const MS_PER_NODE = 10_000;
 
 /** A key that the cluster has certified. Check that `appId` is the app that you expect. */
 export interface VerifiedKey {

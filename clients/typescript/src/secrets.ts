@@ -28,9 +28,7 @@ export async function awaitSecret(
 ): Promise<Value> {
   const end = new Deadline(waitMs);
   for (let pause = FIRST_POLL_MS; ; pause = Math.min(2 * pause, LONGEST_POLL_MS)) {
-    const deadline = next().atMost(
-      waitMs > 0 ? Math.max(end.remaining(), 0) + LONGEST_POLL_MS : Infinity,
-    );
+    const deadline = next();
     let failure = new SecretNotSet(`the secret '${name}' is not set: use 'nova-kms secret set'`);
     try {
       const value = await read(deadline);

@@ -48,22 +48,28 @@ test('proofs of possession and envelopes are the known ones', () => {
 test('the fake derives and signs the known answers', async () => {
   for (const v of protocol.key_derivation) {
     if (v.path !== 'data_key')
-      assert.equal((await fakeOf(v).derive(v.path, v)).hex(), `0x${v.key}`);
+      assert.equal(
+        (await fakeOf(v).derive(v.path, { context: v.context, length: v.length })).hex(),
+        `0x${v.key}`,
+      );
   }
   for (const v of protocol.signing_key) {
-    assert.equal((await fakeOf(v).publicKey(v.key, v)).publicKey, `0x${v.public_key}`);
+    assert.equal(
+      (await fakeOf(v).publicKey(v.key, { algorithm: v.algorithm })).publicKey,
+      `0x${v.public_key}`,
+    );
     if (v.message_signature)
       assert.equal(
-        (await fakeOf(v).sign(v.key, { message: v.message }, v)).signature,
+        (await fakeOf(v).sign(v.key, { message: v.message }, { algorithm: v.algorithm })).signature,
         v.message_signature,
       );
   }
   for (const v of extensions.policies) {
     const kms = fakeOf(v);
-    assert.equal((await kms.address(v.key, v)).toLowerCase(), v.address);
+    assert.equal((await kms.address(v.key, { policy: v.policy })).toLowerCase(), v.address);
     if (v.derived_key) {
       kms.setCaller({ version: 3, measurement: v.policy.callers.measurements[0] });
-      assert.equal((await kms.derive(v.path, v)).hex(), `0x${v.derived_key}`);
+      assert.equal((await kms.derive(v.path, { policy: v.policy })).hex(), `0x${v.derived_key}`);
     }
   }
 });
@@ -119,6 +125,18 @@ test('a test injects failures and moves the clock', async () => {
   assert.deepEqual(await kms.keys(), ['lock', 'nova-kms/secrets/a']);
   kms.advance(1001);
   await assert.rejects(lock(), Expired);
+});
+
+test('a misspelled or misplaced option is refused', async () => {
+  const kms = new FakeKms();
+  const policy: object = new Policy({ policy: 1, callers: { min_version: 1 } });
+  await assert.rejects(
+    kms.put('k', 'v', { if_absent: true } as object),
+    /'if_absent' is not an option/,
+  );
+  await assert.rejects(kms.account('k', policy), /not an option/);
+  await assert.rejects(kms.address('k', policy), /not an option/);
+  assert.equal(await kms.get('k'), undefined);
 });
 
 const ENDORSED: string = extensions.cluster_keys[0].text;

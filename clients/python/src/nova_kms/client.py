@@ -221,11 +221,8 @@ class AsyncNovaKms:
         key = secret_key(name)
         end, pause = Deadline(0 if wait is None else seconds("wait", wait)), _FIRST_POLL
         while True:
-            limit = self._deadline(timeout).remaining()
-            if end.remaining() > 0 or pause > _FIRST_POLL:
-                limit = min(limit, max(end.remaining(), 0) + _LONGEST_POLL)
             try:
-                value = await self.get(key, timeout=limit)
+                value = await self.get(key, timeout=timeout)
             except (Undecided, Unavailable):
                 if end.remaining() <= 0:
                     raise

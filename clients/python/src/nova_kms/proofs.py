@@ -27,7 +27,7 @@ _APP_KEY = {
     "policyHash": "bytes32",
     "generation": "uint32",
 }
-_SECONDS_PER_NODE = 5.0
+_SECONDS_PER_NODE = 10.0
 
 
 @dataclass(frozen=True, slots=True)

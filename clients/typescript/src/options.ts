@@ -1,0 +1,12 @@
+/**
+ * Refuses an option that a call does not have. JavaScript would ignore it, so a misspelled
+ * `ifAbsent` would overwrite a value, and a misplaced policy would name an unrestricted key.
+ */
+export function checkOptions(options: object | undefined, ...names: string[]): void {
+  const known = [...names, 'timeoutMs'];
+  for (const [name, value] of Object.entries(options ?? {})) {
+    if (value !== undefined && !known.includes(name)) {
+      throw new TypeError(`'${name}' is not an option of this call, which has ${known.join(', ')}`);
+    }
+  }
+}
