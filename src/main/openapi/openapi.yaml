@@ -1639,7 +1639,9 @@ components:
               type: string
               pattern: "^(0|[1-9][0-9]{0,77})$"
             key: {description: "The key, any text", type: string}
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -1663,9 +1665,15 @@ components:
           type: integer
           format: int64
         more: {description: Whether there are further ones, type: boolean}
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     ClaimRequest:
       description: >-
@@ -1707,7 +1715,9 @@ components:
             When each of the latest writes took effect, and what version it made, by its id
           type: object
           additionalProperties: {type: array, items: {}}
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -1739,9 +1749,15 @@ components:
         accepted:
           $ref: "#/components/schemas/ProposalData"
           description: The latest proposal that it accepted
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     ClaimedKey:
       description: A key under which nothing earlier counts.
@@ -2673,7 +2689,9 @@ components:
             Whether the answer is to tell the `epoch`: only towards a node that names `delta_epoch`
             under `node.protocol`
           type: boolean
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2727,9 +2745,15 @@ components:
           type: object
           propertyNames: {$ref: "#/components/schemas/WordKey"}
           additionalProperties: {type: integer, format: int64}
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     DeriveRequest:
       description: >-
@@ -2938,7 +2962,9 @@ components:
           minItems: 1
           maxItems: 128
           items: {$ref: "#/components/schemas/LookupKey"}
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2975,9 +3001,15 @@ components:
             The record of each of those keys that has one, under the number of its app in decimal;
             tombstones and expired ones, too
           $ref: "#/components/schemas/RecordsByApp"
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     MasterSecretRequest:
       description: Asks for the master secret. The one request that needs no `x-sync-signature`.
@@ -3076,8 +3108,12 @@ components:
         prepared_for:
           description: The membership for which it holds the state of all former ones
           $ref: "#/components/schemas/MembershipRoster"
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3095,9 +3131,15 @@ components:
         prepared_for:
           description: The membership for which it holds the state of all former ones
           $ref: "#/components/schemas/MembershipRoster"
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     MembershipRoster:
       description: A membership, and the latest block at which the registry listed it.
@@ -3505,7 +3547,9 @@ components:
           description: What the sender says of each of those
           type: array
           items: {$ref: "#/components/schemas/OfferedRecord"}
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3560,9 +3604,15 @@ components:
           type: [integer, "null"]
           format: int64
           minimum: 0
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     SealedErrorBody:
       description: >-
@@ -3808,7 +3858,9 @@ components:
           type: [integer, "null"]
           format: int32
           minimum: 1
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3837,9 +3889,15 @@ components:
         next_cursor:
           description: Where the next page begins; null on the last one
           type: [string, "null"]
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     SnapshotRequest:
       description: Asks for all records at once.
@@ -3851,7 +3909,9 @@ components:
           description: The sender's own wallet
           type: [string, "null"]
           pattern: "^(0[xX])?[0-9a-fA-F]{40}$"
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3864,9 +3924,15 @@ components:
         data:
           description: The records of each app, under its number in decimal
           $ref: "#/components/schemas/RecordsByApp"
-        membership_digest: {$ref: "#/components/schemas/MembershipDigest"}
-        memberships: {$ref: "#/components/schemas/MembershipLog"}
-        without_claims: {$ref: "#/components/schemas/MembersWithoutClaims"}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     StatusResponse:
       description: >-
