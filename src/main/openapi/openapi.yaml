@@ -2139,14 +2139,14 @@ components:
         - unreachable_members
         - membership
       properties:
-        majority: {$ref: "#/components/schemas/MajorityView"}
+        majority: {$ref: "#/components/schemas/MajorityView", description: Whether a majority is reachable}
         unreachable_members:
           description: >-
             The registered members that do not respond to this node. Start them, or remove their
             records from the registry
           type: array
           items: {$ref: "#/components/schemas/UnreachableMember"}
-        membership: {$ref: "#/components/schemas/MembershipView"}
+        membership: {$ref: "#/components/schemas/MembershipView", description: The current membership}
         awaited:
           description: The first wallets that this node waits for before it has caught up
           type: array
@@ -4023,14 +4023,14 @@ components:
         - unreachable_members
         - membership
       properties:
-        majority: {$ref: "#/components/schemas/MajorityView"}
+        majority: {$ref: "#/components/schemas/MajorityView", description: Whether a majority is reachable}
         unreachable_members:
           description: >-
             The registered members that do not respond to this node. Start them, or remove their
             records from the registry
           type: array
           items: {$ref: "#/components/schemas/UnreachableMember"}
-        membership: {$ref: "#/components/schemas/MembershipView"}
+        membership: {$ref: "#/components/schemas/MembershipView", description: The current membership}
         kms_app_id: {description: Its app, type: integer, minimum: 0}
         registry_address: {description: "`KMSRegistry`", type: string, pattern: "^0x[0-9a-f]{40}$"}
         app_registry_address:

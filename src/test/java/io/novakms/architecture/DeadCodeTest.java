@@ -23,6 +23,7 @@ class DeadCodeTest {
   private static final Set<String> FOR_TESTS =
       Set.of(
           // The parts of a node, and a world, outside of a container.
+          "audit.AuditLog.<init>(boolean, Clock, Ticker)",
           "store.DataStore.<init>(Wallet, StoreLimits, Clock, RandomGenerator)",
           "quorum.KnownIncarnations.<init>(Supplier, Supplier, Predicate, Clock)",
           "peer.PeerClocks.<init>(Clock, Ticker)",
