@@ -70,6 +70,17 @@ class MembershipTest {
   }
 
   @Test
+  void releasedFileWithAWalletIsRead() throws IOException {
+    Path released = Path.of("src/test/resources/released/membership-with-wallet/membership");
+    Files.copy(released, directory.resolve("membership"), StandardCopyOption.REPLACE_EXISTING);
+    Membership.Store same = restarted(Wallet.parse("ab".repeat(20)));
+
+    assertThat(same.read())
+        .contains(new Membership(1_800_000_000_000L, Phase.REMOVED, 1_800_000_000_500L, true));
+    assertThat(same.isOfOtherWallet()).isFalse();
+  }
+
+  @Test
   void nodeWithAnotherWalletKnowsThatItWasNoMemberYet() throws IOException {
     Membership.Store other = restarted(Members.wallet(2));
     assertThat(other.read()).contains(NOW);
