@@ -179,6 +179,8 @@ final class HonestScenes {
 
   private static void keepsNonces(Stage stage) {
     stage.knowsNodes(0);
+    // A busy node may answer 503 while it looks up a new app, which costs nonces.
+    stage.ask("derive", "path", "p", "context", "", "length", "32").done();
     AtomicInteger fetched = new AtomicInteger();
     stage
         .cluster()
