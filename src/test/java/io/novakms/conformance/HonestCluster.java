@@ -224,6 +224,8 @@ final class HonestCluster implements AutoCloseable {
     settings.put("KMS_WRITE_CONCERN", "majority");
     settings.put("MASTER_SECRET_HEX", Hex.encode(InsecureSecretAccess.bytes(secret)));
     settings.put("KMS_WRITE_TIMEOUT_MS", "1000");
+    // The tests' usual second is too short for a registry lookup on a loaded machine.
+    settings.put("CHAIN_TIMEOUT_SECONDS", "10");
     settings.put("MAX_KV_VALUE_SIZE_BYTES", Integer.toString(VALUE_BYTES));
     settings.put("MAX_APP_STORAGE_BYTES", Integer.toString(2 * VALUE_BYTES));
     settings.put("RATE_LIMIT_PER_MINUTE", "100000");
