@@ -1,7 +1,11 @@
 package io.novakms.client;
 
 import java.util.Optional;
+import java.util.stream.StreamSupport;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
+import org.eclipse.microprofile.config.spi.ConfigProviderResolver;
+import org.eclipse.microprofile.config.spi.ConfigSource;
 
 /**
  * Reads settings from the app's MicroProfile Config, which includes {@code
@@ -25,12 +29,24 @@ final class AppConfig {
     }
     IS_READING.set(true);
     try {
-      return ConfigProvider.getConfig().getOptionalValue(name, String.class);
+      return otherSources().getOptionalValue(name, String.class);
     } catch (NoClassDefFoundError | IllegalStateException e) {
       // The API is missing, or no implementation of it is ready.
       return Optional.empty();
     } finally {
       IS_READING.remove();
     }
+  }
+
+  /**
+   * Returns a separate view of the app's other sources. The app's own {@link Config} must not be
+   * asked: Payara calls a source from inside an update of its cache, which is not reentrant.
+   */
+  private static Config otherSources() {
+    ConfigSource[] sources =
+        StreamSupport.stream(ConfigProvider.getConfig().getConfigSources().spliterator(), false)
+            .filter(source -> !NovaKmsConfigSource.NAME.equals(source.getName()))
+            .toArray(ConfigSource[]::new);
+    return ConfigProviderResolver.instance().getBuilder().withSources(sources).build();
   }
 }

@@ -28,6 +28,8 @@ public final class NovaKmsConfigSource implements ConfigSource {
   /** What the names of secrets begin with. */
   public static final String SECRET_PREFIX = "nova-kms-secret/";
 
+  static final String NAME = "Nova KMS";
+
   /** Below environment variables (300), above the files in an app (100). */
   private static final int ORDINAL = 250;
 
@@ -53,6 +55,9 @@ public final class NovaKmsConfigSource implements ConfigSource {
   private final Map<String, Away> failedNames = new ConcurrentHashMap<>();
   private volatile Away away;
 
+  /** Whether the app expands expressions; null until a value depends on it. */
+  private volatile Boolean isExpanded;
+
   /** Uses the app's {@code nova-kms.client.*} settings, from any of its config sources. */
   public NovaKmsConfigSource() {
     this(new ConfiguredCluster(new ClientSettings(AppConfig::lookup)));
@@ -64,7 +69,7 @@ public final class NovaKmsConfigSource implements ConfigSource {
 
   @Override
   public String getName() {
-    return "Nova KMS";
+    return NAME;
   }
 
   @Override
@@ -94,11 +99,7 @@ public final class NovaKmsConfigSource implements ConfigSource {
     if (key.isEmpty()) {
       return ConfigExpressions.LITERALS.get(name);
     }
-    return cluster
-        .get()
-        .flatMap(kms -> read(kms, name, key.get()))
-        .map(NovaKmsConfigSource::protect)
-        .orElse(null);
+    return cluster.get().flatMap(kms -> read(kms, name, key.get())).map(this::protect).orElse(null);
   }
 
   private static Optional<String> key(String name) {
@@ -112,15 +113,16 @@ public final class NovaKmsConfigSource implements ConfigSource {
         : Optional.empty();
   }
 
-  private static String protect(String text) {
+  private String protect(String text) {
     String expression = ConfigExpressions.protect(text);
     if (expression.equals(text)) {
       return text;
     }
-    String isExpanded = AppConfig.lookup("mp.config.property.expressions.enabled");
-    return isExpanded == null || isExpanded.strip().matches("(?i)true|1|yes|y|on")
-        ? expression
-        : text;
+    if (isExpanded == null) {
+      String setting = AppConfig.lookup("mp.config.property.expressions.enabled");
+      isExpanded = setting == null || setting.strip().matches("(?i)true|1|yes|y|on");
+    }
+    return isExpanded ? expression : text;
   }
 
   private Optional<String> read(NovaKms kms, String name, String key) {

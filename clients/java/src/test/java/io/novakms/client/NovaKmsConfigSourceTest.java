@@ -152,7 +152,7 @@ class NovaKmsConfigSourceTest {
             () ->
                 inApp(
                     app,
-                    "nova-kms.client.via=nodes",
+                    "nova-kms.client.via=${mode}\nmode=nodes",
                     () -> new NovaKmsConfigSource().getValue(NAME)))
         .hasMessage("nova-kms.client.rpc-url (NOVA_KMS_CLIENT_RPC_URL) is missing");
   }
