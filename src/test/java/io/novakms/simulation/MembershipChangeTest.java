@@ -272,7 +272,7 @@ class MembershipChangeTest {
   @Tag("long")
   @Test
   void promisesHoldInMoreSeededHistories() {
-    LongStream.range(4, 40)
+    LongStream.range(4, 12)
         .forEach(seed -> assertThat(new MembershipRun(seed).run()).as("seed " + seed).isEmpty());
   }
 

@@ -114,9 +114,10 @@ public final class MembershipChange {
     }
     exchange(secret, peer)
         .thenComposeAsync(before -> copyAfter(before, secret, peer), context.scheduler())
+        // Not on the scheduler: if that has no thread, the peer must still be tried again.
+        .whenComplete((source, failure) -> copying.remove(peer.wallet()))
         .whenCompleteAsync(
             (source, failure) -> {
-              copying.remove(peer.wallet());
               if (failure != null) {
                 String why = PushFailure.of(failure).detail();
                 LOG.log(Level.DEBUG, "no copy of the state of {0}: {1}", peer.wallet(), why);
