@@ -100,7 +100,7 @@ class EnclaveFilesTest {
 
     assertThat(variables().keySet())
         .isSubsetOf(known)
-        .contains("KMS_APP_ID", "IN_ENCLAVE")
+        .contains("KMS_APP_ID", "IN_ENCLAVE", "KMS_OPERATORS")
         .noneMatch(name -> name.matches(".*(PASSWORD|TOKEN|PRIVATE_KEY|SECRET).*"));
   }
 
