@@ -74,7 +74,7 @@ class ReplicatedWritesTest {
 
     writes.requireTakers("k", WriteConcern.MAJORITY, 522_000);
     assertRefusedAs(Kind.TOO_LARGE, () -> writes.requireTakers("k", WriteConcern.MAJORITY, 530_000))
-        .hasMessageContaining("may have 523");
+        .hasMessageContaining("may have at most 523");
 
     // Of three members the other two are enough.
     cluster.add(Replica.SETTINGS);
