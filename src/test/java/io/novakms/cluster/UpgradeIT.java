@@ -119,8 +119,8 @@ class UpgradeIT {
     node.stop();
     node.install(release);
     node.start();
-    if (!release.equals(Release.present())) {
-      // The way back.
+    if (!release.equals(Release.present()) && !release.name().equals(RELEASE_1_0_0)) {
+      // Back to a commit before 1.0.0.
       node.register(DevChain.FIRST_VERSION);
     }
     awaitReady(node);
