@@ -44,7 +44,8 @@ abstract class ServerContract
         BadInputContract,
         AppRoutesContract,
         AuditContract,
-        MaintenanceContract {
+        MaintenanceContract,
+        CommandContract {
   /**
    * What servers log with a stack trace when they stop: Payara Server fails to unbind its own JMX
    * connector, can end Jersey after what Jersey needs for that, can begin a scheduled task when it

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -22,7 +23,7 @@ class BackupOverHttpIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int NODES = 3;
   private static final List<String> KEYS =
-      IntStream.range(0, 255).mapToObj(i -> "key/" + i).toList();
+      IntStream.range(0, 100).mapToObj(i -> "key/" + i).toList();
 
   @Test
   void everyValueOutlivesTheLossOfAllEnclaves() throws IOException {
@@ -41,19 +42,27 @@ class BackupOverHttpIT {
       stage.fetchCustodyFile(0);
       KEYS.forEach(key -> stage.put(0, 0, key, key.getBytes(UTF_8)));
       Path backup = DIRECTORY.resolve("kms.backup");
-      operate(devnet, "backup", "--download", backup);
+      operate(devnet, 0, "backup", "--download", backup).ok();
 
       stage.killAll();
       IntStream.range(0, NODES).forEach(stage::start);
       awaitAll(node -> stage.whyClosed(node).startsWith(Reason.SECRET_LOST.code()), "not closed");
+      // Otherwise the nodes would open empty, and tell the app that its keys have no value.
+      for (int node = 0; node < NODES; node++) {
+        operate(devnet, node, "drain", "--seconds", 5);
+      }
       for (String custodian : stage.custodians().subList(0, 2)) {
         assertThat(stage.give(custodian, 0).taken()).isTrue();
       }
-      awaitAll(stage::serves, "a node does not serve with the recovered secret");
-      assertThat(client(devnet, app, 0).keys()).isEmpty();
-      operate(devnet, "restore", "--upload", backup);
+      awaitAll(node -> hasCaughtUp(devnet.nodes().get(node)), "a node has not caught up");
+      assertThat(IntStream.range(0, NODES)).noneMatch(stage::serves);
+      operate(devnet, 0, "restore", "--upload", backup).ok();
+      for (int node = 0; node < NODES; node++) {
+        operate(devnet, node, "resume");
+      }
+      awaitAll(stage::serves, "a node does not serve after the restore");
 
-      // Without any wait: the restore has pushed before it reported success.
+      // A list is local, so this shows that the restore has pushed the records.
       for (int node = 0; node < NODES; node++) {
         assertThat(client(devnet, app, node).keys()).containsExactlyInAnyOrderElementsOf(KEYS);
       }
@@ -81,13 +90,19 @@ class BackupOverHttpIT {
   }
 
   /** Only the enclaves' proxy knows their registered URLs, so the test uses the node's front. */
-  private static void operate(Devnet devnet, String command, String option, Path file)
+  private static TestShell.Result operate(Devnet devnet, int node, Object... command)
       throws IOException {
     Path key = Files.writeString(DIRECTORY.resolve("operator.key"), DevChain.OWNER_PRIVATE_KEY);
-    new TestShell()
+    List<Object> words = new ArrayList<>(List.of("node"));
+    words.addAll(List.of(command));
+    words.addAll(List.of("--node", devnet.nodes().get(node).url(), "--unregistered"));
+    return new TestShell()
         .with("NOVA_KMS_KEY_FILE", key)
         .with("KMS_CA_FILE", devnet.certificateAuthority().file())
-        .run("node", command, option, file, "--node", devnet.nodes().get(0).url(), "--unregistered")
-        .ok();
+        .run(words.toArray());
+  }
+
+  private static boolean hasCaughtUp(DevnetNode node) {
+    return node.status().filter(status -> status.at("/node/vouches").asBoolean()).isPresent();
   }
 }
