@@ -15,12 +15,16 @@ import java.util.Map;
 
 /**
  * The questions for one peer. One request is under way at a time; what arrives meanwhile goes with
- * the next. A peer that failed is waited for no more until it answers again: it is asked once in
- * {@link #RETRY}. Not thread-safe: {@link AbsentReads} guards it.
+ * the next. A peer that failed is waited for no more until it answers again or {@link
+ * #FAILURE_MEMORY} has passed; it is asked once in {@link #RETRY}. Not thread-safe: {@link
+ * AbsentReads} guards it.
  */
 final class PeerLookups {
   /** How soon a peer that failed is asked again. */
   static final Duration RETRY = Duration.ofSeconds(1);
+
+  /** A failure that is older says nothing about the peer, which may have recovered long ago. */
+  private static final Duration FAILURE_MEMORY = Duration.ofSeconds(5);
 
   /** How long the keys of a request are together, at most, where there is more than one. */
   private static final int MOST_CHARS = 1 << 16;
@@ -29,7 +33,7 @@ final class PeerLookups {
   private final Deque<KeyLookup> waiting = new ArrayDeque<>();
   private boolean isAsked;
   private boolean isFailing;
-  private long retryAt;
+  private long failedAt;
 
   /** The questions of one request, by what they ask for. */
   record Batch(Map<RecordKey, List<KeyLookup>> questions) {
@@ -48,7 +52,11 @@ final class PeerLookups {
 
   /** Takes a question; returns whether the peer's answer is worth waiting for. */
   boolean add(KeyLookup question) {
-    boolean mayAsk = !isFailing || !isAsked && ticker.nanos() - retryAt >= 0;
+    long sinceFailure = ticker.nanos() - failedAt;
+    if (!isAsked && sinceFailure >= FAILURE_MEMORY.toNanos()) {
+      isFailing = false;
+    }
+    boolean mayAsk = !isFailing || !isAsked && sinceFailure >= RETRY.toNanos();
     if (mayAsk) {
       waiting.add(question);
     }
@@ -95,7 +103,7 @@ final class PeerLookups {
   List<KeyLookup> failed() {
     isAsked = false;
     isFailing = true;
-    retryAt = ticker.nanos() + RETRY.toNanos();
+    failedAt = ticker.nanos();
     List<KeyLookup> given = List.copyOf(waiting);
     waiting.clear();
     return given;

@@ -140,6 +140,19 @@ class PeerLookupsTest {
     assertThat(lookups.add(question("again"))).isTrue();
   }
 
+  @Test
+  void peerThatFailedAWhileAgoIsWaitedForAgain() {
+    added("a");
+    lookups.next();
+    lookups.failed();
+
+    time.advance(Duration.ofSeconds(5));
+
+    KeyLookup first = added("first after the pause");
+    KeyLookup second = added("second");
+    assertThat(lookups.next().all()).containsExactly(first, second);
+  }
+
   private KeyLookup added(String key) {
     KeyLookup question = question(key);
     assertThat(lookups.add(question)).isTrue();
