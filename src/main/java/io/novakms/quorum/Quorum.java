@@ -44,6 +44,11 @@ public final class Quorum {
                         >= new Majority(roster.members().size()).recovery());
   }
 
+  /** Returns whether a membership change was pending when the operation began. */
+  public boolean isJoint() {
+    return !atStart.isSettled() && memberships.isCoordinated();
+  }
+
   private boolean hasMajorities(MembershipLog now, Set<Wallet> wallets) {
     return atStart.active().stream().allMatch(roster -> roster.hasMajorityIn(wallets))
         && now.active().stream().allMatch(roster -> roster.hasMajorityIn(wallets));

@@ -141,6 +141,7 @@ final class KeyLookup {
             .map(Members::majority)
             .map(all -> known + " of " + all.members() + " members confirm it, of " + all.size())
             .orElse("the members are not known yet")
-        + members.map(legacy::describe).orElse("");
+        + members.map(legacy::describe).orElse("")
+        + (quorum.isJoint() ? "; a pending membership change needs the former majority too" : "");
   }
 }
