@@ -153,7 +153,8 @@ public final class TypedData implements Signable {
   private static byte[] sized(String path, String type, JsonNode value) {
     int size = Integer.parseInt(type.replaceAll("[a-z]", ""));
     if (type.startsWith("bytes")) {
-      return Arrays.copyOf(Values.bytes(path, Values.prefixed(path, value), size), WORD_BYTES);
+      // Hex without 0x is too long to be meant as text here, and release 1.0.0 signed it correctly.
+      return Arrays.copyOf(Values.bytes(path, value, size), WORD_BYTES);
     }
     boolean isSigned = type.startsWith("int");
     BigInteger end = BigInteger.TWO.pow(isSigned ? size - 1 : size);

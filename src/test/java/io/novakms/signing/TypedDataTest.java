@@ -128,6 +128,11 @@ class TypedDataTest {
   }
 
   @Test
+  void fixedBytesWithoutThePrefixAreSignedAsInTheLastRelease() {
+    assertThat(digest(one("bytes2", "\"cafe\""))).isEqualTo(digest(one("bytes2", "\"0xcafe\"")));
+  }
+
+  @Test
   void bytesOfAFixedLengthStandAtTheLeftOfTheirWord() {
     byte[] word = Hex.decode("1122" + "00".repeat(30));
 
@@ -156,7 +161,6 @@ class TypedDataTest {
         "bytes | \"0x1\"",
         "bytes | \"text\"",
         "bytes | \"cafe\"",
-        "bytes2 | \"cafe\"",
         "bytes[] | [\"cafe\"]",
         "bytes4 | \"0x112233\"",
         "bytes4 | \"0x1122334455\"",

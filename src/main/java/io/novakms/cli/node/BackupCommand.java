@@ -37,10 +37,17 @@ final class BackupCommand extends NodeSubcommand {
 
   @Override
   ExitCode run(NodeAccess node) {
+    boolean isCaughtUp =
+        node.call(AdminOperation.STATUS, Output.object()).path("vouching").asBoolean();
     output().progress("Making the backup.");
     output()
         .result(target == null ? node.call(AdminOperation.BACKUP, Output.object()) : save(node));
-    return ExitCode.OK;
+    if (!isCaughtUp) {
+      output()
+          .progress(
+              "The node has not caught up, so this backup may lack values. Keep the former one.");
+    }
+    return okIf(isCaughtUp);
   }
 
   /** The file gets its name only when it is complete, so a failure leaves no partial backup. */

@@ -36,7 +36,7 @@ final class SignedAccess implements NodeAccess {
         return result.without(Binding.FIELD);
       } catch (CallException e) {
         // A long transfer should survive a lost connection, and a chunk is safe to repeat.
-        boolean isLostChunk = e.status() == 0 && arguments.has("transfer");
+        boolean isLostChunk = (e.status() == 0 || e.status() == 503) && arguments.has("transfer");
         if (e.status() == 404 && e.sealed().isMissingNode()) {
           throw new CommandException(
               ExitCode.UNAVAILABLE,
