@@ -27,6 +27,8 @@ final class RetryRun {
   Optional<String> run(int keys) {
     boolean hasJournal = chance.once(0.3);
     Map<String, String> settings = new HashMap<>(Map.of("RATE_LIMIT_PER_MINUTE", "100000"));
+    // Some seeds draw a provider that is too slow for the time-out that other tests use.
+    settings.put("CHAIN_TIMEOUT_SECONDS", "5");
     if (hasJournal) {
       settings.put("KMS_DATA_DIR", "/data");
     }
