@@ -101,6 +101,8 @@ final class RegisterEpisode {
 
   /** Reads the key a last time, and returns what no order explains. */
   Optional<String> check() {
+    // A read that begins at the instant of the last answer would count as concurrent with it.
+    calls.nodes.pass(Duration.ofMillis(1));
     read();
     calls.nodes.pass(Duration.ofSeconds(4));
     conflicts.forEach(
