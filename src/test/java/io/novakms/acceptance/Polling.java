@@ -2,6 +2,7 @@ package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.OwnThread;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -39,7 +40,8 @@ final class Polling {
                 seen.add(status);
                 LockSupport.parkNanos(PACE.toNanos());
               } while (!over.get());
-            });
+            },
+            OwnThread.EXECUTOR);
     try {
       change.run();
     } finally {

@@ -21,6 +21,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Reason;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.testing.OwnThread;
 import io.novakms.testing.TestCaller;
 import java.time.Clock;
 import java.time.Duration;
@@ -90,7 +91,8 @@ class FullMemoryIT {
 
   @Test
   void nodeWithAFullStoreServesWhileAnAppAsksForAllItCan() {
-    CompletableFuture<Attack> attack = CompletableFuture.supplyAsync(FullMemoryIT::attack);
+    CompletableFuture<Attack> attack =
+        CompletableFuture.supplyAsync(FullMemoryIT::attack, OwnThread.EXECUTOR);
     do {
       apps.forEach(FullMemoryIT::assertServed);
     } while (!attack.isDone());

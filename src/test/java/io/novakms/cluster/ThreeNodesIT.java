@@ -31,6 +31,7 @@ import io.novakms.model.SecretHash;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.testing.ExampleClient;
 import io.novakms.testing.JvmProcess;
+import io.novakms.testing.OwnThread;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestApp;
 import java.io.IOException;
@@ -256,7 +257,7 @@ class ThreeNodesIT implements MonitoringContract, PythonClientContract, JavaClie
     Set<String> acknowledged = new ConcurrentSkipListSet<>();
     AtomicBoolean enough = new AtomicBoolean();
     CompletableFuture<Void> writing =
-        CompletableFuture.runAsync(() -> writeUntil(enough, acknowledged));
+        CompletableFuture.runAsync(() -> writeUntil(enough, acknowledged), OwnThread.EXECUTOR);
     await().atMost(Clusters.DEADLINE).until(() -> acknowledged.size() >= 50);
 
     nodes.get(2).process().kill();

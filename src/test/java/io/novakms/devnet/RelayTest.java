@@ -2,6 +2,7 @@ package io.novakms.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.OwnThread;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -47,7 +48,8 @@ class RelayTest {
 
   @Test
   void answerComesAfterTheClientHasSaidAllAndClosedItsSide() throws Exception {
-    CompletableFuture<Void> echo = CompletableFuture.runAsync(this::echoBackwards);
+    CompletableFuture<Void> echo =
+        CompletableFuture.runAsync(this::echoBackwards, OwnThread.EXECUTOR);
     try (Socket client = new Socket("127.0.0.1", port)) {
       client.getOutputStream().write("enclave".getBytes(StandardCharsets.US_ASCII));
       client.shutdownOutput();

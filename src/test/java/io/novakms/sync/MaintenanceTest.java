@@ -19,6 +19,7 @@ import io.novakms.node.Maintenance;
 import io.novakms.node.ScriptedHeart;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.testing.Members;
+import io.novakms.testing.OwnThread;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +79,7 @@ class MaintenanceTest {
   void changeOfARequestThatWasLetInIsGivenToo() {
     GatePermit request = heart.gate().enter();
     CompletableFuture<DrainResult> drained =
-        CompletableFuture.supplyAsync(() -> maintenance.drain(TIME));
+        CompletableFuture.supplyAsync(() -> maintenance.drain(TIME), OwnThread.EXECUTOR);
     await().until(heart.gate()::isDrained);
     a.put("k", "written late");
     request.close();
@@ -159,7 +160,8 @@ class MaintenanceTest {
     a.put("k", "1");
     network.sent.clear();
     CompletableFuture<DrainResult> stopped =
-        CompletableFuture.supplyAsync(() -> maintenance(System::nanoTime).stop(TIME));
+        CompletableFuture.supplyAsync(
+            () -> maintenance(System::nanoTime).stop(TIME), OwnThread.EXECUTOR);
     await()
         .until(
             () -> {
@@ -224,7 +226,7 @@ class MaintenanceTest {
   void stoppedNodeHasGivenAwayTheChangesOfRequestsThatWereLetIn() {
     GatePermit request = heart.gate().enter();
     CompletableFuture<DrainResult> stopped =
-        CompletableFuture.supplyAsync(() -> maintenance.stop(TIME));
+        CompletableFuture.supplyAsync(() -> maintenance.stop(TIME), OwnThread.EXECUTOR);
     await().until(() -> heart.gate().state() instanceof Unavailable);
     cluster.tasks.runAll();
     a.put("k", "written late");
@@ -277,7 +279,7 @@ class MaintenanceTest {
 
   /** What waits for the tasks of the cluster has to run in another thread. */
   private <T> T doing(Supplier<T> work) {
-    return cluster.finish(CompletableFuture.supplyAsync(work));
+    return cluster.finish(CompletableFuture.supplyAsync(work, OwnThread.EXECUTOR));
   }
 
   @Test

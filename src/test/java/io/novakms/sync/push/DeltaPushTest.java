@@ -16,6 +16,7 @@ import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
+import io.novakms.testing.OwnThread;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -434,7 +435,7 @@ class DeltaPushTest {
 
     CompletableFuture<Boolean> flush =
         CompletableFuture.supplyAsync(
-            () -> a.push.flush(WriteConcern.LOCAL, Duration.ofMillis(50)));
+            () -> a.push.flush(WriteConcern.LOCAL, Duration.ofMillis(50)), OwnThread.EXECUTOR);
 
     assertThat(flush).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(false);
   }
@@ -456,7 +457,7 @@ class DeltaPushTest {
   private boolean flush() {
     CompletableFuture<Boolean> flush =
         CompletableFuture.supplyAsync(
-            () -> a.push.flush(WriteConcern.LOCAL, Duration.ofSeconds(30)));
+            () -> a.push.flush(WriteConcern.LOCAL, Duration.ofSeconds(30)), OwnThread.EXECUTOR);
     return cluster.finish(flush);
   }
 

@@ -24,6 +24,7 @@ import io.novakms.sync.Replica;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
+import io.novakms.testing.OwnThread;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
@@ -377,7 +378,9 @@ class SnapshotPullTest {
     ScriptedPeers.Answers slow =
         (to, request, mac, time) -> {
           if (beside.isEmpty()) {
-            beside.add(CompletableFuture.supplyAsync(() -> missing(pull.get())).join());
+            beside.add(
+                CompletableFuture.supplyAsync(() -> missing(pull.get()), OwnThread.EXECUTOR)
+                    .join());
           }
           return truth.sync(to, request, mac, time);
         };
