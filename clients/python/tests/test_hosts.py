@@ -194,6 +194,17 @@ def test_missing_authority_is_named_at_once(
         assert kms.get("k") is None
 
 
+def test_malformed_proxy_url_is_refused_without_its_password(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("https_proxy", "http://me:hunter2/x@127.0.0.1:1")
+    monkeypatch.delenv("no_proxy", raising=False)
+    with pytest.raises(ValueError, match="the proxy in the environment") as e:
+        NovaKms.nodes(at("https://kms.invalid", nodes[0]), app, timeout=5).get("k")
+
+    assert "hunter2" not in str(e.value)
+
+
 def test_proxy_gets_its_password_and_a_407_is_named(
     app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -216,7 +216,7 @@ def _proxy(target: SplitResult) -> httpcore.Proxy | None:
     url = proxies.get(target.scheme) or proxies.get("all")
     if not url or target.hostname in _DIRECT or proxy_bypass(target.netloc):
         return None
-    url = url if "://" in url else "http://" + url
+    url = check_url("the proxy in the environment", url if "://" in url else "http://" + url)
     credentials = _credentials(urlsplit(url))
     return httpcore.Proxy(origin(url), auth=credentials)
 

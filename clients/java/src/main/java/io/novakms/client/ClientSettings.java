@@ -120,7 +120,9 @@ final class ClientSettings {
     try {
       return Json.withoutMark(Files.readString(Path.of(file))).strip();
     } catch (IOException e) {
-      throw new IllegalArgumentException("the file cannot be read as UTF-8 text", e);
+      // The cause would quote the path, which is the private key if that was set by mistake.
+      throw new IllegalArgumentException(
+          "it must name a readable file in UTF-8 (" + e.getClass().getSimpleName() + ")");
     }
   }
 

@@ -123,6 +123,22 @@ class RegistryTest {
         .doesNotContain(FakeChain.API_KEY);
   }
 
+  @Test
+  void privateKeyInPlaceOfItsFileIsRefusedWithoutBeingShown() {
+    String key = "5a".repeat(32);
+    Map<String, String> settings =
+        Map.of(
+            "nova-kms.client.via", "nodes",
+            "nova-kms.client.rpc-url", "http://127.0.0.1:1",
+            "nova-kms.client.registry", "0x" + "11".repeat(20),
+            "nova-kms.client.kms-app-id", "1",
+            "nova-kms.client.wallet-key-file", key);
+
+    assertThat(trace(() -> new ClientSettings(settings::get).connect()))
+        .contains("NOVA_KMS_CLIENT_WALLET_KEY_FILE", "NoSuchFileException")
+        .doesNotContain(key);
+  }
+
   private static String trace(ThrowingCallable call) {
     StringWriter text = new StringWriter();
     catchThrowable(call).printStackTrace(new PrintWriter(text));
