@@ -128,6 +128,7 @@ export class NovaKms {
 
   /** Returns all keys with `prefix`, sorted by their UTF-8 bytes. */
   async keys(prefix = '', options?: CallOptions): Promise<KeyList> {
+    checkOptions(options);
     const deadline = this.#deadline(options);
     const pages = keyIterator((request) => this.#way.ask(request, deadline), prefix, MAX_PAGE_SIZE);
     const keys: string[] = [];
@@ -137,6 +138,7 @@ export class NovaKms {
 
   /** Iterates over the keys with `prefix`. The time limit applies to each page. */
   iterKeys(prefix = '', options?: { pageSize?: number } & CallOptions): KeyIterator {
+    checkOptions(options, 'pageSize');
     return keyIterator(
       (request) => this.#way.ask(request, this.#deadline(options)),
       prefix,
@@ -152,6 +154,7 @@ export class NovaKms {
     operations: T,
     options?: CallOptions,
   ): Promise<BatchResults<T>> {
+    checkOptions(options);
     return (await this.#batches.run(operations, this.#deadline(options))) as BatchResults<T>;
   }
 

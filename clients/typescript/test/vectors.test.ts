@@ -136,6 +136,9 @@ test('a misspelled or misplaced option is refused', async () => {
   );
   await assert.rejects(kms.account('k', policy), /not an option/);
   await assert.rejects(kms.address('k', policy), /not an option/);
+  await assert.rejects(kms.batch([], { policy } as object), /'policy' is not an option/);
+  await assert.rejects(kms.keys('', { limit: 1 } as object), /'limit' is not an option/);
+  assert.throws(() => kms.iterKeys('', { page_size: 1 } as object), /'page_size' is not an option/);
   assert.equal(await kms.get('k'), undefined);
 });
 
