@@ -105,6 +105,17 @@ class AppCommandsTest {
   }
 
   @Test
+  void signRefusesAPolicyThatIsNotInUtf8() throws IOException {
+    String policy = "{\"policy\": 1, \"allow\": [{\"message\": {\"prefix\": \"caf\u00e9\"}}]}";
+    Path file = Files.writeString(directory.resolve("p"), policy, StandardCharsets.ISO_8859_1);
+
+    Result result = shell.run("sign", "k", "--message", "caf", "--policy", file);
+
+    assertThat(result.err()).contains("is not valid UTF-8");
+    assertThat(result.out()).isEmpty();
+  }
+
+  @Test
   void signNeedsExactlyOnePayload() {
     assertThat(shell.run("sign", "k").status()).isEqualTo(2);
     assertThat(shell.run("sign", "k", "--message", "m", "--digest", "00").err())

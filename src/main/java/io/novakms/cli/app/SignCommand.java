@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
-import io.novakms.config.TypedText;
-import io.novakms.crypto.StrictJson;
-import io.novakms.model.KmsException;
+import io.novakms.cli.keys.JsonFile;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -105,10 +103,6 @@ public final class SignCommand extends AppCommand {
   }
 
   private JsonNode json(Path file) {
-    try {
-      return StrictJson.value(TypedText.of(input().bytes(file, MAX_INPUT_BYTES)));
-    } catch (KmsException e) {
-      throw new ToolException(file + " is not valid JSON: " + e.getMessage());
-    }
+    return JsonFile.read(input(), file, MAX_INPUT_BYTES);
   }
 }

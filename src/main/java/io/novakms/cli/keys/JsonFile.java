@@ -13,7 +13,7 @@ import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 
 /** Reads a JSON file as editors and shells save it, and says where a syntax error is. */
-final class JsonFile {
+public final class JsonFile {
   private static final int MAX_BYTES = 1 << 20;
   private static final ObjectReader READER =
       JsonMapper.builder()
@@ -30,7 +30,12 @@ final class JsonFile {
    * @throws ToolException if the file holds anything else
    */
   static JsonNode read(Input input, Path file) {
-    String text = TypedText.of(input.bytes(file, MAX_BYTES));
+    return read(input, file, MAX_BYTES);
+  }
+
+  /** As {@link #read(Input, Path)}, for a file of at most {@code maxBytes}. */
+  public static JsonNode read(Input input, Path file, int maxBytes) {
+    String text = TypedText.of(input.bytes(file, maxBytes));
     // A replaced character in a message prefix would change the hash, and so the address.
     if (text.indexOf('\ufffd') >= 0) {
       throw new ToolException(file + " is not valid UTF-8. Save it as UTF-8");

@@ -6,9 +6,9 @@ import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.AppId;
-import io.novakms.model.Measurement;
 import io.novakms.model.SecretName;
 import io.novakms.tool.AttestationCheck;
+import io.novakms.tool.Measurements;
 import io.novakms.tool.ToolException;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +31,8 @@ abstract class SecretSubcommand extends Subcommand {
       names = "--measurement",
       paramLabel = "PCRS",
       description =
-          "Use only nodes that prove that they run this enclave image: PCR0:PCR1:PCR2. Repeat the"
-              + " option to accept several images.")
+          "Use only nodes that prove that they run this enclave image: PCR0:PCR1:PCR2, or a file"
+              + " with the output of capsule-cli build. Repeat the option to accept several images.")
   private List<String> measurements = List.of();
 
   @Option(
@@ -52,17 +52,20 @@ abstract class SecretSubcommand extends Subcommand {
 
   /** Loads the wallet and finds the nodes. The caller closes the result. */
   final RemoteSecrets open() {
+    AllowedImages images = allowedImages();
+    return new RemoteSecrets(app, wallet.load(), cluster, images);
+  }
+
+  private AllowedImages allowedImages() {
     try {
       AttestationVerifier verifier =
           Optional.ofNullable(root)
               .map(AttestationVerifier::new)
               .orElseGet(AttestationVerifier::new);
-      AllowedImages images =
-          new AllowedImages(
-              measurements.stream().map(Measurement::parse).toList(),
-              new AttestationCheck(verifier, CryptoProviders.available().random()),
-              cluster.authorities());
-      return new RemoteSecrets(app, wallet.load(), cluster, images);
+      return new AllowedImages(
+          measurements.stream().map(Measurements::image).toList(),
+          new AttestationCheck(verifier, CryptoProviders.available().random()),
+          cluster.authorities());
     } catch (IllegalArgumentException e) {
       throw new ToolException("--measurement or --root is invalid: " + e.getMessage());
     }

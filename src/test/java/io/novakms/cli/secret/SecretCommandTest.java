@@ -32,7 +32,7 @@ class SecretCommandTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults().withApps(12));
+    cluster = DevCluster.start(DevOptions.defaults().withApps(13));
   }
 
   @AfterAll
@@ -140,6 +140,15 @@ class SecretCommandTest {
     assertThat(result.status()).isEqualTo(1);
     assertThat(result.err()).contains("No node proves an allowed image", "not in an enclave");
     assertThat(secret("key")).isEmpty();
+  }
+
+  @Test
+  void measurementMayBeAFile() throws IOException {
+    Path file = Files.writeString(directory.resolve("pcrs"), "ab".repeat(144) + "\n");
+
+    Result result = run(owner().piping("1"), "set", "key", "--measurement", file);
+
+    assertThat(result.err()).contains("No node proves an allowed image");
   }
 
   private TestShell owner() {
