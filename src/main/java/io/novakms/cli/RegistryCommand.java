@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Deploy the contracts, and register nodes and apps.",
       "A change is shown and confirmed before it is sent. Without --key, its transaction is"
-          + " printed for a hardware wallet or a multisig."
+          + " printed for a hardware wallet or a multisig. Only deploy and enroll --new-app need a"
+          + " key."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -115,6 +116,7 @@ final class RegistryCommand {
         "  nova-kms registry deploy --rpc https://rpc.example.org --settings cluster.env --key"
             + " owner.json",
         "  nova-kms registry deploy --rpc https://rpc.example.org --app-registry 0x0f68...4cc8"
+            + " --settings cluster.env --key owner.json"
       })
   static final class Deploy extends Change {
     @Option(
@@ -139,6 +141,10 @@ final class RegistryCommand {
       wallet.file().ifPresent(file -> values.put("--key", file.toString()));
       if (arguments(values).value("--rpc").isEmpty()) {
         shell().variable("NODE_URL").ifPresent(url -> values.put("--rpc", url));
+      }
+      if (arguments(values).value("--ca").isEmpty()) {
+        ClusterOptions.pathIn(shell(), "KMS_CA_FILE")
+            .ifPresent(file -> values.put("--ca", file.toString()));
       }
     }
   }

@@ -83,8 +83,10 @@ public final class ServerCommand extends Subcommand {
       throw new ToolException(file + " does not exist. Create the directory with nova-kms init");
     }
     Map<String, String> environment = new HashMap<>(shell().environment());
-    // The passwords of people's key files are none of the node's business.
-    environment.keySet().removeAll(List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD"));
+    // The node must not inherit the passwords that people use with this command.
+    environment
+        .keySet()
+        .removeAll(List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD", "KMS_JMX_PASSWORD"));
     environment.putAll(SettingsFile.read(file));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     return environment;
