@@ -50,12 +50,13 @@ public class Certificates {
       }
       node.get().setCertificates(status);
       isFailing = false;
-    } catch (ReflectiveOperationException | JMException | RuntimeException e) {
+    } catch (ReflectiveOperationException | JMException | RuntimeException | Error e) {
+      // A scheduled task that throws is never run again.
       reportFailure(e);
     }
   }
 
-  private void reportFailure(Exception cause) {
+  private void reportFailure(Throwable cause) {
     if (!isFailing) {
       LOG.log(
           Level.ERROR,

@@ -60,6 +60,10 @@ final class ListenerCertificate {
     if (served == null && loggedFault.isEmpty()) {
       // The server has read this file itself, unless it has been running since an older version.
       served = found;
+      if (found.problemAt(now).isPresent()) {
+        // After a redeployment, the server may still present an earlier, valid certificate.
+        servedBy = listener.instance();
+      }
       restoreAfterRestart(listener);
     } else if (served != null && found.problemAt(now).isPresent()) {
       throw new TlsException(

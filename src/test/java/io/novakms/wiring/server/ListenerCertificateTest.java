@@ -73,6 +73,14 @@ class ListenerCertificateTest {
   }
 
   @Test
+  void redeploymentDoesNotInstallAnExpiredFile() {
+    checkAt(second);
+    checkAt(second);
+
+    assertThat(installed).isEmpty();
+  }
+
+  @Test
   void reportsACertificateThatIsNotValidYet() {
     assertThat(checkAt(now.minus(Duration.ofDays(2))).problem())
         .contains("certificate_not_yet_valid");
