@@ -1,9 +1,11 @@
 package io.novakms.sync;
 
+import io.novakms.diagnostics.LogContext;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.model.KmsException;
 import io.novakms.peer.Failures;
 import io.novakms.peer.PeerException;
+import java.lang.System.Logger.Level;
 import java.util.Locale;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -14,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
  * @param detail in this node's own words, for an operator
  */
 public record PushFailure(Kind kind, String detail) {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
   private static final int BAD_REQUEST = 400;
   private static final int PAYLOAD_TOO_LARGE = 413;
   private static final int UNAVAILABLE = 503;
@@ -67,6 +70,15 @@ public record PushFailure(Kind kind, String detail) {
       return new PushFailure(Kind.NOT_SENT, "the server has no thread for it");
     }
     return new PushFailure(Kind.INTERNAL, "internal error; see this node's log");
+  }
+
+  /** As {@link #of}, and logs a fault of this node, to which the detail then refers. */
+  public static PushFailure logged(String what, Throwable thrown) {
+    PushFailure failure = of(thrown);
+    if (failure.kind() == Kind.INTERNAL) {
+      LOG.log(Level.ERROR, what + " failed", thrown);
+    }
+    return failure;
   }
 
   private static Kind kind(PeerException failure) {

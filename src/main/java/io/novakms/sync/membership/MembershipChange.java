@@ -119,7 +119,7 @@ public final class MembershipChange {
         .whenCompleteAsync(
             (source, failure) -> {
               if (failure != null) {
-                String why = PushFailure.of(failure).detail();
+                String why = PushFailure.logged("copying the state of a peer", failure).detail();
                 LOG.log(Level.DEBUG, "no copy of the state of {0}: {1}", peer.wallet(), why);
               }
               progress.copied(attempt, peer.wallet(), Optional.ofNullable(source));
@@ -149,14 +149,26 @@ public final class MembershipChange {
     Set<Wallet> gone = new HashSet<>(memberships.departed());
     gone.addAll(context.catchUp().status().lost());
     if (progress.evaluate(memory(secret), gone)) {
-      peers.peers().forEach(peer -> exchange(secret, peer));
+      peers.peers().forEach(peer -> sendReport(secret, peer));
     }
   }
 
   private void tell(VerifiedSecret secret, Peer peer) {
     if (reporting.add(peer.wallet())) {
-      exchange(secret, peer).whenComplete((report, failure) -> reporting.remove(peer.wallet()));
+      sendReport(secret, peer).whenComplete((report, failure) -> reporting.remove(peer.wallet()));
     }
+  }
+
+  /** Exchanges reports without a caller that waits. The next tick repeats a failed exchange. */
+  private CompletableFuture<MembershipReport> sendReport(VerifiedSecret secret, Peer peer) {
+    return exchange(secret, peer)
+        .whenComplete(
+            (report, failure) -> {
+              if (failure != null) {
+                String why = PushFailure.logged("a membership report", failure).detail();
+                LOG.log(Level.DEBUG, "no membership report from {0}: {1}", peer.wallet(), why);
+              }
+            });
   }
 
   private CompletableFuture<MembershipReport> exchange(VerifiedSecret secret, Peer peer) {
@@ -165,7 +177,11 @@ public final class MembershipChange {
         .thenApplyAsync(
             response -> {
               MembershipReport theirs = MembershipReport.ofResponse(response, peer.wallet());
-              known.learn(theirs.log());
+              try {
+                known.learn(theirs.log());
+              } catch (IllegalArgumentException e) {
+                throw new NotAcknowledgedException(e.getMessage());
+              }
               progress.reported(theirs, memory(secret));
               return theirs;
             },

@@ -17,7 +17,6 @@ import io.novakms.store.DataRecord;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncExtensions;
-import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,8 +47,6 @@ public final class DeltaPush {
 
   /** How soon peers are looked at again while a write or a flush waits for them. */
   static final Duration RETRY = Duration.ofMillis(250);
-
-  private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
 
   private final SyncContext context;
   private final ChangeFeed feed;
@@ -393,7 +390,7 @@ public final class DeltaPush {
           long now = ticker.nanos();
           boolean goOn;
           if (failure != null) {
-            goOn = replicator.failed(explained(failure), now);
+            goOn = replicator.failed(PushFailure.logged("a push", failure), now);
           } else if (hidesAWrite(ack, done.batch())) {
             goOn = replicator.tookPart(now);
           } else {
@@ -424,14 +421,6 @@ public final class DeltaPush {
     return ack.rejected() > 0
         && ack.rejected() < batch.records()
         && writes.isAmong(batch.changes());
-  }
-
-  private static PushFailure explained(Throwable thrown) {
-    PushFailure failure = PushFailure.of(thrown);
-    if (failure.kind() == PushFailure.Kind.INTERNAL) {
-      LOG.log(Level.ERROR, "a push failed", thrown);
-    }
-    return failure;
   }
 
   /**
