@@ -54,17 +54,14 @@ public class KeyOperations {
     request.audit().target(Target.path(asked.path()));
     KeyScope scope = KeyScope.ofDerivedKey(app, request.body());
     scope.policy().ifPresent(policy -> enforce(policy, request.caller(), Optional.empty()));
+    request.reserveTexts(asked.length());
     byte[] key = scope.derive(request.secret().keys(), asked);
     return scope.echoedIn(DeriveResponse.of(app, asked.path(), key));
   }
 
   /** Returns the public half of a signing key of the calling app, and on request its proof. */
   public JsonNode publicKey(AuthenticatedRequest<AppCaller> request) {
-    return publicKeyOf(request.caller().appId(), request);
-  }
-
-  /** As {@link #publicKey}, for a key of {@code app}, for which the caller may act. */
-  public JsonNode publicKeyOf(AppId app, AuthenticatedRequest<?> request) {
+    AppId app = request.caller().appId();
     Fields fields = new Fields(request.body());
     PublicKeyRequest asked = PublicKeyRequest.of(fields);
     request.audit().target(Target.key(asked.key()));
