@@ -73,19 +73,20 @@ public class NodeOperations {
 
   boolean tickNow() {
     return runner.run(
-        "admin.tick",
+        AdminOperation.TICK.event(),
         null,
         maintenance::tickNow,
         started -> started ? "a tick was started" : "a tick is running already");
   }
 
   DrainResult pushNow() {
-    return runner.run("admin.push", null, () -> maintenance.pushNow(PUSH), DrainResult::summary);
+    return runner.run(
+        AdminOperation.PUSH.event(), null, () -> maintenance.pushNow(PUSH), DrainResult::summary);
   }
 
   PullReport pullSnapshot(String wallet) {
     return runner.run(
-        "admin.pull_snapshot",
+        AdminOperation.PULL.event(),
         wallet == null ? null : Target.peer(wallet),
         () -> maintenance.pullSnapshot(parse(wallet), PULL),
         pull -> pull.records() + " records; " + pull.detail());
@@ -93,7 +94,7 @@ public class NodeOperations {
 
   DrainResult drain(int seconds) {
     return runner.run(
-        "admin.drain",
+        AdminOperation.DRAIN.event(),
         null,
         () -> {
           if (seconds < 0 || seconds > LONGEST_DRAIN.toSeconds()) {
@@ -106,7 +107,7 @@ public class NodeOperations {
 
   Backups.Written backup() {
     return runner.run(
-        "admin.backup",
+        AdminOperation.BACKUP.event(),
         null,
         () -> {
           try (GatePermit permit = gate.enterAsPeer()) {
@@ -118,7 +119,7 @@ public class NodeOperations {
 
   Restoration restore(String file) {
     return runner.run(
-        "admin.restore",
+        AdminOperation.RESTORE.event(),
         null,
         () -> {
           Backups.Restored totals;
@@ -132,7 +133,7 @@ public class NodeOperations {
 
   Collection<Wallet> declareLost(String wallets) {
     return runner.run(
-        "admin.declare_lost",
+        AdminOperation.LOST.event(),
         wallets == null ? null : Target.peer(wallets),
         () -> {
           catchUp.lost(named(wallets));
@@ -153,7 +154,7 @@ public class NodeOperations {
 
   boolean resume() {
     return runner.run(
-        "admin.resume",
+        AdminOperation.RESUME.event(),
         null,
         () -> {
           maintenance.resume();

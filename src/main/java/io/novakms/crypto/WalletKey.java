@@ -66,7 +66,7 @@ public final class WalletKey {
   }
 
   /** The address of a public key of 64 bytes: the last 20 bytes of its keccak256. */
-  static Wallet walletOf(byte[] publicKey) {
+  public static Wallet walletOf(byte[] publicKey) {
     byte[] hash = Keccak.hash(publicKey);
     return Wallet.of(Arrays.copyOfRange(hash, ADDRESS_FROM, hash.length));
   }

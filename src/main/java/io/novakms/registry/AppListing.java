@@ -16,10 +16,14 @@ public record AppListing(Wallet owner, Wallet dappContract, String metadata) {
   private static final int DAPP_CONTRACT = 3;
   private static final int METADATA_URI = 4;
 
+  static Wallet ownerOf(String hex) {
+    return AbiReader.of(hex).at(0).wallet(OWNER);
+  }
+
   static AppListing translate(String hex) {
     AbiReader struct = AbiReader.of(hex).at(0);
     return new AppListing(
-        struct.wallet(OWNER),
+        ownerOf(hex),
         struct.wallet(DAPP_CONTRACT),
         new String(struct.bytes(METADATA_URI, Integer.MAX_VALUE), StandardCharsets.UTF_8));
   }

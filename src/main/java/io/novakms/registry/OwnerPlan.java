@@ -2,7 +2,6 @@ package io.novakms.registry;
 
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
-import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.CallResults;
 import io.novakms.registry.rpc.ChainException;
@@ -14,8 +13,6 @@ import java.util.Set;
 
 /** Reads the owner of one app. */
 final class OwnerPlan implements ReadPlan {
-  private static final int OWNER = 1;
-
   private final AppId app;
   private final ContractRead read;
 
@@ -41,7 +38,7 @@ final class OwnerPlan implements ReadPlan {
         return Optional.empty();
       }
       return results.decode(read, AppRecord::translate).status() == AppStatus.ACTIVE
-          ? Optional.of(results.decode(read, hex -> AbiReader.of(hex).at(0).wallet(OWNER)))
+          ? Optional.of(results.decode(read, AppListing::ownerOf))
           : Optional.empty();
     } catch (UnreadableException e) {
       throw new ChainException("the registry's record of app " + app + " cannot be read", e);

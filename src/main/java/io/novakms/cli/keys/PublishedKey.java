@@ -6,8 +6,8 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
-import io.novakms.crypto.Keccak;
 import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.crypto.WalletKey;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.http.message.Fields;
 import io.novakms.model.AppId;
@@ -101,8 +101,7 @@ record PublishedKey(
       return Optional.empty();
     }
     byte[] point = Hex.decode(statement.publicKey(), POINT_BYTES);
-    byte[] hash = Keccak.hash(Arrays.copyOfRange(point, 1, POINT_BYTES));
-    return Optional.of(Wallet.of(Arrays.copyOfRange(hash, HASH_BYTES - Wallet.BYTES, HASH_BYTES)));
+    return Optional.of(WalletKey.walletOf(Arrays.copyOfRange(point, 1, POINT_BYTES)));
   }
 
   /** Prints the key and explains its policy. */
