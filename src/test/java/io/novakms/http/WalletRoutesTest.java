@@ -164,6 +164,14 @@ class WalletRoutesTest extends ServedApp {
   }
 
   @Test
+  void adminOnThisNodesListIsNotAdmittedWhileAPeerMayHaveANewerList() {
+    write(ADMINS, "[\"" + other.wallet() + "\"]");
+    node.catchUp.know(new Members(Set.of(joinPeer().wallet()), Set.of()));
+
+    assertThat(send(other, LIST, object()).status()).isEqualTo(503);
+  }
+
+  @Test
   void formerOwnerIsRefusedOnceTheRegistryIsReadAgain() {
     assertThat(send(owner, LIST, object()).status()).isEqualTo(200);
     node.world.owners.remove(APP);

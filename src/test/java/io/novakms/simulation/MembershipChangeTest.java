@@ -3,7 +3,10 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.Reason;
+import io.novakms.testing.Exposition;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,6 +138,7 @@ class MembershipChangeTest {
     JsonNode status = cluster.status(c);
     assertThat(status.at("/node/takes_writes").asBoolean()).isFalse();
     assertThat(status.at("/cluster/membership/settled").asBoolean()).isFalse();
+    assertThat(metrics(c).value("nova_kms_membership_settled")).isZero();
     assertThat(status.at("/cluster/membership/awaited").valueStream().map(JsonNode::asText))
         .containsExactlyInAnyOrder(a.wallet().address(), b.wallet().address());
 
@@ -212,9 +216,13 @@ class MembershipChangeTest {
     assertThat(status.at("/cluster/unreachable_members").findValuesAsText("wallet"))
         .containsExactlyInAnyOrderElementsOf(
             dead.stream().map(node -> node.wallet().address()).toList());
+    assertThat(metrics(a).value("nova_kms_majority_available")).isZero();
+    assertThat(metrics(a).sum("nova_kms_peer_unreachable")).isEqualTo(3);
 
     dead.forEach(cluster::remove);
     cluster.awaitSettled();
+    assertThat(metrics(a).value("nova_kms_majority_available")).isOne();
+    assertThat(metrics(a).value("nova_kms_membership_settled")).isOne();
     assertThat(cluster.status(a).at("/node/takes_writes").asBoolean()).isTrue();
     assertThat(cluster.put(a, "lock", "mine", true).status()).isEqualTo(200);
   }
@@ -302,5 +310,10 @@ class MembershipChangeTest {
     Machine added = join();
     cluster.awaitSettled();
     return added;
+  }
+
+  private static Exposition metrics(Machine machine) {
+    byte[] text = machine.node().metrics().scrape(ScrapeFormat.TEXT);
+    return Exposition.text(new String(text, StandardCharsets.UTF_8));
   }
 }
