@@ -332,7 +332,9 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
     } catch (IllegalArgumentException e) {
       String name = text.substring(0, Math.max(0, text.indexOf('=')));
       throw new InvalidValueException(
-          Custodian.isName(name) ? "the key of " + name + " is none" : "its name is not valid");
+          Custodian.isName(name)
+              ? "the key of " + name + " is not a P-384 public key"
+              : "its name is not valid");
     }
   }
 

@@ -42,8 +42,10 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
       Optional<NodeIdentity> reported = reportedBy(node);
       if (reported.isPresent()) {
         warn.accept(
-            "the node has no /identity, so its keys are from /status and are not proven; compare"
-                + " the wallet with the node's log");
+            "/identity answered HTTP "
+                + content.status()
+                + ", so the node's keys are from /status and are not proven;"
+                + " compare the wallet with the node's log");
         return reported.get();
       }
     }

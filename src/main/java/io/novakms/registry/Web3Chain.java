@@ -233,7 +233,6 @@ public final class Web3Chain
     return judged;
   }
 
-  /** Closes idle connections to the chain's nodes. */
   @Override
   public Optional<Wallet> ownerIfActive(AppId app) {
     OwnerPlan plan = new OwnerPlan(apps, app);
@@ -246,6 +245,7 @@ public final class Web3Chain
     return owner;
   }
 
+  /** Closes idle connections to the chain's nodes. */
   @Override
   public void close() {
     rpcs.forEach(JsonRpc::close);

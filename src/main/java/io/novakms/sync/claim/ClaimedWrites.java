@@ -101,8 +101,8 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     if (decided.result() instanceof ChangeFunction.Unknown) {
       undecided.increment();
       throw new UndecidedException(
-          "the members no longer know whether an earlier attempt of this request took effect; this"
-              + " attempt changed nothing. Read the key with consistent=true");
+          "the members no longer know whether this request took effect. Read the key with"
+              + " consistent=true");
     }
     store(secret, recordKey, decided, Optional.empty());
     return refusal(decided.result());

@@ -139,7 +139,14 @@ final class KeyLookup {
         + " has one: "
         + members
             .map(Members::majority)
-            .map(all -> known + " of " + all.members() + " members confirm it, of " + all.size())
+            .map(
+                all ->
+                    known
+                        + " of "
+                        + all.members()
+                        + " members confirm that there is none, but "
+                        + all.size()
+                        + " are needed")
             .orElse("the members are not known yet")
         + members.map(legacy::describe).orElse("")
         + (quorum.isJoint() ? "; a pending membership change needs the former majority too" : "");

@@ -92,7 +92,8 @@ class AbsentReadsTest {
     b.up = false;
     c.up = false;
 
-    assertUndecided(a, "never").hasMessageContaining("1 of 3 members confirm");
+    assertUndecided(a, "never")
+        .hasMessageContaining("1 of 3 members confirm that there is none, but 2 are needed");
     assertOneLookupEnded(Result.UNDECIDED);
 
     c.up = true;

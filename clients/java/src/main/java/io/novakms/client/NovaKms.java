@@ -145,7 +145,7 @@ public interface NovaKms {
    */
   boolean delete(String key, Write write);
 
-  /** The keys of all values of the app, as one node has them. */
+  /** Returns the keys of all values of the app, as {@link #keys(String)} does. */
   Keys keys();
 
   /** The public half of the signing key with this name. There is one under each name. */
@@ -229,7 +229,10 @@ public interface NovaKms {
     return put(Secrets.ADMINS_KEY, Secrets.admins(wallets));
   }
 
-  /** Returns all keys that start with {@code prefix}, collected from as many pages as it takes. */
+  /**
+   * Returns all keys that start with {@code prefix}, collected from as many pages as it takes. The
+   * deadline applies to each page, and the pages may come from different nodes.
+   */
   default Keys keys(String prefix) {
     PagedKeys pages = iterateKeys(prefix);
     List<String> names = new ArrayList<>();

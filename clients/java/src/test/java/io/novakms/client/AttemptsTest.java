@@ -145,7 +145,7 @@ class AttemptsTest {
   }
 
   @Test
-  void wholeListOfAnOlderNodeIsFilteredAndSorted() {
+  void filtersAndSortsTheUnpagedListFromAnOlderNode() {
     node.answer = none -> Json.object("{\"keys\": [\"a/2\", \"b\", \"a/1\"]}");
 
     assertThat(kms.keys("a/")).isEqualTo(new Keys(List.of("a/1", "a/2"), false));
