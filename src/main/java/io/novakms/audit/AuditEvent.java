@@ -37,8 +37,19 @@ public record AuditEvent(
    * @param field what it is: {@code key}, {@code path}, {@code peer}
    * @param name as the caller says it
    * @param ofApp whether only the app's own may know that name
+   * @param generation the generation of the master secret that an app's key comes from
    */
-  public record Target(String field, String name, boolean ofApp) {
+  public record Target(String field, String name, boolean ofApp, int generation) {
+    /** Creates a target of generation 0. */
+    public Target(String field, String name, boolean ofApp) {
+      this(field, name, ofApp, 0);
+    }
+
+    /** Returns the same key in generation {@code other}. */
+    public Target inGeneration(int other) {
+      return new Target(field, name, ofApp, other);
+    }
+
     /** The app's value of this name. */
     public static Target key(String name) {
       return new Target("key", name, true);

@@ -183,6 +183,9 @@ public final class AuditLog {
           target.field(),
           name.length() <= MOST_CHARS ? name : name.substring(0, MOST_CHARS) + "...");
     }
+    if (target.generation() != 0) {
+      line.put("generation", target.generation());
+    }
   }
 
   /**
