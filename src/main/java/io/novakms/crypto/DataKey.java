@@ -2,6 +2,8 @@ package io.novakms.crypto;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 
 /** The key of one app's stored values (protocol, section 3). Never printed. */
@@ -10,8 +12,10 @@ public final class DataKey {
 
   private final SecretKey key;
   private final SecretKey nonceKey;
+  private final Supplier<Optional<DataKey>> previous;
 
-  DataKey(byte[] bytes) {
+  DataKey(byte[] bytes, Supplier<Optional<DataKey>> previous) {
+    this.previous = previous;
     this.key = Aes256Gcm.key(bytes);
     byte[] derived = Sha256.of(NONCE_LABEL, bytes);
     this.nonceKey = Hkdf.hmacKey(derived);
@@ -21,6 +25,11 @@ public final class DataKey {
   /** Returns the key from which synthetic nonces are computed. */
   SecretKey nonceKey() {
     return nonceKey;
+  }
+
+  /** Returns the same app's key in the generation before; empty in generation 0. */
+  Optional<DataKey> previous() {
+    return previous.get();
   }
 
   SecretKey secret() {

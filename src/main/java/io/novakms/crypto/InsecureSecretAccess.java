@@ -7,12 +7,12 @@ package io.novakms.crypto;
 public final class InsecureSecretAccess {
   private InsecureSecretAccess() {}
 
-  /** The 32 bytes of {@code secret}. */
+  /** The bytes of {@code secret}: 32 per generation. */
   public static byte[] bytes(MasterSecret secret) {
     return secret.copy();
   }
 
-  /** The 32 bytes of {@code share}. */
+  /** The bytes of {@code share}. */
   public static byte[] bytes(SecretShare share) {
     return share.copy();
   }

@@ -10,14 +10,16 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.crypto.SecretKey;
 
 /**
- * Every key that comes from one master secret (protocol, section 3): HKDF-SHA256 with the app id in
- * the salt and the path in the info. The same input gives the same key on every node. What HKDF
- * extracts per app, and the data keys, are kept in bounded caches; signing keys are not kept. Safe
- * for use by many threads.
+ * Every key that comes from one generation of a master secret (protocol, section 3): HKDF-SHA256
+ * with the app id in the salt and the path in the info. The same input gives the same key on every
+ * node. What HKDF extracts per app, and the data keys, are kept in bounded caches; signing keys are
+ * not kept. Safe for use by many threads.
  *
  * <p>It derives any key that it is asked for. Callers must refuse what {@link #isReserved} names to
  * apps, and must not treat 0 as the id of an app.
@@ -40,6 +42,7 @@ public final class KeyDerivation {
   private static final int CACHED_APPS = 10_000;
 
   private final MasterSecret secret;
+  private final int generation;
   private final CryptoProviders providers;
   // Its MACs remember their last key, so it is let go of with the secret.
   private volatile Hkdf hkdf;
@@ -48,8 +51,9 @@ public final class KeyDerivation {
   private final Cache<AppId, DataKey> dataKeys =
       Caffeine.newBuilder().maximumSize(CACHED_APPS).recordStats().build();
 
-  KeyDerivation(MasterSecret secret, CryptoProviders providers) {
+  KeyDerivation(MasterSecret secret, int generation, CryptoProviders providers) {
     this.secret = secret;
+    this.generation = generation;
     this.providers = providers;
     this.hkdf = new Hkdf(providers);
   }
@@ -125,10 +129,21 @@ public final class KeyDerivation {
     }
   }
 
-  /** The key under which the values of {@code app} are stored. */
+  /**
+   * Returns the key under which the values of {@code app} are stored. It also opens values that
+   * were stored in earlier generations.
+   */
   public DataKey dataKey(AppId app) {
     secret.requireIntact();
-    return dataKeys.get(app, owner -> from(owner, DATA_KEY_PATH, DataKey::new));
+    return dataKeys.get(app, this::newDataKey);
+  }
+
+  private DataKey newDataKey(AppId app) {
+    Supplier<Optional<DataKey>> previous =
+        generation == 0
+            ? Optional::empty
+            : () -> Optional.of(secret.keys(generation - 1).dataKey(app));
+    return from(app, DATA_KEY_PATH, key -> new DataKey(key, previous));
   }
 
   /** A new signer of requests between nodes; keep it, as it keeps its own key. */
@@ -193,7 +208,7 @@ public final class KeyDerivation {
   }
 
   private SecretKey extract(String salt) {
-    byte[] ikm = secret.copy();
+    byte[] ikm = secret.copy(generation);
     try {
       return hkdf.extract(salt.getBytes(StandardCharsets.UTF_8), ikm);
     } finally {

@@ -4,25 +4,52 @@ import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 import javax.security.auth.Destroyable;
 
 /**
- * The cluster's master secret: 32 bytes from which every key is derived. It is copied in, compared
- * in constant time, never printed, and can be destroyed. Safe for use by many threads.
+ * The cluster's master secret, from which every key is derived. It consists of one or more
+ * generations of 32 bytes; each rotation appends one (extensions, section 14). It is copied in,
+ * compared in constant time, never printed, and can be destroyed. Safe for use by many threads.
  */
 public final class MasterSecret implements Destroyable {
-  /** Length of the secret. */
+  /** Length of one generation, and so of a secret that was never rotated. */
   public static final int BYTES = 32;
+
+  /** The highest generation that a secret can have. The first one is 0. */
+  public static final int MAX_GENERATION = 63;
+
+  /** Length of a secret with all possible generations. */
+  public static final int MAX_BYTES = BYTES * (MAX_GENERATION + 1);
 
   private final byte[] bytes;
   private final SecretHash hash;
-  private final KeyDerivation keys;
+  private final CryptoProviders providers;
+  private final List<SecretHash> earlierHashes;
+  private final List<KeyDerivation> keys;
   private volatile boolean destroyed;
 
   private MasterSecret(byte[] bytes, CryptoProviders providers) {
     this.bytes = bytes;
     this.hash = SecretHash.of(Keccak.hash(bytes));
-    this.keys = new KeyDerivation(this, providers);
+    this.providers = providers;
+    int generations = bytes.length / BYTES;
+    this.earlierHashes =
+        IntStream.range(1, generations).mapToObj(count -> hashOfFirst(bytes, count)).toList();
+    this.keys =
+        IntStream.range(0, generations)
+            .mapToObj(generation -> new KeyDerivation(this, generation, providers))
+            .toList();
+  }
+
+  private static SecretHash hashOfFirst(byte[] bytes, int generations) {
+    byte[] prefix = Arrays.copyOf(bytes, generations * BYTES);
+    try {
+      return SecretHash.of(Keccak.hash(prefix));
+    } finally {
+      Arrays.fill(prefix, (byte) 0);
+    }
   }
 
   /** As {@link #of(byte[], CryptoProviders)}, with the fastest libraries at hand. */
@@ -31,18 +58,64 @@ public final class MasterSecret implements Destroyable {
   }
 
   /**
-   * The secret of 32 {@code bytes}, which are copied; the caller may wipe its own.
+   * Returns the secret with these {@code bytes}, which are copied; the caller may wipe its own.
    *
-   * @throws IllegalArgumentException where the length is another, or all bytes are zero
+   * @throws IllegalArgumentException if the length is not {@linkplain #isValidLength valid}, or if
+   *     all bytes of a generation are zero
    */
   public static MasterSecret of(byte[] bytes, CryptoProviders providers) {
-    if (bytes.length != BYTES) {
-      throw new IllegalArgumentException("the master secret must be 32 bytes, not " + bytes.length);
+    if (!isValidLength(bytes.length)) {
+      throw new IllegalArgumentException(
+          "the master secret must be 32 bytes, and 32 more for each of at most 63 rotations, not "
+              + bytes.length);
     }
-    if (Arrays.equals(bytes, new byte[BYTES])) {
-      throw new IllegalArgumentException("the master secret must not be all zeros");
+    for (int from = 0; from < bytes.length; from += BYTES) {
+      if (Arrays.equals(bytes, from, from + BYTES, new byte[BYTES], 0, BYTES)) {
+        throw new IllegalArgumentException(
+            "the master secret must not be all zeros"
+                + (bytes.length == BYTES ? "" : " in generation " + from / BYTES));
+      }
     }
     return new MasterSecret(bytes.clone(), providers);
+  }
+
+  /** Returns whether {@code length} bytes are a whole number of generations, from 1 to 64. */
+  public static boolean isValidLength(int length) {
+    return length >= BYTES && length <= MAX_BYTES && length % BYTES == 0;
+  }
+
+  /**
+   * Returns a new secret that continues this one by one generation.
+   *
+   * @param fresh 32 random bytes, which are wiped
+   * @throws IllegalArgumentException if this secret has the highest generation
+   */
+  public MasterSecret rotated(byte[] fresh) {
+    byte[] own = copy();
+    byte[] longer = Arrays.copyOf(own, own.length + BYTES);
+    try {
+      System.arraycopy(fresh, 0, longer, own.length, BYTES);
+      return of(longer, providers);
+    } finally {
+      Arrays.fill(own, (byte) 0);
+      Arrays.fill(fresh, (byte) 0);
+      Arrays.fill(longer, (byte) 0);
+    }
+  }
+
+  /** Returns the newest generation: 0 for a secret that was never rotated. */
+  public int generation() {
+    return earlierHashes.size();
+  }
+
+  /** Returns the hashes that this secret had before its rotations, indexed by generation. */
+  public List<SecretHash> earlierHashes() {
+    return earlierHashes;
+  }
+
+  /** Returns whether {@code other} is the hash of this secret, now or before a rotation. */
+  public boolean continues(SecretHash other) {
+    return hash.equals(other) || earlierHashes.contains(other);
   }
 
   /** The keccak256 of the secret, as {@code KMSRegistry} holds it: public (protocol, section 2). */
@@ -50,9 +123,21 @@ public final class MasterSecret implements Destroyable {
     return hash;
   }
 
-  /** The keys that are derived from this secret: one object, with its caches, for all callers. */
+  /**
+   * Returns the keys of the newest generation, from which the cluster's own keys come. Keys for
+   * apps must come from {@link #keys(int)}, so that a rotation does not change them.
+   */
   public KeyDerivation keys() {
-    return keys;
+    return keys(generation());
+  }
+
+  /**
+   * Returns the keys of one generation: one object, with its caches, for all callers.
+   *
+   * @throws IndexOutOfBoundsException if this secret does not have that generation
+   */
+  public KeyDerivation keys(int generation) {
+    return keys.get(generation);
   }
 
   /** Overwrites the secret. Nothing can be derived from it any more; its hash stays known. */
@@ -62,7 +147,7 @@ public final class MasterSecret implements Destroyable {
       destroyed = true;
       Arrays.fill(bytes, (byte) 0);
     }
-    keys.forget();
+    keys.forEach(KeyDerivation::forget);
   }
 
   @Override
@@ -79,6 +164,14 @@ public final class MasterSecret implements Destroyable {
     synchronized (bytes) {
       requireIntact();
       return bytes.clone();
+    }
+  }
+
+  /** As {@link #copy()}, for the 32 bytes of one generation. */
+  byte[] copy(int generation) {
+    synchronized (bytes) {
+      requireIntact();
+      return Arrays.copyOfRange(bytes, generation * BYTES, (generation + 1) * BYTES);
     }
   }
 

@@ -12,7 +12,7 @@ import io.novakms.model.TeePublicKey;
  *
  * @param ephemeralPublicKey the key that was made for this one sealing
  * @param nonce 12 bytes
- * @param ciphertext the encrypted 32 bytes and their tag
+ * @param ciphertext the encrypted secret or share, 32 bytes per generation, and its tag
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record SealedSecret(TeePublicKey ephemeralPublicKey, byte[] nonce, byte[] ciphertext) {
@@ -24,9 +24,9 @@ public record SealedSecret(TeePublicKey ephemeralPublicKey, byte[] nonce, byte[]
   /** Checks the lengths. */
   public SealedSecret {
     if (nonce.length != Aes256Gcm.NONCE_BYTES
-        || ciphertext.length != MasterSecret.BYTES + Aes256Gcm.TAG_BYTES) {
+        || !MasterSecret.isValidLength(ciphertext.length - Aes256Gcm.TAG_BYTES)) {
       throw new IllegalArgumentException(
-          "a sealed secret must have a nonce of 12 bytes and 48 bytes of data");
+          "a sealed secret must have a nonce of 12 bytes and 48 bytes of data, plus 32 for each rotation");
     }
   }
 

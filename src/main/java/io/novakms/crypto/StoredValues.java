@@ -47,14 +47,20 @@ public final class StoredValues {
   }
 
   /**
-   * The plaintext of {@code stored}.
+   * Returns the plaintext of {@code stored}. A stored value does not name its generation, so the
+   * keys are tried from the newest to the oldest.
    *
-   * @throws DecryptionException where it was not made under {@code key}, or was altered
+   * @throws DecryptionException if it was altered, or made under neither {@code key} nor an earlier
+   *     generation of it
    */
   public byte[] open(DataKey key, byte[] stored) {
     if (stored.length < OVERHEAD_BYTES) {
       throw new DecryptionException("too short to be a stored value");
     }
-    return aes.open(key.secret(), stored, stored, Aes256Gcm.NONCE_BYTES);
+    try {
+      return aes.open(key.secret(), stored, stored, Aes256Gcm.NONCE_BYTES);
+    } catch (DecryptionException e) {
+      return open(key.previous().orElseThrow(() -> e), stored);
+    }
   }
 }

@@ -46,9 +46,24 @@ public final class VerifiedSecret {
     return hash;
   }
 
-  /** Derives every key that requests need. */
+  /** Returns the newest generation's keys, from which the cluster's own keys come. */
   public KeyDerivation keys() {
     return secret.keys();
+  }
+
+  /** Returns the keys of a generation from 0 to {@link #generation}, for apps. */
+  public KeyDerivation keys(int generation) {
+    return secret.keys(generation);
+  }
+
+  /** Returns the newest generation: 0 if the secret was never rotated. */
+  public int generation() {
+    return secret.generation();
+  }
+
+  /** Returns whether {@code other} is the hash of this secret, now or before a rotation. */
+  public boolean continues(SecretHash other) {
+    return secret.continues(other);
   }
 
   /** Signs and verifies requests between nodes. */

@@ -6,6 +6,7 @@ import io.novakms.sync.Replica;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,7 @@ class SyntheticNonceTest {
   private static DataKey key(int number) {
     byte[] bytes = new byte[Aes256Gcm.KEY_BYTES];
     bytes[0] = (byte) number;
-    return new DataKey(bytes);
+    return new DataKey(bytes, Optional::empty);
   }
 
   private static byte[] bytes(String text) {
