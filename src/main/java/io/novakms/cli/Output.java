@@ -29,7 +29,7 @@ public final class Output {
     return JsonNodeFactory.instance.objectNode();
   }
 
-  boolean isJson() {
+  public boolean isJson() {
     return isJson;
   }
 
