@@ -840,7 +840,7 @@ paths:
               schema:
                 allOf:
                   - {$ref: "#/components/schemas/SealedErrorBody"}
-                  - {properties: {code: {enum: [bad_request, reserved_path]}}}
+                  - {properties: {code: {enum: [bad_request, reserved_path, unknown_generation]}}}
           headers: *app-error
         "403": {$ref: "#/components/responses/AppRefusedOrDenied"}
         "413": {$ref: "#/components/responses/AppTooLarge"}
@@ -873,7 +873,7 @@ paths:
               schema: {$ref: "#/components/schemas/NodeEnvelope"}
               x-sealed-schema: {$ref: "#/components/schemas/PublicKeyResponse"}
           headers: *app
-        "400": {$ref: "#/components/responses/AppBadRequest"}
+        "400": {$ref: "#/components/responses/AppBadKeyRequest"}
         "403": {$ref: "#/components/responses/AppRefused"}
         "413": {$ref: "#/components/responses/AppTooLarge"}
         "415": {$ref: "#/components/responses/AppNotJson"}
@@ -905,7 +905,7 @@ paths:
               schema: {$ref: "#/components/schemas/NodeEnvelope"}
               x-sealed-schema: {$ref: "#/components/schemas/SignResponse"}
           headers: *app
-        "400": {$ref: "#/components/responses/AppBadRequest"}
+        "400": {$ref: "#/components/responses/AppBadKeyRequest"}
         "403": {$ref: "#/components/responses/AppRefusedOrDenied"}
         "413": {$ref: "#/components/responses/AppTooLarge"}
         "415": {$ref: "#/components/responses/AppNotJson"}
@@ -1313,6 +1313,15 @@ components:
       required: false
       schema: {type: integer, minimum: 1}
   responses:
+    AppBadKeyRequest:
+      description: The request is malformed, or names a generation that this node does not have.
+      content:
+        application/json:
+          schema:
+            allOf:
+              - {$ref: "#/components/schemas/SealedErrorBody"}
+              - {properties: {code: {enum: [bad_request, unknown_generation]}}}
+      headers: *app-error
     AppBadRequest:
       description: "The request is malformed: the message names what is wrong."
       content:
@@ -2783,7 +2792,7 @@ components:
           maximum: 1024
           default: 32
         policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
-        generation: {$ref: "#/components/schemas/Generation", description: Must be 0}
+        generation: {$ref: "#/components/schemas/Generation", description: 0 by default}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2850,9 +2859,10 @@ components:
           format: int64
           minimum: 0
     Generation:
-      description: A generation of the master secret. Only generation 0 exists.
+      description: A generation of the master secret. The first is 0, and each rotation adds one.
       type: integer
       minimum: 0
+      maximum: 63
     HealthResponse:
       description: "`GET /health` of an open gate; a closed one is an error."
       type: object
@@ -3431,7 +3441,7 @@ components:
           enum: [secp256k1, p256, ed25519]
           default: secp256k1
         policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
-        generation: {$ref: "#/components/schemas/Generation", description: Must be 0}
+        generation: {$ref: "#/components/schemas/Generation", description: 0 by default}
         proof:
           description: Whether to add the cluster key's proof that this key belongs to the app
           type: boolean
@@ -3784,7 +3794,7 @@ components:
           description: "An EIP-7702 authorization for secp256k1: `chainId`, `address` and `nonce`"
           type: object
         policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
-        generation: {$ref: "#/components/schemas/Generation", description: Must be 0}
+        generation: {$ref: "#/components/schemas/Generation", description: 0 by default}
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.

@@ -19,10 +19,10 @@ contract ExamplePriceFeed {
         policyHash = keyPolicyHash;
     }
 
-    /// @notice Sets the price. The sender must be the app's key "reporter".
-    function report(uint256 newPrice, bytes calldata publicKey, bytes calldata proof) external {
+    /// @notice Sets the price. The sender must be the app's key "reporter" of the latest generation.
+    function report(uint256 newPrice, bytes calldata publicKey, uint32 generation, bytes calldata proof) external {
         KeyProofVerifier.AppKey memory key =
-            KeyProofVerifier.AppKey(appId, "reporter", "secp256k1", publicKey, policyHash, 0);
+            KeyProofVerifier.AppKey(appId, "reporter", "secp256k1", publicKey, policyHash, generation);
         // A proof is public, so it says nothing about the sender without the first check.
         if (verifier.addressOf(key) != msg.sender || !verifier.verify(key, proof)) revert NotTheAppsKey();
         price = newPrice;

@@ -65,7 +65,9 @@ public final class ClusterCaller {
   }
 
   private static boolean isFinal(CallException failure) {
+    // Another node may already have seen the rotation that added a generation.
     return !failure.sealed().isMissingNode()
+        && !failure.code().equals("unknown_generation")
         && (failure.status() < 500 && failure.status() != 429 || failure.status() == 507);
   }
 

@@ -53,6 +53,15 @@ final class DevCommand extends Subcommand {
   private String seed;
 
   @Option(
+      names = "--generations",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Start with the generations 0 to N-1 of the master secret, as after N-1 rotations. With"
+              + " the same seed, earlier generations keep their keys. Default: ${DEFAULT-VALUE}.")
+  private int generations;
+
+  @Option(
       names = "--data",
       paramLabel = "DIR",
       description = "Keep keys and values in this directory for the next run.")
@@ -75,7 +84,13 @@ final class DevCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     DevOptions options =
-        new DevOptions(port, apps, Optional.ofNullable(seed), Optional.ofNullable(data), settings);
+        new DevOptions(
+            port,
+            apps,
+            Optional.ofNullable(seed),
+            Optional.ofNullable(data),
+            settings,
+            generations);
     output().progress("Starting a development node. NOT FOR PRODUCTION: its keys are not secret.");
     NodeLog log = NodeLog.show(output(), isVerbose);
     try (DevCluster cluster = DevCluster.start(options)) {

@@ -14,7 +14,6 @@ import io.novakms.dev.capsule.CapsuleServer;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
-import io.novakms.model.SecretHash;
 import io.novakms.tee.TeeKeys;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
@@ -53,6 +52,7 @@ public final class DevCluster implements AutoCloseable {
     this.parts = parts;
     DevDirectory directory = own(DevDirectory.open(options.data()));
     DevKeys keys = new DevKeys(directory.seed(options.seed()));
+    directory.requireGenerations(options.generations());
     this.owner = keys.owner();
     CapsuleServer registry = own(CapsuleServer.bind(options.portAfter(1)));
 
@@ -68,10 +68,11 @@ public final class DevCluster implements AutoCloseable {
     List<Registration> instances = new ArrayList<>();
     instances.add(registration("nova-kms", node.url(), nodeKeys));
     apps.forEach(app -> instances.add(registration(name(app.id()), app.capsuleUrl(), app.keys())));
-    SecretHash hash = MasterSecret.of(keys.masterSecret()).hash();
+    MasterSecret secret = MasterSecret.of(keys.masterSecret(options.generations()));
     Clock clock = Clock.systemUTC();
     DevContracts contracts =
-        new DevContracts(owner.wallet(), hash, instances, clock.instant().getEpochSecond());
+        new DevContracts(
+            owner.wallet(), secret.hash(), instances, clock.instant().getEpochSecond());
     registry.json("POST", "/", new DevRpc(contracts, clock)::respond);
     registry.start();
 
@@ -86,7 +87,7 @@ public final class DevCluster implements AutoCloseable {
     Path ownerFile =
         directory.write("owner.key", Hex.encode(InsecureSecretAccess.bytes(owner)) + "\n");
     this.description =
-        new DevDescription(address, registry.url(), hash, settingsFile, ownerFile)
+        new DevDescription(address, registry.url(), secret, settingsFile, ownerFile)
             .json(owner, apps);
     node.open();
   }
@@ -191,7 +192,7 @@ public final class DevCluster implements AutoCloseable {
     fixed.put("NOVA_APP_REGISTRY_ADDRESS", DevContracts.APP_REGISTRY.address());
     fixed.put("KMS_REGISTRY_ADDRESS", DevContracts.KMS_REGISTRY.address());
     fixed.put("KMS_APP_ID", DevContracts.KMS_APP.toString());
-    fixed.put("MASTER_SECRET_HEX", Hex.encode(keys.masterSecret()));
+    fixed.put("MASTER_SECRET_HEX", Hex.encode(keys.masterSecret(options.generations())));
     options.data().ifPresent(data -> fixed.put("KMS_DATA_DIR", directory.resolve("node") + ""));
     for (String name : options.settings().keySet()) {
       if (fixed.containsKey(name) || FORBIDDEN.contains(name)) {

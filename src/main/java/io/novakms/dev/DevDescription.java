@@ -5,16 +5,16 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
-import io.novakms.model.SecretHash;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Describes a development cluster in JSON, for test harnesses (docs/dev.md). */
 record DevDescription(
-    NodeAddress node, URI rpc, SecretHash hash, Path settingsFile, Path ownerKeyFile) {
+    NodeAddress node, URI rpc, MasterSecret secret, Path settingsFile, Path ownerKeyFile) {
   private static final String CLIENT = "NOVA_KMS_CLIENT_";
 
   ObjectNode json(WalletKey owner, List<DevApp> apps) {
@@ -27,7 +27,8 @@ record DevDescription(
             .put("app_registry", DevContracts.APP_REGISTRY.address())
             .put("kms_registry", DevContracts.KMS_REGISTRY.address())
             .put("kms_app_id", DevContracts.KMS_APP.value())
-            .put("master_secret_hash", Hex.encodePrefixed(hash.bytes()))
+            .put("master_secret_hash", Hex.encodePrefixed(secret.hash().bytes()))
+            .put("latest_generation", secret.generation())
             .put("settings_file", settingsFile.toString());
     json.putArray("nodes")
         .addObject()

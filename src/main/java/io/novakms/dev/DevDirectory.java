@@ -89,6 +89,23 @@ final class DevDirectory implements AutoCloseable {
     return saved;
   }
 
+  /**
+   * Saves the number of generations at the first start.
+   *
+   * @throws ToolException if the directory was created with another number
+   */
+  void requireGenerations(int wanted) throws IOException {
+    Path file = path.resolve("generations");
+    if (Files.notExists(file)) {
+      ToolFiles.createForOwner(file, Integer.toString(wanted));
+    }
+    String saved = TypedText.stripped(TypedText.of(Files.readAllBytes(file)));
+    if (!saved.equals(Integer.toString(wanted))) {
+      throw new ToolException(
+          path + " was created with --generations " + saved + ". Use that, or a new directory");
+    }
+  }
+
   Path resolve(String name) {
     return path.resolve(name);
   }

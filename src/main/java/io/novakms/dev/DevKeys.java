@@ -32,8 +32,9 @@ final class DevKeys {
     this.root = hkdf.extract(utf8("nova-kms dev"), utf8(seed));
   }
 
-  byte[] masterSecret() {
-    return hkdf.expand(root, utf8("master-secret"), MasterSecret.BYTES);
+  /** A longer HKDF output extends a shorter one, as a rotation extends the secret. */
+  byte[] masterSecret(int generations) {
+    return hkdf.expand(root, utf8("master-secret"), generations * MasterSecret.BYTES);
   }
 
   WalletKey owner() {

@@ -1,5 +1,6 @@
 package io.novakms.dev;
 
+import io.novakms.crypto.MasterSecret;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -14,9 +15,15 @@ import java.util.Optional;
  * @param seed the text from which all keys are derived; empty for random keys
  * @param data the directory that keeps keys and values; empty to keep nothing
  * @param settings additional settings of the node
+ * @param generations the number of generations of the master secret
  */
 public record DevOptions(
-    int port, int apps, Optional<String> seed, Optional<Path> data, Map<String, String> settings) {
+    int port,
+    int apps,
+    Optional<String> seed,
+    Optional<Path> data,
+    Map<String, String> settings,
+    int generations) {
   private static final int MAX_APPS = 100;
   private static final int MAX_PORT = 65_535;
 
@@ -35,7 +42,21 @@ public record DevOptions(
     if (seed.filter(String::isBlank).isPresent()) {
       throw new ToolException("--seed must not be empty");
     }
+    if (generations < 1 || generations > MasterSecret.MAX_GENERATION + 1) {
+      throw new ToolException(
+          "--generations must be from 1 to " + (MasterSecret.MAX_GENERATION + 1));
+    }
     settings = Map.copyOf(settings);
+  }
+
+  /** Creates the options for a master secret that was never rotated. */
+  public DevOptions(
+      int port,
+      int apps,
+      Optional<String> seed,
+      Optional<Path> data,
+      Map<String, String> settings) {
+    this(port, apps, seed, data, settings, 1);
   }
 
   /** Returns the options for one app with random keys, on free ports. */
@@ -45,24 +66,29 @@ public record DevOptions(
 
   /** Returns these options with {@code count} apps. */
   public DevOptions withApps(int count) {
-    return new DevOptions(port, count, seed, data, settings);
+    return new DevOptions(port, count, seed, data, settings, generations);
   }
 
   /** Returns these options with a seed. */
   public DevOptions withSeed(String text) {
-    return new DevOptions(port, apps, Optional.of(text), data, settings);
+    return new DevOptions(port, apps, Optional.of(text), data, settings, generations);
   }
 
   /** Returns these options with a data directory. */
   public DevOptions withData(Path directory) {
-    return new DevOptions(port, apps, seed, Optional.of(directory), settings);
+    return new DevOptions(port, apps, seed, Optional.of(directory), settings, generations);
   }
 
   /** Returns these options with one more setting of the node. */
   public DevOptions withSetting(String name, String value) {
     Map<String, String> more = new HashMap<>(settings);
     more.put(name, value);
-    return new DevOptions(port, apps, seed, data, more);
+    return new DevOptions(port, apps, seed, data, more, generations);
+  }
+
+  /** Returns these options with the generations 0 to {@code count} - 1. */
+  public DevOptions withGenerations(int count) {
+    return new DevOptions(port, apps, seed, data, settings, count);
   }
 
   /** Returns the port that is {@code offset} after the node's, or 0 for a free one. */

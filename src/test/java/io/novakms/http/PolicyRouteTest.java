@@ -179,7 +179,7 @@ class PolicyRouteTest extends ServedApp {
 
   @ParameterizedTest
   @ValueSource(strings = {DERIVE, PUBLIC_KEY, SIGN})
-  void onlyGenerationZeroExists(String route) {
+  void onlyGenerationZeroExistsBeforeARotation(String route) {
     ObjectNode request = object().put("key", "k").put("path", "disk").put("message", "m");
 
     JsonNode response = app.call("POST", route, request);
@@ -188,7 +188,10 @@ class PolicyRouteTest extends ServedApp {
     assertThat(response.get("latest_generation")).hasToString("0");
     assertThat(app.call("POST", route, request.put("generation", 0))).isEqualTo(response);
     assertRefused(
-        app.send("POST", route, request.put("generation", 1)), 400, "bad_request", "'generation'");
+        app.send("POST", route, request.put("generation", 1)),
+        400,
+        "unknown_generation",
+        "'generation'");
   }
 
   @Test

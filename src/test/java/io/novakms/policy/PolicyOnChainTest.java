@@ -184,7 +184,10 @@ class PolicyOnChainTest {
         Contract.deploy(
             rpc, OWNER, "ExamplePriceFeed", at(verifier), new Uint256(appId.value()), policyHash);
     Type<?>[] report = {
-      new Uint256(42), bytes(published.get("public_key")), bytes(published.at("/proof/signature"))
+      new Uint256(42),
+      bytes(published.get("public_key")),
+      new Uint32(0),
+      bytes(published.at("/proof/signature"))
     };
     verifier.send(
         OWNER,

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
+import io.novakms.cli.keys.GenerationOption;
 import io.novakms.model.Hex;
 import java.util.Base64;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,10 +32,13 @@ public final class DeriveCommand extends AppCommand {
       description = "The key's length. Default: ${DEFAULT-VALUE}.")
   private int length;
 
+  @Mixin private GenerationOption generation;
+
   @Override
   void run(ClusterCaller nodes) {
     ObjectNode body = Output.object().put("path", path).put("context", context);
-    JsonNode derived = nodes.call("POST", "/kms/derive", Optional.of(body.put("length", length)));
+    generation.addTo(body.put("length", length));
+    JsonNode derived = generation.checked(nodes.call("POST", "/kms/derive", Optional.of(body)));
     String hex = Hex.encode(Base64.getDecoder().decode(derived.required("key").asText()));
     output().result(shown(derived), () -> output().line(hex));
   }

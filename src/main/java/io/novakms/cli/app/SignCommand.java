@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
+import io.novakms.cli.keys.GenerationOption;
 import io.novakms.cli.keys.JsonFile;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.Base64;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +45,8 @@ public final class SignCommand extends AppCommand {
   @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy, in JSON.")
   private Path policy;
 
+  @Mixin private GenerationOption generation;
+
   /** What to sign. */
   static final class Payload {
     @Option(names = "--message", paramLabel = "TEXT", description = "A text.")
@@ -69,13 +73,15 @@ public final class SignCommand extends AppCommand {
 
   @Override
   void run(ClusterCaller nodes) {
-    ObjectNode identity = Output.object().put("key", key).put("algorithm", algorithm);
+    ObjectNode identity =
+        generation.addTo(Output.object().put("key", key).put("algorithm", algorithm));
     if (policy != null) {
       identity.set("policy", json(policy));
     }
     ObjectNode request = withPayload(identity.deepCopy());
-    JsonNode signer = nodes.call("POST", "/kms/public-key", Optional.of(identity));
-    JsonNode signed = nodes.call("POST", "/kms/sign", Optional.of(request));
+    JsonNode signer =
+        generation.checked(nodes.call("POST", "/kms/public-key", Optional.of(identity)));
+    JsonNode signed = generation.checked(nodes.call("POST", "/kms/sign", Optional.of(request)));
     if (policy != null && !(signer.has("policy_hash") && signed.has("policy_hash"))) {
       throw new ToolException("A node ignored the policy and used another key. Upgrade the nodes");
     }

@@ -20,43 +20,60 @@ import io.novakms.registry.Member;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * How many of the current members endorse the signer of a proof.
  *
- * @param endorsing the members whose wallet signed for this signer and the chain's current hash
- * @param silent the members that gave no endorsement at all
+ * @param endorsing the members whose wallet signed for this signer, the chain's current hash and
+ *     {@code latestGeneration}
+ * @param silent the members that gave no endorsement for the chain's current hash
+ * @param latestGeneration the latest generation that most of the signer's endorsers name
  */
-record Endorsements(int endorsing, int silent, int members) {
+record Endorsements(int endorsing, int silent, int members, long latestGeneration) {
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** Asks every member of {@code cluster} for its endorsement. */
+  /**
+   * Asks every member of {@code cluster} for its endorsement.
+   *
+   * @throws CommandException UNAVAILABLE if the chain has no hash, as during a rotation
+   */
   static Endorsements collect(PublishedKey key, ChainSnapshot cluster, Transport transport) {
-    SecretHash hash =
-        cluster
-            .masterSecretHash()
-            .orElseThrow(() -> PublishedKey.invalid("KMSRegistry has no master secret hash"));
-    // Only a key of the latest generation is accepted, so its generation is the one to endorse.
-    ClusterKeyStatement expected =
-        new ClusterKeyStatement(
-            key.chainId(), key.kmsRegistry(), hash, key.signer(), key.statement().generation());
+    SecretHash hash = cluster.masterSecretHash().orElseThrow(Endorsements::noHash);
     List<Member> members = cluster.members().stream().filter(Member::isEligible).toList();
-    int endorsing = 0;
+    Map<Long, Integer> votes = new HashMap<>();
     // A member whose record can't be read still counts toward the majority that is needed.
     int silent = cluster.unknown().size();
     for (Member member : members) {
-      Optional<String> signature =
-          ClusterNodes.addressOf(member.instance()).flatMap(node -> signature(node, transport));
-      if (signature.isEmpty()) {
+      Optional<JsonNode> response =
+          ClusterNodes.addressOf(member.instance()).flatMap(node -> fetch(node, hash, transport));
+      if (response.isEmpty()) {
         silent++;
-      } else if (isSigned(expected, signature.get(), member.instance().wallet())) {
-        endorsing++;
+        continue;
+      }
+      long latest = response.get().path("latest_generation").asLong();
+      ClusterKeyStatement expected =
+          new ClusterKeyStatement(key.chainId(), key.kmsRegistry(), hash, key.signer(), latest);
+      String signature = response.get().path("signature").asText();
+      if (isSigned(expected, signature, member.instance().wallet())) {
+        votes.merge(latest, 1, Integer::sum);
       }
     }
-    return new Endorsements(endorsing, silent, members.size() + cluster.unknown().size());
+    Map.Entry<Long, Integer> most =
+        votes.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(Map.entry(0L, 0));
+    return new Endorsements(
+        most.getValue(), silent, members.size() + cluster.unknown().size(), most.getKey());
+  }
+
+  private static CommandException noHash() {
+    return new CommandException(
+        ExitCode.UNAVAILABLE,
+        "The proof can't be verified now: KMSRegistry has no master secret hash, as during a"
+            + " rotation. Try again later");
   }
 
   /**
@@ -77,7 +94,10 @@ record Endorsements(int endorsing, int silent, int members) {
               this,
               silent));
     }
-    throw PublishedKey.invalid("only " + this);
+    throw PublishedKey.invalid(
+        "only "
+            + this
+            + ". If the master secret was rotated since it was made, ask for a new proof");
   }
 
   @Override
@@ -85,12 +105,14 @@ record Endorsements(int endorsing, int silent, int members) {
     return endorsing + " of " + members + " members endorse its signer";
   }
 
-  private static Optional<String> signature(NodeAddress node, Transport transport) {
+  /** A member that endorses a key for another hash has not seen a rotation yet. */
+  private static Optional<JsonNode> fetch(NodeAddress node, SecretHash hash, Transport transport) {
     try {
       URI url = URI.create(node.url() + "/.well-known/cluster-key");
       PeerHttp.Answer response = transport.send(PeerHttp.Request.get(url), NODE_TIMEOUT);
       JsonNode body = StrictJson.value(new String(response.body(), StandardCharsets.UTF_8));
-      return Optional.ofNullable(body.path("signature").textValue());
+      boolean isCurrent = hash.toString().equals(body.path("master_secret_hash").textValue());
+      return isCurrent ? Optional.of(body) : Optional.empty();
     } catch (CallException | KmsException e) {
       return Optional.empty();
     }

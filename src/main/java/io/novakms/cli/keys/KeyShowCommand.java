@@ -47,6 +47,7 @@ final class KeyShowCommand extends Subcommand {
   @Option(names = "--policy", paramLabel = "FILE", description = "The key's policy.")
   private Path policyFile;
 
+  @Mixin private GenerationOption generation;
   @Mixin private ClusterOptions cluster;
   @Mixin private WalletOptions wallet;
 
@@ -61,10 +62,18 @@ final class KeyShowCommand extends Subcommand {
       JsonNode response =
           nodes
               .asPerson(wallet.load())
-              .call("POST", "/apps/" + app + "/public-key", Optional.of(request));
+              .call("POST", "/apps/" + app + "/public-key", Optional.of(generation.addTo(request)));
       PublishedKey key = PublishedKey.parse(response);
       PublishedKey.require(isRequested(key.statement(), policy), "the node proved another key");
-      ProofVerifier.verify(key, cluster, nodes);
+      long latest = ProofVerifier.verify(key, cluster, nodes).latestGeneration();
+      if (generation.value() < latest) {
+        output()
+            .progress(
+                "Warning: the master secret was rotated, and verifiers reject this key by default."
+                    + " The latest key is that of --generation "
+                    + latest
+                    + ".");
+      }
       JsonNode publishable = response.<ObjectNode>deepCopy().without("bound");
       output().result(publishable, () -> key.describe(output()));
     }
@@ -75,6 +84,7 @@ final class KeyShowCommand extends Subcommand {
     return statement.app().equals(app)
         && statement.name().equals(name)
         && statement.algorithm() == algorithm
+        && statement.generation() == generation.value()
         && statement.policyHash().equals(policy.map(Policy::hash));
   }
 }

@@ -10,6 +10,7 @@ import io.novakms.model.AppId;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +39,14 @@ final class KeyVerifyCommand extends Subcommand {
   @Option(names = "--policy", paramLabel = "FILE", description = "Require a key with this policy.")
   private Path policyFile;
 
+  @Option(
+      names = "--min-generation",
+      paramLabel = "N",
+      description =
+          "Accept keys from this generation of the master secret on. Default: only the latest,"
+              + " because an older one may have been stolen.")
+  private Integer minGeneration;
+
   @Mixin private ClusterOptions cluster;
 
   @Override
@@ -56,6 +65,7 @@ final class KeyVerifyCommand extends Subcommand {
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       endorsements = ProofVerifier.verify(key, cluster, nodes);
     }
+    requireGeneration(statement.generation(), endorsements.latestGeneration());
     output()
         .result(
             json(key, endorsements),
@@ -64,6 +74,23 @@ final class KeyVerifyCommand extends Subcommand {
               key.describe(output());
             });
     return ExitCode.OK;
+  }
+
+  private void requireGeneration(long generation, long latest) {
+    if (minGeneration != null) {
+      PublishedKey.require(
+          generation >= minGeneration,
+          "the key is of generation " + generation + ", and --min-generation is " + minGeneration);
+    } else {
+      PublishedKey.require(
+          generation == latest,
+          String.format(
+              Locale.ROOT,
+              "the key is of generation %d, and the latest is %d. If you trust that the older"
+                  + " master secret was not stolen, add --min-generation %1$d",
+              generation,
+              latest));
+    }
   }
 
   /** Contains only what was verified, and no other member of the file. */
@@ -75,7 +102,9 @@ final class KeyVerifyCommand extends Subcommand {
             .put("app_id", statement.app().value())
             .put("key", statement.name())
             .put("algorithm", statement.algorithm().word())
-            .put("public_key", statement.publicKey());
+            .put("public_key", statement.publicKey())
+            .put("generation", statement.generation())
+            .put("latest_generation", endorsements.latestGeneration());
     key.address().ifPresent(address -> json.put("address", address.address()));
     statement.policyHash().ifPresent(hash -> json.put("policy_hash", hash.toString()));
     key.policy().ifPresent(policy -> json.set("policy", policy.json()));

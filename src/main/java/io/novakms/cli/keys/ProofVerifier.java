@@ -12,7 +12,8 @@ final class ProofVerifier {
   private ProofVerifier() {}
 
   /**
-   * Returns the endorsements of the proof's signer, which are those of a majority.
+   * Returns the endorsements of the proof's signer, which are those of a majority. The caller
+   * decides which generations to accept.
    *
    * @throws CommandException if the proof is invalid, or too few members respond
    */
@@ -28,6 +29,9 @@ final class ProofVerifier {
     }
     Endorsements endorsements = Endorsements.collect(key, nodes.read(), nodes.transport());
     endorsements.requireMajority();
+    PublishedKey.require(
+        key.statement().generation() <= endorsements.latestGeneration(),
+        "its generation does not exist");
     return endorsements;
   }
 }

@@ -110,6 +110,7 @@ record PublishedKey(
     rows.add(List.of("app", statement.app().toString()));
     rows.add(List.of("key", statement.name()));
     rows.add(List.of("algorithm", statement.algorithm().word()));
+    rows.add(List.of("generation", Long.toString(statement.generation())));
     address().ifPresent(address -> rows.add(List.of("address", address.address())));
     rows.add(List.of("public key", statement.publicKey()));
     rows.add(List.of("policy hash", statement.policyHash().map(Object::toString).orElse("none")));

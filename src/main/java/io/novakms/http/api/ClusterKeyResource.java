@@ -72,7 +72,7 @@ public class ClusterKeyResource {
           chain.kmsRegistry(),
           permit.secret().hash(),
           key.address().orElseThrow(),
-          KeyScope.GENERATION);
+          permit.secret().generation());
     }
   }
 }

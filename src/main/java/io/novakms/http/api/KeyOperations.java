@@ -51,11 +51,12 @@ public class KeyOperations {
   public JsonNode derive(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
     DeriveRequest asked = DeriveRequest.of(request.body());
-    request.audit().target(Target.path(asked.path()));
-    KeyScope scope = KeyScope.ofDerivedKey(app, request.body());
+    Target target = Target.path(asked.path());
+    request.audit().target(target);
+    KeyScope scope = KeyScope.ofDerivedKey(request, target);
     scope.policy().ifPresent(policy -> enforce(policy, request.caller(), Optional.empty()));
     request.reserveTexts(asked.length());
-    byte[] key = scope.derive(request.secret().keys(), asked);
+    byte[] key = scope.derive(asked);
     return scope.echoedIn(DeriveResponse.of(app, asked.path(), key));
   }
 
@@ -64,11 +65,11 @@ public class KeyOperations {
     AppId app = request.caller().appId();
     Fields fields = new Fields(request.body());
     PublicKeyRequest asked = PublicKeyRequest.of(fields);
-    request.audit().target(Target.key(asked.key()));
-    KeyScope scope = KeyScope.ofSigningKey(app, request.body(), asked.algorithm());
-    KeyDerivation keys = request.secret().keys();
+    Target target = Target.key(asked.key());
+    request.audit().target(target);
+    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm());
     PublicKeyResponse publicKey;
-    try (SigningKey key = scope.signingKey(keys, asked.algorithm(), asked.key())) {
+    try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       publicKey = PublicKeyResponse.of(app, asked, key);
     }
     ObjectNode response = scope.echoedIn(publicKey);
@@ -77,7 +78,9 @@ public class KeyOperations {
       response.set("policy", scope.policy().get().json());
     }
     if (fields.flag("proof")) {
-      response.set("proof", Json.tree(prove(scope.statement(asked, publicKey.publicKey()), keys)));
+      // The newest generation signs, because an older one may be known to a thief.
+      AppKeyStatement statement = scope.statement(asked, publicKey.publicKey());
+      response.set("proof", Json.tree(prove(statement, request.secret().keys())));
     }
     return response;
   }
@@ -86,15 +89,15 @@ public class KeyOperations {
   public JsonNode sign(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
     // Before the rest is checked, so that the event of a refusal names the key.
-    request.audit().target(Target.key(new Fields(request.body()).key("key")));
+    Target target = Target.key(new Fields(request.body()).key("key"));
+    request.audit().target(target);
     SignRequest asked = SignRequest.of(request.body());
     request.audit().action("sign." + asked.kind().word());
-    KeyScope scope = KeyScope.ofSigningKey(app, request.body(), asked.algorithm());
+    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm());
     Signable signable = asked.signable();
     scope.policy().ifPresent(policy -> enforce(policy, request.caller(), Optional.of(signable)));
     byte[] signature;
-    try (SigningKey key =
-        scope.signingKey(request.secret().keys(), asked.algorithm(), asked.key())) {
+    try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       if (signable instanceof EthereumTransaction transaction) {
         transaction.from().ifPresent(from -> requireSender(from, key));
         // The response holds the transaction in hex.

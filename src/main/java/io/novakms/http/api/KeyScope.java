@@ -2,9 +2,12 @@ package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.audit.AuditEvent.Target;
 import io.novakms.crypto.KeyDerivation;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
+import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.model.AppId;
@@ -12,37 +15,51 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
+import io.novakms.registry.AppCaller;
+import io.novakms.secret.VerifiedSecret;
 import java.util.Optional;
 
-/** The app and the policy that a requested key is bound to. Both are inputs of its derivation. */
-record KeyScope(AppId app, Optional<Policy> policy) {
-  /** The only generation of the master secret. */
-  static final int GENERATION = 0;
-
+/**
+ * The app, the policy and the generation of the master secret that a requested key is bound to. All
+ * are inputs of its derivation.
+ */
+record KeyScope(AppId app, Optional<Policy> policy, VerifiedSecret secret, int generation) {
   /**
-   * Reads the scope of a request for a derived key.
+   * Reads the scope of a request for a derived key, and adds the generation to its audit event.
    *
    * @throws KmsException BAD_REQUEST if the policy is malformed or has rules, or if the generation
    *     does not exist
    */
-  static KeyScope ofDerivedKey(AppId app, JsonNode body) {
-    return of(app, body).withoutRules();
+  static KeyScope ofDerivedKey(AuthenticatedRequest<AppCaller> request, Target key) {
+    return of(request, key).withoutRules();
   }
 
   /** As {@link #ofDerivedKey}, for a signing key. Only secp256k1 keys can have rules. */
-  static KeyScope ofSigningKey(AppId app, JsonNode body, SigningAlgorithm algorithm) {
-    KeyScope scope = of(app, body);
+  static KeyScope ofSigningKey(
+      AuthenticatedRequest<AppCaller> request, Target key, SigningAlgorithm algorithm) {
+    KeyScope scope = of(request, key);
     return algorithm == SigningAlgorithm.SECP256K1 ? scope : scope.withoutRules();
   }
 
-  private static KeyScope of(AppId app, JsonNode body) {
-    long generation = new Fields(body).numberOrDigits("generation", GENERATION, 0, Long.MAX_VALUE);
-    if (generation != GENERATION) {
+  private static KeyScope of(AuthenticatedRequest<AppCaller> request, Target key) {
+    JsonNode body = request.body();
+    VerifiedSecret secret = request.secret();
+    int generation =
+        (int) new Fields(body).numberOrDigits("generation", 0, 0, MasterSecret.MAX_GENERATION);
+    request.audit().target(key.inGeneration(generation));
+    if (generation > secret.generation()) {
+      // With its own code, because another node may already have seen a rotation.
       throw new KmsException(
-          Kind.BAD_REQUEST, "'generation' must be 0: the master secret has no other generation");
+          Kind.BAD_REQUEST,
+          "unknown_generation",
+          "'generation' must be at most "
+              + secret.generation()
+              + ", the latest generation of this node's master secret",
+          null);
     }
     // A null policy is refused, because ignoring it would select an unrestricted key.
-    return new KeyScope(app, Optional.ofNullable(body.get("policy")).map(Policy::parse));
+    Optional<Policy> policy = Optional.ofNullable(body.get("policy")).map(Policy::parse);
+    return new KeyScope(request.caller().appId(), policy, secret, generation);
   }
 
   private KeyScope withoutRules() {
@@ -54,13 +71,15 @@ record KeyScope(AppId app, Optional<Policy> policy) {
     return this;
   }
 
-  byte[] derive(KeyDerivation keys, DeriveRequest asked) {
+  byte[] derive(DeriveRequest asked) {
+    KeyDerivation keys = secret.keys(generation);
     return policy.isPresent()
         ? keys.derive(app, policy.get().hash(), asked.path(), asked.context(), asked.length())
         : keys.derive(app, asked.path(), asked.context(), asked.length());
   }
 
-  SigningKey signingKey(KeyDerivation keys, SigningAlgorithm algorithm, String name) {
+  SigningKey signingKey(SigningAlgorithm algorithm, String name) {
+    KeyDerivation keys = secret.keys(generation);
     return policy.isPresent()
         ? keys.signingKey(app, policy.get().hash(), algorithm, name)
         : keys.signingKey(app, algorithm, name);
@@ -68,13 +87,13 @@ record KeyScope(AppId app, Optional<Policy> policy) {
 
   AppKeyStatement statement(PublicKeyRequest asked, String publicKey) {
     return new AppKeyStatement(
-        app, asked.key(), asked.algorithm(), publicKey, policy.map(Policy::hash), GENERATION);
+        app, asked.key(), asked.algorithm(), publicKey, policy.map(Policy::hash), generation);
   }
 
   /** Returns {@code response} with the fields by which a client sees that the scope was honored. */
   ObjectNode echoedIn(Object response) {
     ObjectNode json = (ObjectNode) Json.tree(response);
     policy.ifPresent(given -> json.put("policy_hash", given.hash().toString()));
-    return json.put("generation", GENERATION).put("latest_generation", GENERATION);
+    return json.put("generation", generation).put("latest_generation", secret.generation());
   }
 }

@@ -1,0 +1,185 @@
+package io.novakms.cli.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.HttpTransport;
+import io.novakms.caller.Transport;
+import io.novakms.cli.Output;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Hkdf;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.SigningKey;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.model.Hex;
+import io.novakms.peer.PeerHttp;
+import io.novakms.registry.ChainSnapshot;
+import io.novakms.registry.Web3Chain;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.Machine;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/** The key commands before and after a rotation: two clusters with the same seed and node. */
+class GenerationCommandsTest {
+  private static final String SEED = "example";
+
+  private static DevCluster before;
+  private static DevCluster after;
+
+  @BeforeAll
+  static void start() {
+    before = DevCluster.start(DevOptions.defaults().withSeed(SEED));
+    after = DevCluster.start(DevOptions.defaults().withSeed(SEED).withGenerations(2));
+  }
+
+  @AfterAll
+  static void stop() {
+    before.close();
+    after.close();
+  }
+
+  @Test
+  void rotationKeepsOldKeysAndAddsNewOnes() {
+    String old = in(before).run("derive", "disk").ok().out();
+
+    assertThat(in(after).run("derive", "disk").ok().out()).isEqualTo(old);
+    assertThat(in(after).run("derive", "disk", "--generation", 1).ok().out()).isNotEqualTo(old);
+    assertThat(after.description().get("latest_generation").intValue()).isEqualTo(1);
+  }
+
+  @Test
+  void generationThatDoesNotExistIsRefused() {
+    Result result = in(after).run("derive", "disk", "--generation", 2);
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("'generation' must be at most 1");
+  }
+
+  @Test
+  void appSignsWithTheKeyThatItsAdminSees() {
+    JsonNode signed =
+        in(after).run("sign", "k", "--message", "hello", "--generation", 1, "--json").json();
+
+    assertThat(signed.get("address"))
+        .isEqualTo(proof(after, 1).get("address"))
+        .isNotEqualTo(proof(after, 0).get("address"));
+  }
+
+  @Test
+  void responseOfANodeThatIgnoresTheGenerationIsRejected() {
+    GenerationOption option =
+        CommandLine.populateCommand(new GenerationOption(), "--generation", "1");
+
+    assertThatThrownBy(() -> option.checked(Output.object().put("key", "AA==")))
+        .hasMessageContaining("ignored --generation");
+  }
+
+  @Test
+  void verifierAcceptsOnlyTheLatestGenerationByDefault() {
+    JsonNode older = proof(after, 0).put("latest_generation", 0);
+
+    assertThat(verify(proof(after, 1), "--json").json().get("generation").intValue()).isEqualTo(1);
+    assertInvalid(verify(older), "the latest is 1");
+    assertInvalid(verify(older, "--min-generation=1"), "--min-generation is 1");
+    verify(older, "--min-generation=0").ok();
+  }
+
+  @Test
+  void showWarnsOfAnOlderGeneration() {
+    assertThat(in(after).run("key", "show", "k", "--app", 2).ok().err()).contains("--generation 1");
+  }
+
+  @Test
+  void proofFromBeforeTheRotationIsRejected() {
+    assertInvalid(verify(proof(before, 0), "--min-generation=0"), "ask for a new proof");
+  }
+
+  @Test
+  void oldSecretCannotProveAKeyOfTheLatestGeneration() {
+    ObjectNode forged = proof(after, 1);
+    PublishedKey key = PublishedKey.parse(forged);
+    try (SigningKey stolen = oldSecret().keys().clusterKey()) {
+      String signer = stolen.address().orElseThrow().address();
+      byte[] signature = stolen.sign(key.statement().digest(key.chainId(), key.kmsRegistry()));
+      forged.withObject("/proof").put("signer", signer);
+      forged.withObject("/proof").put("signature", Hex.encodePrefixed(signature));
+      assertThat(proof(before, 0).at("/proof/signer").asText()).isEqualTo(signer);
+    }
+
+    assertInvalid(verify(forged, "--min-generation=0"), "only 0 of 1 members");
+  }
+
+  @Test
+  void endorsementForAHashThatTheChainNoLongerShowsDoesNotCount() {
+    PublishedKey key = PublishedKey.parse(proof(before, 0));
+    try (HttpTransport http = new HttpTransport(Optional.empty())) {
+      URI outdated = before.url().resolve("/.well-known/cluster-key");
+      Transport replaying = (request, limit) -> http.send(PeerHttp.Request.get(outdated), limit);
+
+      assertThat(Endorsements.collect(key, chainOf(before), replaying).endorsing()).isOne();
+      assertThat(Endorsements.collect(key, chainOf(after), replaying))
+          .isEqualTo(new Endorsements(0, 1, 1, 0));
+    }
+  }
+
+  private static ChainSnapshot chainOf(DevCluster cluster) {
+    ClusterSettings settings =
+        ClusterSettings.of(Optional.of(cluster.settingsFile()), Optional.empty(), Map.of());
+    try (Web3Chain chain =
+        Machine.chain(
+            Machine.world(Optional.empty()),
+            settings.rpc(),
+            settings.appRegistry(),
+            settings.kmsRegistry(),
+            settings.app())) {
+      return chain.read();
+    }
+  }
+
+  private static MasterSecret oldSecret() {
+    Hkdf hkdf = new Hkdf(CryptoProviders.available());
+    return MasterSecret.of(
+        hkdf.expand(hkdf.extract(utf8("nova-kms dev"), utf8(SEED)), utf8("master-secret"), 32));
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static ObjectNode proof(DevCluster cluster, int generation) {
+    return in(cluster)
+        .run("key", "show", "k", "--app", 2, "--generation", generation, "--json")
+        .json()
+        .deepCopy();
+  }
+
+  private static Result verify(JsonNode proof, String... options) {
+    Stream<String> command = Stream.concat(Stream.of("key", "verify", "-"), Stream.of(options));
+    return in(after).piping(proof.toString()).run(command.toArray());
+  }
+
+  private static void assertInvalid(Result result, String reason) {
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("The proof is not valid", reason);
+  }
+
+  private static TestShell in(DevCluster cluster) {
+    TestShell shell = new TestShell();
+    JsonNode environment = cluster.description().path("env");
+    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+    return shell;
+  }
+}
