@@ -1028,10 +1028,11 @@ paths:
       description: >-
         In the envelope of the request: `DeltaRequest` or `SnapshotRequest` or `SnapshotPageRequest`
         or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimPageRequest` or
-        `MembershipRequest` or `MasterSecretRequest`.
+        `MembershipRequest` or `RotationRequest` or `MasterSecretRequest`.
         In that of the answer: `DeltaResponse` or `SnapshotResponse` or
         `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ClaimResponse` or
-        `ClaimPageResponse` or `MembershipResponse` or `MasterSecretResponse`.
+        `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or
+        `MasterSecretResponse`.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
       parameters:
         - name: x-sync-signature
@@ -1059,6 +1060,7 @@ paths:
                 - {$ref: "#/components/schemas/ClaimRequest"}
                 - {$ref: "#/components/schemas/ClaimPageRequest"}
                 - {$ref: "#/components/schemas/MembershipRequest"}
+                - {$ref: "#/components/schemas/RotationRequest"}
                 - {$ref: "#/components/schemas/MasterSecretRequest"}
         required: true
       responses:
@@ -1077,6 +1079,7 @@ paths:
                   - {$ref: "#/components/schemas/ClaimResponse"}
                   - {$ref: "#/components/schemas/ClaimPageResponse"}
                   - {$ref: "#/components/schemas/MembershipResponse"}
+                  - {$ref: "#/components/schemas/RotationResponse"}
                   - {$ref: "#/components/schemas/MasterSecretResponse"}
           headers:
             <<: *always
@@ -3041,6 +3044,9 @@ components:
             `NovaKMS:MasterSecret:1:` and the request's `x-kms-signature`, its `public_key` is
             `ecdh_pubkey`
           type: [string, "null"]
+        candidate:
+          $ref: "#/components/schemas/CandidateHash"
+          description: Asks for this candidate of a rotation instead of the current secret
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3494,6 +3500,7 @@ components:
         - secret_refused
         - peers_not_allowed
         - secret_lost
+        - secret_rolled_back
         - journal_loading
         - journal_unusable
         - awaiting_copy
@@ -3624,6 +3631,60 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+    CandidateHash:
+      description: The keccak256 of the master secret that a rotation proposes.
+      type: string
+      pattern: "^0x[0-9a-f]{64}$"
+    RotationRequest:
+      description: >-
+        One step of a rotation of the master secret. Sent only to a node that lists `generations`
+        under `node.protocol`.
+      type: object
+      required: [type, action]
+      properties:
+        type: {description: "`rotation`", type: string, const: rotation}
+        sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
+        action:
+          description: >-
+            `status` changes nothing. `hold` makes the receiver fetch the candidate from the sender.
+            `confirm` marks it as prepared. `cancel` cancels it
+          type: string
+          enum: [status, hold, confirm, cancel]
+        candidate:
+          $ref: "#/components/schemas/CandidateHash"
+          description: Required for `hold` and `confirm`, and optional for `cancel`
+        recipients:
+          description: For `hold`, all members that receive the candidate
+          type: array
+          items: {$ref: "#/components/schemas/WalletKey"}
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    RotationResponse:
+      description: The receiver's part in a rotation, after the requested step.
+      type: object
+      required: [status, custodians]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        custodians: {description: Identifies the receiver's custodians, type: string}
+        candidate:
+          $ref: "#/components/schemas/CandidateHash"
+          description: The candidate that the receiver holds
+        state: {description: The state of that candidate, type: string, enum: [held, prepared]}
+        refused:
+          description: Why the receiver did not take the step
+          type: string
+          enum:
+            - other_candidate
+            - unknown_candidate
+            - cancelled
+            - members_differ
+            - handover_refused
+            - handover_failed
+            - not_stored
+        bound:
+          $ref: "#/components/schemas/BoundAnswer"
+          description: What the message belongs to.
     SealedErrorBody:
       description: >-
         An error to a caller that may be known (protocol, section 6). One without `sealed` is a
@@ -3676,9 +3737,9 @@ components:
           pattern: "^[0-9a-f]{240}$"
         nonce: {description: "12 bytes", type: string, pattern: "^[0-9a-f]{24}$"}
         encrypted_data:
-          description: "32 bytes of AES-256-GCM ciphertext, and the tag"
+          description: "32 bytes of AES-256-GCM ciphertext for each generation, and the tag"
           type: string
-          pattern: "^[0-9a-f]{96}$"
+          pattern: "^([0-9a-f]{64}){1,64}[0-9a-f]{32}$"
     ServerHealth:
       description: >-
         What MicroProfile Health answers in place of this application where the server puts it on
