@@ -11,7 +11,7 @@ import javax.security.auth.Destroyable;
  * by many threads.
  */
 public final class SecretShare implements Destroyable {
-  /** Length of a share: that of the secret. */
+  /** Length of a share: that of one generation of the secret. */
   public static final int BYTES = MasterSecret.BYTES;
 
   /** The largest index: shares are points on polynomials over GF(2^8), and 0 is the secret's. */

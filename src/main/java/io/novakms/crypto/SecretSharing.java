@@ -18,6 +18,9 @@ import org.bouncycastle.crypto.threshold.ShamirSplitSecretShare;
  *
  * <p>Nothing in a share tells whether it is right: what comes of {@link #combine} has to be
  * compared with the hash of the secret, and a share with its commitment.
+ *
+ * <p>A share always has 32 bytes. A secret with several generations is therefore encrypted under a
+ * random key, and the key is split (Krawczyk, <i>Secret sharing made short</i>, 1993).
  */
 public final class SecretSharing {
   /** The smallest threshold: with 1, each share would be the secret. */
@@ -25,17 +28,31 @@ public final class SecretSharing {
 
   private static final ShamirSecretSplitter.Algorithm FIELD = ShamirSecretSplitter.Algorithm.AES;
 
+  /**
+   * A secret that was encrypted under a random key, and the shares of that key.
+   *
+   * @param ciphertext a 12-byte nonce, the secret under AES-256-GCM, and the tag
+   * @param shares of the key, with the indices from 1
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record Encrypted(byte[] ciphertext, List<SecretShare> shares) {
+    /** How much longer the ciphertext is than the secret. */
+    public static final int OVERHEAD = Aes256Gcm.NONCE_BYTES + Aes256Gcm.TAG_BYTES;
+  }
+
   private final CryptoProviders providers;
+  private final Aes256Gcm aes;
   private final SecureRandom random;
 
   /** A splitter; {@code providers} has its randomness, and what derives the keys of secrets. */
   public SecretSharing(CryptoProviders providers) {
     this.providers = providers;
+    this.aes = new Aes256Gcm(providers);
     this.random = providers.random();
   }
 
   /**
-   * Splits {@code secret} into shares with the indices from 1 to {@code count}.
+   * Splits {@code secret}, which must have 32 bytes, into shares with the indices from 1 to {@code count}.
    *
    * @param threshold how many of them make the secret: at least 2, at most {@code count}
    * @param count at most 255
@@ -43,10 +60,35 @@ public final class SecretSharing {
    * @throws io.novakms.model.KmsException of kind UNAVAILABLE where the secret was destroyed
    */
   public List<SecretShare> split(MasterSecret secret, int threshold, int count) {
+    byte[] bytes = secret.copy();
+    try {
+      return sharesOf(bytes, threshold, count);
+    } finally {
+      Arrays.fill(bytes, (byte) 0);
+    }
+  }
+
+  /** Encrypts {@code secret} of any length under a new key, and {@linkplain #split splits} the key. */
+  public Encrypted encryptAndSplit(MasterSecret secret, int threshold, int count) {
+    byte[] bytes = secret.copy();
+    byte[] key = new byte[Aes256Gcm.KEY_BYTES];
+    byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
+    try {
+      random.nextBytes(key);
+      random.nextBytes(nonce);
+      byte[] ciphertext = Arrays.copyOf(nonce, bytes.length + Encrypted.OVERHEAD);
+      aes.seal(Aes256Gcm.key(key), nonce, bytes, ciphertext, nonce.length);
+      return new Encrypted(ciphertext, sharesOf(key, threshold, count));
+    } finally {
+      Arrays.fill(bytes, (byte) 0);
+      Arrays.fill(key, (byte) 0);
+    }
+  }
+
+  private List<SecretShare> sharesOf(byte[] bytes, int threshold, int count) {
     if (threshold < LEAST_THRESHOLD || threshold > count || count > SecretShare.MAX_INDEX) {
       throw new IllegalArgumentException("2 <= threshold <= shares <= 255");
     }
-    byte[] bytes = secret.copy();
     try {
       ShamirSplitSecretShare[] parts =
           ShamirSecretSplitter.getInstance(FIELD, bytes.length, random)
@@ -61,8 +103,6 @@ public final class SecretSharing {
       return List.copyOf(shares);
     } catch (IOException e) {
       throw new IllegalStateException("the secret could not be split", e);
-    } finally {
-      Arrays.fill(bytes, (byte) 0);
     }
   }
 
@@ -75,11 +115,26 @@ public final class SecretSharing {
    * @throws IllegalStateException where one was destroyed
    */
   public MasterSecret combine(Collection<SecretShare> shares) {
-    if (shares.size() < LEAST_THRESHOLD
-        || shares.stream().mapToInt(SecretShare::index).distinct().count() < shares.size()) {
-      throw new IllegalArgumentException("two shares or more are needed, each with its own index");
+    return secretOf(combined(shares));
+  }
+
+  /**
+   * Reverses {@link #encryptAndSplit}.
+   *
+   * @throws DecryptionException if the shares do not produce the key of the ciphertext
+   * @throws IllegalArgumentException as {@link #combine}, or if the plaintext is not a master secret
+   */
+  public MasterSecret combineAndDecrypt(Collection<SecretShare> shares, byte[] ciphertext) {
+    byte[] key = combined(shares);
+    try {
+      return secretOf(aes.open(Aes256Gcm.key(key), ciphertext, ciphertext, Aes256Gcm.NONCE_BYTES));
+    } finally {
+      Arrays.fill(key, (byte) 0);
     }
-    byte[] secret = combined(shares);
+  }
+
+  /** Wipes {@code secret}. */
+  private MasterSecret secretOf(byte[] secret) {
     try {
       return MasterSecret.of(secret, providers);
     } finally {
@@ -88,6 +143,10 @@ public final class SecretSharing {
   }
 
   private static byte[] combined(Collection<SecretShare> shares) {
+    if (shares.size() < LEAST_THRESHOLD
+        || shares.stream().mapToInt(SecretShare::index).distinct().count() < shares.size()) {
+      throw new IllegalArgumentException("two shares or more are needed, each with its own index");
+    }
     ShamirSplitSecretShare[] parts =
         shares.stream().map(SecretSharing::part).toArray(ShamirSplitSecretShare[]::new);
     try {

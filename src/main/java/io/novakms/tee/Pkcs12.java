@@ -187,14 +187,18 @@ final class Pkcs12 {
         channel.force(true);
       }
       Files.move(draft, path, how);
-      if (hasPosixPermissions()) {
-        // The new name has to outlive a loss of power, too.
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-          names.force(true);
-        }
-      }
+      syncDirectory();
     } finally {
       Files.deleteIfExists(draft);
+    }
+  }
+
+  /** Makes the file's new name, or its deletion, outlive a loss of power. */
+  void syncDirectory() throws IOException {
+    if (hasPosixPermissions()) {
+      try (FileChannel names = FileChannel.open(path.getParent(), StandardOpenOption.READ)) {
+        names.force(true);
+      }
     }
   }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,10 +23,14 @@ import java.util.regex.Pattern;
  * The master secrets of a node outside an enclave, in a {@linkplain Pkcs12 file} beside the one
  * with its keys, under the same password: {@code nova-kms.p12.secrets} beside {@code nova-kms.p12}.
  * It is a file of its own so that a copy of the node's keys, which operators keep, has no secret of
- * the cluster in it. The latest {@link #MOST} secrets are kept.
+ * the cluster in it. The latest {@link #MOST} secrets of 32 bytes are kept. A longer secret is the
+ * evidence of a rotation, and stays until a secret that extends it takes its place.
+ *
+ * <p>The file has format 1 while all secrets have 32 bytes, and otherwise format 2. Release 1.0.0
+ * refuses format 2, so it neither overwrites the file nor offers an earlier secret to the chain.
  */
 public final class SealedSecretFile implements SealedSecrets {
-  /** How many secrets there are at most: the latest, and former ones. */
+  /** The maximum number of secrets of 32 bytes. */
   static final int MOST = 4;
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.tee");
@@ -36,10 +41,12 @@ public final class SealedSecretFile implements SealedSecrets {
   /** An entry that names the format; it comes before all secrets, where former releases drop it. */
   private static final String FORMAT_NAME = "!format-";
 
-  private static final int FORMAT = 1;
+  private static final byte FORMAT = 1;
+  private static final byte FORMAT_WITH_GENERATIONS = 2;
   private static final Pattern NUMBERED = Pattern.compile("\\p{Nd}{9}(-.*)");
 
   private final Pkcs12 file;
+  private final SealedCandidateFile candidates;
 
   /**
    * The file beside {@code keystore}.
@@ -48,6 +55,7 @@ public final class SealedSecretFile implements SealedSecrets {
    */
   public SealedSecretFile(Path keystore, String password) {
     this.file = new Pkcs12(beside(keystore), password, REMEDY);
+    this.candidates = new SealedCandidateFile(keystore, password);
   }
 
   /** Where the secrets are of the node that has its keys in {@code keystore}. */
@@ -65,6 +73,41 @@ public final class SealedSecretFile implements SealedSecrets {
   @Override
   public synchronized Optional<MasterSecret> latest() {
     return read(keys -> Optional.ofNullable(keys.lastEntry()));
+  }
+
+  @Override
+  public synchronized Optional<MasterSecret> successorOf(SecretHash hash) {
+    return read(keys -> successorIn(keys, hash));
+  }
+
+  private static Optional<Map.Entry<String, byte[]>> successorIn(
+      Map<String, byte[]> keys, SecretHash hash) {
+    return keys.entrySet().stream()
+        .filter(key -> hasGenerations(key.getValue()) && earlierHashes(key).contains(hash))
+        .max(Comparator.comparingInt(key -> key.getValue().length));
+  }
+
+  private static List<SecretHash> earlierHashes(Map.Entry<String, byte[]> key) {
+    MasterSecret secret = secret(key.getKey(), key.getValue());
+    try {
+      return secret.earlierHashes();
+    } finally {
+      secret.destroy();
+    }
+  }
+
+  private static boolean hasGenerations(byte[] secret) {
+    return secret.length > MasterSecret.BYTES;
+  }
+
+  @Override
+  public synchronized List<Candidate> candidates() {
+    return candidates.read();
+  }
+
+  @Override
+  public synchronized void keepCandidates(List<Candidate> kept) {
+    candidates.write(kept);
   }
 
   private Optional<MasterSecret> read(
@@ -95,15 +138,22 @@ public final class SealedSecretFile implements SealedSecrets {
       if (!keys.isEmpty() && keys.lastKey().endsWith(name(secret.hash()))) {
         return;
       }
-      int number = keys.isEmpty() ? 0 : number(keys.lastKey()) + 1;
-      List<String> former =
-          keys.keySet().stream().filter(key -> key.endsWith(name(secret.hash()))).toList();
-      former.forEach(key -> Arrays.fill(keys.remove(key), (byte) 0));
-      keys.put(digits(number) + name(secret.hash()), InsecureSecretAccess.bytes(secret));
-      while (keys.size() > MOST) {
-        Arrays.fill(keys.pollFirstEntry().getValue(), (byte) 0);
+      if (successorIn(keys, secret.hash()).isPresent()) {
+        throw new TeeException(
+            file.path() + " holds a later generation of this secret; a rotation cannot be undone",
+            null);
       }
-      keys.put(FORMAT_NAME + FORMAT, new byte[] {FORMAT});
+      int number = keys.isEmpty() ? 0 : number(keys.lastKey()) + 1;
+      remove(keys, secret.hash());
+      secret.earlierHashes().forEach(earlier -> remove(keys, earlier));
+      keys.put(digits(number) + name(secret.hash()), InsecureSecretAccess.bytes(secret));
+      List<String> unrotated =
+          keys.keySet().stream().filter(key -> !hasGenerations(keys.get(key))).toList();
+      byte format = unrotated.size() == keys.size() ? FORMAT : FORMAT_WITH_GENERATIONS;
+      unrotated
+          .subList(0, Math.max(0, unrotated.size() - MOST))
+          .forEach(key -> Arrays.fill(keys.remove(key), (byte) 0));
+      keys.put(FORMAT_NAME + format, new byte[] {format});
       file.write(keys, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       LOG.log(
           System.Logger.Level.INFO,
@@ -119,12 +169,18 @@ public final class SealedSecretFile implements SealedSecrets {
     }
   }
 
+  private static void remove(Map<String, byte[]> keys, SecretHash hash) {
+    List<String> names = keys.keySet().stream().filter(key -> key.endsWith(name(hash))).toList();
+    names.forEach(key -> Arrays.fill(keys.remove(key), (byte) 0));
+  }
+
   private TreeMap<String, byte[]> load() {
     try {
       TreeMap<String, byte[]> keys = new TreeMap<>(file.exists() ? file.load() : Map.of());
       if (!keys.isEmpty() && keys.firstKey().startsWith(FORMAT_NAME)) {
         String format = keys.pollFirstEntry().getKey().substring(FORMAT_NAME.length());
-        if (!format.equals(Integer.toString(FORMAT))) {
+        if (!format.equals(Integer.toString(FORMAT))
+ && !format.equals(Integer.toString(FORMAT_WITH_GENERATIONS))) {
           wipe(keys);
           throw new TeeException(
               file.path()

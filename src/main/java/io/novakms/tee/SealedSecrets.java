@@ -2,6 +2,8 @@ package io.novakms.tee;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -9,6 +11,27 @@ import java.util.Optional;
  * use by many threads.
  */
 public interface SealedSecrets {
+  /**
+   * A secret that a rotation has prepared, and that has not served.
+   *
+   * @param secret the candidate
+   * @param state the rotation's own data, at most {@link #MAX_STATE_BYTES}; it is copied
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Candidate(MasterSecret secret, byte[] state) {
+    /** The maximum length of the state. */
+    public static final int MAX_STATE_BYTES = 64 * 1024;
+
+    /** Checks the length of the state. */
+    public Candidate {
+      Objects.requireNonNull(secret, "secret");
+      if (state.length > MAX_STATE_BYTES) {
+        throw new IllegalArgumentException("a candidate's state must not exceed 64 KiB");
+      }
+      state = state.clone();
+    }
+  }
+
   /**
    * The secret with {@code hash}; empty where there is none.
    *
@@ -25,9 +48,39 @@ public interface SealedSecrets {
 
   /**
    * Keeps {@code secret} as the latest, and those that were kept before. When this returns, it
-   * outlives a loss of power. Where it is the latest already, nothing is written.
+   * outlives a loss of power. Where it is the latest already, nothing is written. The secrets that
+   * {@code secret} extends are removed, so that {@link #find} cannot undo a rotation.
    *
-   * @throws TeeException where it can't be kept; what was kept before still is
+   * @throws TeeException where it can't be kept, or a kept secret extends it; what was kept before
+   *     still is
    */
   void keep(MasterSecret secret);
+
+  /**
+   * Returns the longest kept secret of which the secret with {@code hash} is a proper prefix. If
+   * there is one, serving {@code hash} would undo a rotation. Candidates do not count.
+   *
+   * @throws TeeException as {@link #find}
+   */
+  default Optional<MasterSecret> successorOf(SecretHash hash) {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * Returns the candidates in the order in which they were given. No other method returns them.
+   *
+   * @throws TeeException as {@link #find}
+   */
+  default List<Candidate> candidates() {
+    throw new UnsupportedOperationException();
+  }
+
+  /**
+   * Replaces all candidates. When this returns, the change outlives a loss of power.
+   *
+   * @throws TeeException if they cannot be written, or the former ones cannot be read
+   */
+  default void keepCandidates(List<Candidate> candidates) {
+    throw new UnsupportedOperationException();
+  }
 }

@@ -3,6 +3,7 @@ package io.novakms.custodian;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
@@ -10,6 +11,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
+import io.novakms.testing.RotatedSecrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,16 @@ class ReleasedCustodyTest {
 
   @Test
   void custodiansBringTheSecretBack() throws IOException {
-    byte[] bytes = Files.readAllBytes(RELEASED.resolve("custody.json"));
+    assertThat(recovered("custody.json")).isEqualTo(TestSecrets.secret(1));
+  }
+
+  @Test
+  void custodiansBringARotatedSecretBack() throws IOException {
+    assertThat(recovered("custody-2.json")).isEqualTo(RotatedSecrets.of(1, 2, 3));
+  }
+
+  private static MasterSecret recovered(String fileName) throws IOException {
+    byte[] bytes = Files.readAllBytes(RELEASED.resolve(fileName));
     CustodyFile file = new CustodyFileReader(CRYPTO).read(bytes);
     assertThat(file.bytes()).isEqualTo(bytes);
 
@@ -36,6 +47,6 @@ class ReleasedCustodyTest {
       shares.add(new CustodianKey(keys, CRYPTO).open(file));
     }
 
-    assertThat(new SecretSharing(CRYPTO).combine(shares)).isEqualTo(TestSecrets.secret(1));
+    return file.secretFrom(shares, new SecretSharing(CRYPTO)).orElseThrow();
   }
 }

@@ -111,7 +111,7 @@ class SealedSecretFileTest {
     file(PASSWORD).keep(ONE);
     Pkcs12 altered = new Pkcs12(path(), PASSWORD, "");
     Map<String, byte[]> keys = altered.load();
-    keys.put("!format-2", keys.remove("!format-1"));
+    keys.put("!format-3", keys.remove("!format-1"));
     altered.write(keys, StandardCopyOption.REPLACE_EXISTING);
     byte[] before = Files.readAllBytes(path());
 

@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
+import io.novakms.crypto.Sha256;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Custodian;
 import io.novakms.model.KmsException;
@@ -16,11 +17,14 @@ import io.novakms.secret.SecretListener;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.secret.custody.ShareVerdict.Result;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
 
 /**
  * Custody on this node: it keeps a custody file of the verified master secret, and accepts
@@ -61,6 +65,7 @@ public final class Custody implements SecretListener {
   private final ShareCollection rehearsal;
 
   private volatile Instant rehearsedAt;
+  private volatile OptionalInt rehearsedGeneration = OptionalInt.empty();
 
   /**
    * A custody before the first tick.
@@ -145,6 +150,43 @@ public final class Custody implements SecretListener {
     return file.require();
   }
 
+  /**
+   * Returns the custody file for the candidate of a rotation, or empty if there are no custodians.
+   * The current file stays until the candidate is verified; then this file replaces it. Repeated
+   * calls for one candidate return the same file.
+   *
+   * @throws KmsException if the chain's id or the TEE is unavailable
+   */
+  public Optional<CustodyFile> fileForCandidate(MasterSecret candidate) {
+    return file.ofCandidate(candidate);
+  }
+
+  /**
+   * Returns a digest of the threshold and the custodians' keys, in hex, or the empty string if there
+   * are no custodians. Two nodes have the same digest if the same people can open their files.
+   */
+  public String custodiansDigest() {
+    if (!settings.custody().isOn()) {
+      return "";
+    }
+    String keys =
+        settings.custody().custodians().stream()
+            .map(custodian -> custodian.publicKey().hex())
+            .sorted()
+            .collect(Collectors.joining(","));
+    return Sha256.hexOf(
+        (settings.custody().threshold() + ":" + keys).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /**
+   * Returns the generation of the secret that shares last produced on this node, in a rehearsal or a
+   * recovery; empty if they have not since it started. This is a node's only evidence that the
+   * custodians have a file of that generation.
+   */
+  public OptionalInt rehearsedGeneration() {
+    return rehearsedGeneration;
+  }
+
   /** How many shares of one file are here, to recover the secret or to rehearse it. */
   public int shares(Purpose purpose) {
     return collection(purpose).most();
@@ -192,7 +234,7 @@ public final class Custody implements SecretListener {
         throw bad(
             CustodyFileReader.BAD_FILE,
             "the custody file belongs to another master secret than the one whose hash is "
-                + "on the chain");
+                + "on the chain; after a rotation, use the file that the rotation created");
       }
       taken = true;
       return count(giver, offer, entry, hash);
@@ -217,7 +259,10 @@ public final class Custody implements SecretListener {
     List<SecretShare> shares = collection.add(giver, from, offer.share());
     Result result = Result.COUNTED;
     if (shares.size() >= from.threshold()) {
-      result = combine(offer.purpose(), shares.subList(0, from.threshold()), hash);
+      result =
+          from.secretFrom(shares.subList(0, from.threshold()), sharing)
+              .map(made -> use(offer.purpose(), made, hash))
+              .orElse(Result.OF_ANOTHER_SECRET);
       collection.forget(from);
       LOG.log(
           Level.INFO,
@@ -225,6 +270,9 @@ public final class Custody implements SecretListener {
           shares.size(),
           from.digest(),
           result.word());
+    }
+    if (result == Result.REHEARSED || result == Result.RECOVERED) {
+      rehearsedGeneration = OptionalInt.of(from.generation());
     }
     if (result == Result.REHEARSED) {
       rehearsedAt = clock.instant();
@@ -237,18 +285,10 @@ public final class Custody implements SecretListener {
   }
 
   /**
-   * Combines {@code shares}, as many as their file's threshold says. What they make is kept only
-   * for a recovery, and only where {@code hash}, the chain's, is its hash; else it is destroyed at
-   * once.
+   * Keeps the secret that shares produced only for a recovery, and only if its hash is the chain's
+   * {@code hash}. Otherwise destroys it at once.
    */
-  private Result combine(Purpose purpose, List<SecretShare> shares, SecretHash hash) {
-    MasterSecret made;
-    try {
-      made = sharing.combine(shares);
-    } catch (IllegalArgumentException e) {
-      // The shares combine to zeros.
-      return Result.OF_ANOTHER_SECRET;
-    }
+  private Result use(Purpose purpose, MasterSecret made, SecretHash hash) {
     if (purpose == Purpose.RECOVER && holder.recovered(made, hash)) {
       return Result.RECOVERED;
     }

@@ -2,6 +2,7 @@ package io.novakms.secret.custody;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.Aes256Gcm;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.Custodian;
@@ -29,6 +30,9 @@ public record CustodyEntry(Custodian custodian, int index, String commitment, Se
     Objects.requireNonNull(custodian, "a share must have a custodian");
     Objects.requireNonNull(sealed, SEALED);
     commitment = Hex.encode(Hex.decode(commitment, SecretShare.COMMITMENT_BYTES));
+    if (sealed.ciphertext().length != SecretShare.BYTES + Aes256Gcm.TAG_BYTES) {
+      throw new IllegalArgumentException("a sealed share must have 48 bytes of data");
+    }
     if (index < 1 || index > SecretShare.MAX_INDEX) {
       throw new IllegalArgumentException("an index must be from 1 to 255");
     }

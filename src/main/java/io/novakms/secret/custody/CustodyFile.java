@@ -5,6 +5,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CanonicalJson;
+import io.novakms.crypto.DecryptionException;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.SecretShare;
+import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.Sha256;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
@@ -24,6 +28,8 @@ import java.util.Optional;
  * @param createdAt when it was made, in whole milliseconds
  * @param entries the custodians, with the indices from 1 on, in that order, names and keys all
  *     different; at most 64
+ * @param encryptedSecret for a secret with several generations: the {@linkplain
+ *     SecretSharing.Encrypted ciphertext} in hex, of whose key the entries hold shares
  * @param signer the wallet of the node that made it
  * @param signature that wallet's, over {@link #signedText()}: {@code 0x} and r, s, v in hex
  */
@@ -32,6 +38,7 @@ public record CustodyFile(
     int threshold,
     Instant createdAt,
     List<CustodyEntry> entries,
+    Optional<String> encryptedSecret,
     Wallet signer,
     String signature) {
   /** The most custodians of a file. */
@@ -41,6 +48,8 @@ public record CustodyFile(
   public static final int MAX_BYTES = 96 * 1024;
 
   static final String FORMAT = "nova-kms-custody-1";
+  static final String FORMAT_WITH_GENERATIONS = "nova-kms-custody-2";
+  static final String ENCRYPTED_SECRET = "encrypted_secret";
   static final String FORMAT_FIELD = "format";
   static final String CLUSTER = "cluster";
   static final String THRESHOLD = "threshold";
@@ -57,6 +66,7 @@ public record CustodyFile(
   /** Checks all that can be checked without the signer's key, and copies the list. */
   public CustodyFile {
     entries = List.copyOf(entries);
+    encryptedSecret = encryptedSecret.map(CustodyFile::checkedCiphertext);
     createdAt = Instant.ofEpochMilli(createdAt.toEpochMilli());
     signature = Hex.encodePrefixed(Hex.decode(signature, SIGNATURE_BYTES));
     require(
@@ -68,6 +78,37 @@ public record CustodyFile(
     require(
         KmsConfig.Custody.isGroup(entries.stream().map(CustodyEntry::custodian).toList()),
         "two custodians must not have the same name or key");
+  }
+
+  private static String checkedCiphertext(String hex) {
+    byte[] ciphertext = Hex.decode(hex);
+    int length = ciphertext.length - SecretSharing.Encrypted.OVERHEAD;
+    require(
+length > MasterSecret.BYTES && MasterSecret.isValidLength(length),
+        "the encrypted secret must have 2 to 64 generations");
+    return Hex.encode(ciphertext);
+  }
+
+  /** Returns the newest generation of the file's secret: 0 if it was never rotated. */
+  public int generation() {
+    return encryptedSecret
+        .map(hex -> (hex.length() / 2 - SecretSharing.Encrypted.OVERHEAD) / MasterSecret.BYTES - 1)
+        .orElse(0);
+  }
+
+  /**
+   * Returns the secret that a threshold of this file's shares produces, or empty if they produce
+   * none. The caller must compare its hash with the chain's.
+   */
+  public Optional<MasterSecret> secretFrom(List<SecretShare> shares, SecretSharing sharing) {
+    try {
+      return Optional.of(
+          encryptedSecret.isEmpty()
+              ? sharing.combine(shares)
+              : sharing.combineAndDecrypt(shares, Hex.decode(encryptedSecret.get())));
+    } catch (IllegalArgumentException | DecryptionException e) {
+      return Optional.empty();
+    }
   }
 
   /** The entry of the custodian with {@code key}; empty where there is none. */
@@ -108,17 +149,20 @@ public record CustodyFile(
       int threshold,
       Instant createdAt,
       List<CustodyEntry> entries,
+      Optional<String> encryptedSecret,
       Tee signer) {
     Wallet wallet = signer.wallet();
     CustodyFile draft =
-        new CustodyFile(cluster, threshold, createdAt, entries, wallet, NO_SIGNATURE);
+        new CustodyFile(cluster, threshold, createdAt, entries, encryptedSecret, wallet, NO_SIGNATURE);
     return new CustodyFile(
-        cluster, threshold, createdAt, entries, wallet, signer.sign(draft.signedText()));
+        cluster, threshold, createdAt, entries, encryptedSecret, wallet, signer.sign(draft.signedText()));
   }
 
   private ObjectNode unsigned() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put(FORMAT_FIELD, FORMAT).put(THRESHOLD, threshold).put(SIGNER, signer.address());
+    encryptedSecret.ifPresent(hex -> json.put(ENCRYPTED_SECRET, hex));
+    json.put(FORMAT_FIELD, encryptedSecret.isEmpty() ? FORMAT : FORMAT_WITH_GENERATIONS);
+    json.put(THRESHOLD, threshold).put(SIGNER, signer.address());
     json.put(CREATED_AT, createdAt.toEpochMilli()).set(CLUSTER, cluster.toJson());
     ArrayNode custodians = json.putArray(CUSTODIANS);
     entries.forEach(entry -> entry.writeTo(custodians.addObject()));

@@ -2,17 +2,18 @@ package io.novakms.secret.custody;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.SecretShare;
 import io.novakms.crypto.SecretSharing;
 import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.Tee;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -61,7 +62,7 @@ public final class CustodyFileMaker {
    *     be asked for
    * @throws io.novakms.tee.TeeException where the TEE can't be reached
    */
-  public CustodyFile make(VerifiedSecret secret) {
+  public CustodyFile make(MasterSecret secret) {
     ClusterIdentity cluster =
         new ClusterIdentity(
             chainId.get(),
@@ -69,14 +70,22 @@ public final class CustodyFileMaker {
             contracts.appRegistry(),
             contracts.kmsRegistry(),
             secret.hash());
-    return CustodyFile.signed(
-        cluster, settings.threshold(), clock.instant(), entries(cluster, secret), tee);
+    int count = settings.custodians().size();
+    if (secret.generation() == 0) {
+      return signed(cluster, sharing.split(secret, settings.threshold(), count), Optional.empty());
+    }
+    SecretSharing.Encrypted split = sharing.encryptAndSplit(secret, settings.threshold(), count);
+    return signed(cluster, split.shares(), Optional.of(Hex.encode(split.ciphertext())));
   }
 
-  private List<CustodyEntry> entries(ClusterIdentity cluster, VerifiedSecret secret) {
+  private CustodyFile signed(
+      ClusterIdentity cluster, List<SecretShare> shares, Optional<String> encryptedSecret) {
+    return CustodyFile.signed(
+        cluster, settings.threshold(), clock.instant(), entries(cluster, shares), encryptedSecret, tee);
+  }
+
+  private List<CustodyEntry> entries(ClusterIdentity cluster, List<SecretShare> shares) {
     List<Custodian> custodians = settings.custodians();
-    List<SecretShare> shares =
-        sharing.split(secret.secret(), settings.threshold(), custodians.size());
     try {
       List<CustodyEntry> entries = new ArrayList<>();
       for (int i = 0; i < custodians.size(); i++) {

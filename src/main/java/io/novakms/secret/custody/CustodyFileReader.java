@@ -12,6 +12,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 
@@ -84,8 +85,10 @@ public final class CustodyFileReader {
 
   static CustodyFile parse(JsonNode json) {
     JsonNode custodians = json.path(CustodyFile.CUSTODIANS);
-    if (!CustodyFile.FORMAT.equals(json.path(CustodyFile.FORMAT_FIELD).textValue())) {
-      throw bad("its format is not " + CustodyFile.FORMAT);
+    String format = json.path(CustodyFile.FORMAT_FIELD).textValue();
+    boolean isRotated = CustodyFile.FORMAT_WITH_GENERATIONS.equals(format);
+    if (!isRotated && !CustodyFile.FORMAT.equals(format)) {
+      throw bad("its format is not " + CustodyFile.FORMAT + " or " + CustodyFile.FORMAT_WITH_GENERATIONS);
     }
     if (!custodians.isArray() || custodians.size() > CustodyFile.MAX_ENTRIES) {
       throw bad("it has no list of up to " + CustodyFile.MAX_ENTRIES + " custodians");
@@ -96,6 +99,7 @@ public final class CustodyFileReader {
           json.path(CustodyFile.THRESHOLD).intValue(),
           Instant.ofEpochMilli(json.path(CustodyFile.CREATED_AT).longValue()),
           StreamSupport.stream(custodians.spliterator(), false).map(CustodyEntry::parse).toList(),
+ isRotated ? Optional.of(json.path(CustodyFile.ENCRYPTED_SECRET).asText()) : Optional.empty(),
           Wallet.parse(json.path(CustodyFile.SIGNER).asText()),
           json.path(CustodyFile.SIGNATURE).textValue());
     } catch (IllegalArgumentException e) {

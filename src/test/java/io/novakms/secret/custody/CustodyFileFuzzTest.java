@@ -14,7 +14,7 @@ import java.util.Arrays;
 class CustodyFileFuzzTest {
   private static final byte[] FILE =
       CustodyFiles.maker(new TestCustodians().twoOfThree(), CustodyFiles.tee(), new ManualTime())
-          .make(TestSecrets.verified(7))
+          .make(TestSecrets.secret(7))
           .bytes();
 
   private final CustodyFileReader reader = new CustodyFileReader(CustodyFiles.CRYPTO);

@@ -37,7 +37,7 @@ class CustodyFileTest {
   private final VerifiedSecret secret = TestSecrets.verified(7);
   private final Tee tee = CustodyFiles.tee();
   private final CustodyFile file =
-      CustodyFiles.maker(custodians.twoOfThree(), tee, new ManualTime()).make(secret);
+      CustodyFiles.maker(custodians.twoOfThree(), tee, new ManualTime()).make(secret.secret());
   private final CustodyFileReader reader = new CustodyFileReader(CustodyFiles.CRYPTO);
 
   @Test
@@ -307,7 +307,7 @@ class CustodyFileTest {
 
   private CustodyFile with(int threshold, List<CustodyEntry> entries) {
     return new CustodyFile(
-        file.cluster(), threshold, file.createdAt(), entries, file.signer(), file.signature());
+        file.cluster(), threshold, file.createdAt(), entries, file.encryptedSecret(), file.signer(), file.signature());
   }
 
   private CustodyFile signed(ObjectNode json, Tee signer) {

@@ -34,7 +34,7 @@ public final class CustodyFiles {
   }
 
   static CustodyFile make(KmsConfig.Custody settings, VerifiedSecret secret) {
-    return maker(settings, tee(), new ManualTime()).make(secret);
+    return maker(settings, tee(), new ManualTime()).make(secret.secret());
   }
 
   /** The custody of a node whose files {@code tee} signs. */

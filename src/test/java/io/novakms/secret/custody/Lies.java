@@ -12,6 +12,7 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Files that a dishonest node makes. */
 public final class Lies {
@@ -39,6 +40,6 @@ public final class Lies {
               Hex.encode(share.commitment()),
               new SecretSealing(CustodyFiles.CRYPTO).seal(custodian.publicKey(), context, share)));
     }
-    return CustodyFile.signed(cluster, 2, Instant.EPOCH, entries, CustodyFiles.tee());
+    return CustodyFile.signed(cluster, 2, Instant.EPOCH, entries, Optional.empty(), CustodyFiles.tee());
   }
 }
