@@ -166,8 +166,8 @@ public record KmsConfig(
   /**
    * The master secret.
    *
-   * @param seed {@code MASTER_SECRET_HEX}: 32 bytes in hex; refused in an enclave unless {@code
-   *     KMS_ALLOW_SEED=true}
+   * @param seed {@code MASTER_SECRET_HEX}: 32 bytes in hex for each generation; refused in an
+   *     enclave unless {@code KMS_ALLOW_SEED=true}
    * @param generate {@code KMS_BOOTSTRAP=generate}: make one where the chain shows none and no peer
    *     has one; with {@code wait}, the default, wait for another node to
    * @param custody who keeps shares of it

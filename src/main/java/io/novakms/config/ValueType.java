@@ -36,6 +36,7 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   private static final int LEAST_TOKEN = 16;
   private static final int MOST_TOKEN = 256;
   private static final int SECRET_BYTES = 32;
+  private static final int MAX_GENERATIONS = 64;
   private static final int SHA256_BYTES = 32;
   private static final int MAX_URLS = 9;
 
@@ -276,7 +277,22 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   }
 
   private static SensitiveText seed(String text) {
-    require(new BigInteger(1, hex(text, SECRET_BYTES)).signum() != 0, "it is zero");
+    int digits = text.replaceFirst("^0[xX]", "").length();
+    int generations = Math.max(1, digits / (2 * SECRET_BYTES));
+    require(
+        digits < 2 * SECRET_BYTES
+            || (digits % (2 * SECRET_BYTES) == 0 && generations <= MAX_GENERATIONS),
+        "it has "
+            + digits
+            + " digits, not 64 for each of 1 to "
+            + MAX_GENERATIONS
+            + " generations");
+    byte[] bytes = hex(text, generations * SECRET_BYTES);
+    for (int generation = 0; generation < generations; generation++) {
+      require(
+          new BigInteger(1, bytes, generation * SECRET_BYTES, SECRET_BYTES).signum() != 0,
+          generations == 1 ? "it is zero" : "its generation " + generation + " is zero");
+    }
     return new SensitiveText(text);
   }
 

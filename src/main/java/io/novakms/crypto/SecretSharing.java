@@ -52,7 +52,8 @@ public final class SecretSharing {
   }
 
   /**
-   * Splits {@code secret}, which must have 32 bytes, into shares with the indices from 1 to {@code count}.
+   * Splits {@code secret}, which must have 32 bytes, into shares with the indices from 1 to {@code
+   * count}.
    *
    * @param threshold how many of them make the secret: at least 2, at most {@code count}
    * @param count at most 255
@@ -68,7 +69,9 @@ public final class SecretSharing {
     }
   }
 
-  /** Encrypts {@code secret} of any length under a new key, and {@linkplain #split splits} the key. */
+  /**
+   * Encrypts {@code secret} of any length under a new key, and {@linkplain #split splits} the key.
+   */
   public Encrypted encryptAndSplit(MasterSecret secret, int threshold, int count) {
     byte[] bytes = secret.copy();
     byte[] key = new byte[Aes256Gcm.KEY_BYTES];
@@ -122,7 +125,8 @@ public final class SecretSharing {
    * Reverses {@link #encryptAndSplit}.
    *
    * @throws DecryptionException if the shares do not produce the key of the ciphertext
-   * @throws IllegalArgumentException as {@link #combine}, or if the plaintext is not a master secret
+   * @throws IllegalArgumentException as {@link #combine}, or if the plaintext is not a master
+   *     secret
    */
   public MasterSecret combineAndDecrypt(Collection<SecretShare> shares, byte[] ciphertext) {
     byte[] key = combined(shares);

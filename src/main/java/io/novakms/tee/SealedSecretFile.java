@@ -180,7 +180,7 @@ public final class SealedSecretFile implements SealedSecrets {
       if (!keys.isEmpty() && keys.firstKey().startsWith(FORMAT_NAME)) {
         String format = keys.pollFirstEntry().getKey().substring(FORMAT_NAME.length());
         if (!format.equals(Integer.toString(FORMAT))
- && !format.equals(Integer.toString(FORMAT_WITH_GENERATIONS))) {
+            && !format.equals(Integer.toString(FORMAT_WITH_GENERATIONS))) {
           wipe(keys);
           throw new TeeException(
               file.path()

@@ -82,7 +82,8 @@ class SealedGenerationsTest {
     byte[] state = new byte[Candidate.MAX_STATE_BYTES];
     new Random(50).nextBytes(state);
 
-    file().keepCandidates(List.of(new Candidate(longest, state), new Candidate(SECOND, new byte[0])));
+    file()
+        .keepCandidates(List.of(new Candidate(longest, state), new Candidate(SECOND, new byte[0])));
 
     List<Candidate> read = file().candidates();
     assertThat(read).extracting(Candidate::secret).containsExactly(longest, SECOND);

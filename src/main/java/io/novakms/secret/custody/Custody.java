@@ -162,8 +162,9 @@ public final class Custody implements SecretListener {
   }
 
   /**
-   * Returns a digest of the threshold and the custodians' keys, in hex, or the empty string if there
-   * are no custodians. Two nodes have the same digest if the same people can open their files.
+   * Returns a digest of the threshold and the custodians' keys, in hex, or the empty string if
+   * there are no custodians. Two nodes have the same digest if the same people can open their
+   * files.
    */
   public String custodiansDigest() {
     if (!settings.custody().isOn()) {
@@ -179,8 +180,8 @@ public final class Custody implements SecretListener {
   }
 
   /**
-   * Returns the generation of the secret that shares last produced on this node, in a rehearsal or a
-   * recovery; empty if they have not since it started. This is a node's only evidence that the
+   * Returns the generation of the secret that shares last produced on this node, in a rehearsal or
+   * a recovery; empty if they have not since it started. This is a node's only evidence that the
    * custodians have a file of that generation.
    */
   public OptionalInt rehearsedGeneration() {

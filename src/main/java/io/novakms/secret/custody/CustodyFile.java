@@ -84,7 +84,7 @@ public record CustodyFile(
     byte[] ciphertext = Hex.decode(hex);
     int length = ciphertext.length - SecretSharing.Encrypted.OVERHEAD;
     require(
-length > MasterSecret.BYTES && MasterSecret.isValidLength(length),
+        length > MasterSecret.BYTES && MasterSecret.isValidLength(length),
         "the encrypted secret must have 2 to 64 generations");
     return Hex.encode(ciphertext);
   }
@@ -153,9 +153,16 @@ length > MasterSecret.BYTES && MasterSecret.isValidLength(length),
       Tee signer) {
     Wallet wallet = signer.wallet();
     CustodyFile draft =
-        new CustodyFile(cluster, threshold, createdAt, entries, encryptedSecret, wallet, NO_SIGNATURE);
+        new CustodyFile(
+            cluster, threshold, createdAt, entries, encryptedSecret, wallet, NO_SIGNATURE);
     return new CustodyFile(
-        cluster, threshold, createdAt, entries, encryptedSecret, wallet, signer.sign(draft.signedText()));
+        cluster,
+        threshold,
+        createdAt,
+        entries,
+        encryptedSecret,
+        wallet,
+        signer.sign(draft.signedText()));
   }
 
   private ObjectNode unsigned() {

@@ -81,7 +81,12 @@ public final class CustodyFileMaker {
   private CustodyFile signed(
       ClusterIdentity cluster, List<SecretShare> shares, Optional<String> encryptedSecret) {
     return CustodyFile.signed(
-        cluster, settings.threshold(), clock.instant(), entries(cluster, shares), encryptedSecret, tee);
+        cluster,
+        settings.threshold(),
+        clock.instant(),
+        entries(cluster, shares),
+        encryptedSecret,
+        tee);
   }
 
   private List<CustodyEntry> entries(ClusterIdentity cluster, List<SecretShare> shares) {

@@ -88,7 +88,8 @@ public final class CustodyFileReader {
     String format = json.path(CustodyFile.FORMAT_FIELD).textValue();
     boolean isRotated = CustodyFile.FORMAT_WITH_GENERATIONS.equals(format);
     if (!isRotated && !CustodyFile.FORMAT.equals(format)) {
-      throw bad("its format is not " + CustodyFile.FORMAT + " or " + CustodyFile.FORMAT_WITH_GENERATIONS);
+      throw bad(
+          "its format is not " + CustodyFile.FORMAT + " or " + CustodyFile.FORMAT_WITH_GENERATIONS);
     }
     if (!custodians.isArray() || custodians.size() > CustodyFile.MAX_ENTRIES) {
       throw bad("it has no list of up to " + CustodyFile.MAX_ENTRIES + " custodians");
@@ -99,7 +100,9 @@ public final class CustodyFileReader {
           json.path(CustodyFile.THRESHOLD).intValue(),
           Instant.ofEpochMilli(json.path(CustodyFile.CREATED_AT).longValue()),
           StreamSupport.stream(custodians.spliterator(), false).map(CustodyEntry::parse).toList(),
- isRotated ? Optional.of(json.path(CustodyFile.ENCRYPTED_SECRET).asText()) : Optional.empty(),
+          isRotated
+              ? Optional.of(json.path(CustodyFile.ENCRYPTED_SECRET).asText())
+              : Optional.empty(),
           Wallet.parse(json.path(CustodyFile.SIGNER).asText()),
           json.path(CustodyFile.SIGNATURE).textValue());
     } catch (IllegalArgumentException e) {

@@ -307,7 +307,13 @@ class CustodyFileTest {
 
   private CustodyFile with(int threshold, List<CustodyEntry> entries) {
     return new CustodyFile(
-        file.cluster(), threshold, file.createdAt(), entries, file.encryptedSecret(), file.signer(), file.signature());
+        file.cluster(),
+        threshold,
+        file.createdAt(),
+        entries,
+        file.encryptedSecret(),
+        file.signer(),
+        file.signature());
   }
 
   private CustodyFile signed(ObjectNode json, Tee signer) {

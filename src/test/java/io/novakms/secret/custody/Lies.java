@@ -40,6 +40,7 @@ public final class Lies {
               Hex.encode(share.commitment()),
               new SecretSealing(CustodyFiles.CRYPTO).seal(custodian.publicKey(), context, share)));
     }
-    return CustodyFile.signed(cluster, 2, Instant.EPOCH, entries, Optional.empty(), CustodyFiles.tee());
+    return CustodyFile.signed(
+        cluster, 2, Instant.EPOCH, entries, Optional.empty(), CustodyFiles.tee());
   }
 }

@@ -109,7 +109,12 @@ class RotatedCustodyTest {
     CustodyFile file = fileOf(rotated);
     CustodyFile mixed =
         CustodyFile.signed(
-            file.cluster(), 2, file.createdAt(), file.entries(), fileOf(rotated).encryptedSecret(), CustodyFiles.tee());
+            file.cluster(),
+            2,
+            file.createdAt(),
+            file.entries(),
+            fileOf(rotated).encryptedSecret(),
+            CustodyFiles.tee());
     custody.missing(rotated.hash());
     give(1, Purpose.RECOVER, mixed);
 
@@ -147,7 +152,10 @@ class RotatedCustodyTest {
                 .combine(List.of(custodians.key(1).open(file), custodians.key(2).open(file))));
 
     Cipher aes = Cipher.getInstance("AES/GCM/NoPadding", "SunJCE");
-    aes.init(Cipher.DECRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, ciphertext, 0, 12));
+    aes.init(
+        Cipher.DECRYPT_MODE,
+        new SecretKeySpec(key, "AES"),
+        new GCMParameterSpec(128, ciphertext, 0, 12));
 
     assertThat(aes.doFinal(ciphertext, 12, ciphertext.length - 12))
         .isEqualTo(InsecureSecretAccess.bytes(rotated));
@@ -162,7 +170,8 @@ class RotatedCustodyTest {
             .toList();
 
     Optional<CustodyFile> file =
-        custody(new KmsConfig.Custody(many, 2)).fileForCandidate(ofGeneration(MasterSecret.MAX_GENERATION));
+        custody(new KmsConfig.Custody(many, 2))
+            .fileForCandidate(ofGeneration(MasterSecret.MAX_GENERATION));
 
     assertThat(file.orElseThrow().bytes()).hasSizeLessThan(CustodyFile.MAX_BYTES);
   }
