@@ -2332,7 +2332,17 @@ components:
       type: object
       required: [format, cluster, threshold, created_at_ms, custodians, signer, signature]
       properties:
-        format: {description: "`nova-kms-custody-1`", type: string, const: nova-kms-custody-1}
+        format:
+          description: Format 1 until the master secret is rotated, and format 2 afterwards
+          type: string
+          enum: [nova-kms-custody-1, nova-kms-custody-2]
+        encrypted_secret:
+          description: >-
+            Only in format 2: the whole master secret under AES-256-GCM with a random key and no
+            associated data, as a 12-byte nonce, the ciphertext and a 16-byte tag. The shares are
+            then shares of that 32-byte key
+          type: string
+          pattern: "^[0-9a-f]{184,4152}$"
         cluster:
           $ref: "#/components/schemas/ClusterIdentity"
           description: What the secret is of
