@@ -39,7 +39,7 @@ public final class MemoryMain {
     if (digested) {
       VerifiedSecret secret = TestSecrets.verified(1);
       store.switchTo(secret.hash());
-      store.under(secret.hash()).digest(secret.keys()::digestHash);
+      store.under(secret.hash()).buildDigest(secret.hash(), secret.keys()::digestHash);
     }
     store.put(APP, "the first", value, 0);
     long before = usedHeap();

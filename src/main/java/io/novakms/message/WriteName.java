@@ -2,6 +2,8 @@ package io.novakms.message;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.MasterSecret;
+import java.util.List;
 
 /**
  * Names the write that a claim is for, so that members can tell what they know of earlier attempts
@@ -10,21 +12,35 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  * @param id a hash of the request's id; 0 if it has none
  * @param mark the {@linkplain io.novakms.store.DataRecord#mark mark} of the record that a plain
  *     attempt may have stored; 0 if there can be none
+ * @param earlierMarks the marks of that record under earlier generations of the master secret
  */
-public record WriteName(long id, long mark) {
+public record WriteName(long id, long mark, List<Long> earlierMarks) {
   /** The name of an operation that is never repeated. */
-  public static final WriteName NONE = new WriteName(0, 0);
+  public static final WriteName NONE = new WriteName(0, 0, List.of());
 
   private static final String FIELD = "write";
+  private static final String EARLIER_MARKS = "earlier_marks";
+
+  /** Copies the list. */
+  public WriteName {
+    earlierMarks = List.copyOf(earlierMarks);
+  }
 
   static WriteName of(JsonNode request) {
     JsonNode json = request.path(FIELD);
-    return new WriteName(json.path("id").asLong(), json.path("mark").asLong());
+    List<Long> earlier =
+        json.path(EARLIER_MARKS)
+            .valueStream()
+            .limit(MasterSecret.MAX_GENERATION)
+            .map(JsonNode::asLong)
+            .toList();
+    return new WriteName(json.path("id").asLong(), json.path("mark").asLong(), earlier);
   }
 
   void writeTo(ObjectNode request) {
     if (!equals(NONE)) {
-      request.putObject(FIELD).put("id", id).put("mark", mark);
+      ObjectNode json = request.putObject(FIELD).put("id", id).put("mark", mark);
+      earlierMarks.forEach(earlier -> json.withArrayProperty(EARLIER_MARKS).add(earlier));
     }
   }
 }

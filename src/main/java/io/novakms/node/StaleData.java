@@ -205,6 +205,7 @@ public final class StaleData {
     become(emptied);
     hasReturned = true;
     leave();
+    secret.secret().earlierHashes().forEach(parts.store()::discard);
     parts.store().discard(secret.hash());
     parts.journal().ifPresent(journal -> journal.setAside(secret.hash()));
     LOG.log(

@@ -6,6 +6,7 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -104,6 +105,14 @@ public final class CatchUp {
     created = isFirst && isMadeHere;
     isCaughtUp = created || wasCaughtUp && isIntact;
     settle();
+  }
+
+  /** The memories of the {@code earlier} hashes belong to {@code hash} after a rotation. */
+  public synchronized void rotate(List<SecretHash> earlier, SecretHash hash) {
+    under = under.map(now -> earlier.contains(now) ? hash : now);
+    if (aside.removeAll(earlier)) {
+      aside.add(hash);
+    }
   }
 
   /** The members now; for each tick, since they become more and fewer. */

@@ -129,6 +129,20 @@ public final class DataStore {
   }
 
   /**
+   * Follows a rotation: records that are held or set aside under one of the {@code earlier} hashes
+   * belong to {@code hash} from now on. Takes constant time, and keeps the feed and its epoch. The
+   * log is shut until the journal of the new generation is open, and {@link #under} fails for the
+   * earlier hashes.
+   */
+  public synchronized void rotate(List<SecretHash> earlier, SecretHash hash) {
+    former.rotate(earlier, hash);
+    if (!isAside && stored.secret() != null && earlier.contains(stored.secret())) {
+      log.shut();
+      stored.rotate(hash);
+    }
+  }
+
+  /**
    * Runs {@code action}, during which the store is not switched to another secret.
    *
    * @throws KmsException {@link Kind#UNAVAILABLE} where it is the store of another one than that of
@@ -240,13 +254,12 @@ public final class DataStore {
   }
 
   private RecordsUnderSecret storedUnder(SecretHash hash) {
-    StoreDigest digest = new StoreDigest(this::isForgettable);
     return new RecordsUnderSecret(
         hash,
         clock,
         forgetting,
-        digest,
-        (app, closed) ->
+        new StoreDigest(this::isForgettable),
+        (app, digest, closed) ->
             new Namespace(
                 app,
                 self.get(),

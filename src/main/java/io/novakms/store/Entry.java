@@ -11,8 +11,8 @@ final class Entry {
   /** The sequence number of an entry that is not in the change feed. */
   static final long NOT_FED = 0;
 
-  /** The hash of an entry that is not in the digest of the store. */
-  static final long NOT_DIGESTED = 0;
+  /** The digest number of an entry that is in no digest. */
+  static final byte NOT_DIGESTED = 0;
 
   /** The place of an entry that is in no heap. */
   static final int NOT_IN_HEAP = -1;
@@ -35,10 +35,15 @@ final class Entry {
   /** Written once, by the feed, before the entry can be seen by others. */
   long sequence = NOT_FED;
 
-  /** Its hash in the digest of the store; {@link #NOT_DIGESTED} where it is not in there. */
-  long digest = NOT_DIGESTED;
+  /** The number of the last {@link StoreDigest} that it was added to. */
+  byte digestNumber = NOT_DIGESTED;
 
-  /** The bucket of its key, where it is in the digest. Both guarded by the namespace's lock. */
+  /** Its hash in that digest. */
+  long digest;
+
+  /**
+   * The bucket of its key, where it is in the digest. All three guarded by the namespace's lock.
+   */
   int bucket;
 
   /** Guarded by the namespace's lock. */

@@ -46,6 +46,16 @@ final class FormerStores {
     return least.bytes();
   }
 
+  /** Files the records of the {@code earlier} hashes under {@code hash}. */
+  synchronized void rotate(List<SecretHash> earlier, SecretHash hash) {
+    List<Former> all = List.copyOf(stores);
+    stores.clear();
+    for (Former one : all) {
+      boolean isContinued = earlier.contains(one.secret());
+      stores.add(isContinued ? new Former(hash, one.entries(), one.bytes(), one.sinceMs()) : one);
+    }
+  }
+
   /** Takes the records of {@code secret} out. */
   synchronized Optional<Former> take(SecretHash secret) {
     Optional<Former> known = stores.stream().filter(one -> one.secret().equals(secret)).findFirst();

@@ -3,12 +3,15 @@ package io.novakms.store;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import java.time.Clock;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The records of one app. Writes to it happen one after another, under its lock, in which each also
@@ -27,7 +30,7 @@ final class Namespace {
   private final RecordLog log;
   private final WalletPool pool;
   private final ReplacedRecords replaced;
-  private final StoreDigest digest;
+  private final Supplier<StoreDigest> digest;
   private final BooleanSupplier closed;
   private final LocalWriteClock own;
   private final Expiry expiry;
@@ -55,7 +58,7 @@ final class Namespace {
       WalletPool pool,
       ReplacedRecords replaced,
       AppUsage usage,
-      StoreDigest digest,
+      Supplier<StoreDigest> digest,
       BooleanSupplier closed) {
     this.app = app;
     this.feed = feed;
@@ -270,9 +273,26 @@ final class Namespace {
     return all;
   }
 
-  /** Adds all that is stored to the digest, which has started now. */
-  synchronized void digestAll() {
-    entries.values().forEach(entry -> digest.add(entry, null));
+  /** Returns the keys of all records. The lock makes it include a write that is under way. */
+  synchronized Iterator<String> heldKeys() {
+    return entries.keySet().iterator();
+  }
+
+  /** Returns the records that are held under {@code keys}. */
+  List<Change> records(List<String> keys) {
+    return keys.stream()
+        .flatMap(key -> record(key).stream())
+        .map(record -> new Change(app, record))
+        .toList();
+  }
+
+  /** Adds the records of {@code keys} to the digest, unless it has them. */
+  synchronized void digest(List<String> keys) {
+    StoreDigest current = digest.get();
+    keys.stream()
+        .map(entries::get)
+        .filter(Objects::nonNull)
+        .forEach(entry -> current.add(entry, null));
   }
 
   private synchronized int settleSlice(long nowMs) {
@@ -386,7 +406,7 @@ final class Namespace {
   }
 
   private void index(Entry previous, Entry next) {
-    digest.add(next, previous);
+    digest.get().add(next, previous);
     if (previous != null) {
       removed(previous);
     }
@@ -420,7 +440,7 @@ final class Namespace {
   }
 
   private void removed(Entry entry) {
-    digest.remove(entry);
+    digest.get().remove(entry);
     usage.removed(entry, expiry.remove(entry));
   }
 

@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,10 +28,14 @@ public final class RecordsUnderSecret {
   private final Clock forgetting;
   final ConcurrentMap<AppId, Namespace> namespaces = new ConcurrentHashMap<>();
   private final Function<AppId, Namespace> create;
-  private final StoreDigest digest;
+  private volatile DigestBuild build;
   private volatile SecretHash secret;
   private volatile boolean closed;
-  private boolean digested;
+
+  /** Creates the namespace of an app. */
+  interface Maker {
+    Namespace make(AppId app, Supplier<StoreDigest> digest, BooleanSupplier closed);
+  }
 
   /**
    * An empty store.
@@ -41,16 +44,12 @@ public final class RecordsUnderSecret {
    * @param maker makes the namespace of an app, which asks whether the store is closed
    */
   RecordsUnderSecret(
-      SecretHash secret,
-      Clock clock,
-      Clock forgetting,
-      StoreDigest digest,
-      BiFunction<AppId, BooleanSupplier, Namespace> maker) {
+      SecretHash secret, Clock clock, Clock forgetting, StoreDigest digest, Maker maker) {
     this.secret = secret;
     this.clock = clock;
     this.forgetting = forgetting;
-    this.digest = digest;
-    this.create = app -> maker.apply(app, () -> closed);
+    this.build = new DigestBuild(digest, this::walk);
+    this.create = app -> maker.make(app, () -> build.digest, () -> closed);
   }
 
   /**
@@ -226,21 +225,41 @@ public final class RecordsUnderSecret {
     }
   }
 
+  /** Returns a walk over all records, including tombstones and expired values. */
+  public StoreWalk walk() {
+    return new StoreWalk(List.copyOf(namespaces.values()));
+  }
+
   /**
-   * The digest of what is stored here.
-   *
-   * @param hash see {@link StoreDigest}; asked for once
+   * Returns the digest of the records under the secret of {@code under}; empty while it is
+   * incomplete, because a part of a store must not pass for the whole.
    */
-  public StoreDigest digest(Supplier<? extends ToLongFunction<byte[]>> hash) {
-    // Others wait until all is in: a part of a store must not pass for the whole.
-    synchronized (digest) {
-      if (!digested) {
-        digest.begin(hash.get());
-        namespaces.values().forEach(Namespace::digestAll);
-        digested = true;
-      }
+  public Optional<StoreDigest> digest(SecretHash under) {
+    return Optional.of(build(under)).filter(DigestBuild::isComplete).map(built -> built.digest);
+  }
+
+  /**
+   * Adds a bounded number of records to an incomplete digest, and returns whether it is complete.
+   *
+   * @param hash see {@link StoreDigest}; asked for once for each secret
+   */
+  public boolean buildDigest(SecretHash under, Supplier<? extends ToLongFunction<byte[]>> hash) {
+    DigestBuild current = build(under);
+    return current.isComplete() || current.step(hash);
+  }
+
+  /** Synchronized with {@link #rotate}, so that no secret is paired with another's digest. */
+  private synchronized DigestBuild build(SecretHash under) {
+    if (!isUnder(under)) {
+      throw emptied();
     }
-    return digest;
+    return build;
+  }
+
+  /** Keeps all records under the continued secret of {@code hash}, and begins a new digest. */
+  synchronized void rotate(SecretHash hash) {
+    secret = hash;
+    build = new DigestBuild(build.digest.successor(), this::walk);
   }
 
   int collect() {

@@ -1,6 +1,7 @@
 package io.novakms.store;
 
 import io.novakms.model.AppId;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,7 +25,8 @@ import java.util.function.ToLongFunction;
  *
  * <p>The hash has to be one that apps can't compute: they could make records whose hashes cancel
  * each other out, or fill one bucket. Until {@link RecordsUnderSecret#digest} brings it, the digest
- * is empty. Thread-safe.
+ * is empty. A rotation changes the hash, so the store then {@linkplain #successor replaces} its
+ * digest, and reading the replaced one fails. Thread-safe.
  */
 public final class StoreDigest {
   /** How many buckets there are. */
@@ -46,7 +48,9 @@ public final class StoreDigest {
 
   private final Predicate<Entry> forgettable;
   private final Object[] locks = new Object[STRIPES];
+  private final byte number;
   private volatile Tables tables;
+  private volatile boolean isReplaced;
 
   /** What exists only once the hash is known: sums, and the entries of each bucket from 0 on. */
   private record Tables(
@@ -58,7 +62,12 @@ public final class StoreDigest {
    * @param forgettable whether an entry is about to be forgotten
    */
   StoreDigest(Predicate<Entry> forgettable) {
+    this(forgettable, Entry.NOT_DIGESTED + 1);
+  }
+
+  private StoreDigest(Predicate<Entry> forgettable, int number) {
     this.forgettable = forgettable;
+    this.number = (byte) number;
     Arrays.setAll(locks, i -> new Object());
   }
 
@@ -69,6 +78,7 @@ public final class StoreDigest {
     for (int bucket = from; bucket < to; bucket++) {
       sum += sums.get(bucket);
     }
+    requireCurrent();
     return sum;
   }
 
@@ -87,7 +97,22 @@ public final class StoreDigest {
         records.add(new Digested(entry.app, entry.record, entry.digest));
       }
     }
+    requireCurrent();
     return records;
+  }
+
+  /** Checked after reading, because the successor overwrites the hashes in the entries. */
+  private void requireCurrent() {
+    VarHandle.acquireFence();
+    if (isReplaced) {
+      throw RecordsUnderSecret.emptied();
+    }
+  }
+
+  /** Ends this digest, and returns an empty one without a hash. A store has at most 64 in all. */
+  StoreDigest successor() {
+    isReplaced = true;
+    return new StoreDigest(forgettable, number + 1);
   }
 
   /** Starts to digest with {@code hash} what is added from now on. Called once. */
@@ -105,13 +130,15 @@ public final class StoreDigest {
    */
   void add(Entry entry, Entry previous) {
     Tables now = tables;
-    if (now == null || entry.sequence == Entry.NOT_FED || entry.digest != Entry.NOT_DIGESTED) {
+    if (now == null || entry.sequence == Entry.NOT_FED || entry.digestNumber == number) {
       return;
     }
-    boolean known = previous != null && previous.digest != Entry.NOT_DIGESTED;
+    boolean known = previous != null && previous.digestNumber == number;
     entry.bucket = known ? previous.bucket : bucket(now, entry);
     long hash = now.hash().applyAsLong(text(RECORD, entry, entry.record.contentBytes()));
-    entry.digest = hash == Entry.NOT_DIGESTED ? 1 : hash;
+    // A hash of 0 would not show in a sum.
+    entry.digest = hash == 0 ? 1 : hash;
+    entry.digestNumber = number;
     synchronized (lock(entry.bucket)) {
       int size = now.sizes()[entry.bucket]++;
       Entry[] held = now.entries()[entry.bucket];
@@ -126,7 +153,7 @@ public final class StoreDigest {
 
   /** Removes {@code entry}, where it is in here. The caller holds the lock of its namespace. */
   void remove(Entry entry) {
-    if (entry.digest == Entry.NOT_DIGESTED) {
+    if (entry.digestNumber != number) {
       return;
     }
     Tables now = tables;

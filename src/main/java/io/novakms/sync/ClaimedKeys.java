@@ -38,12 +38,13 @@ public interface ClaimedKeys {
    * Takes a plain write further that too few members count, and waits until it is in as many stores
    * as {@code concern} demands, like one that met no promise.
    *
+   * @param earlier the names under which a retry may have taken effect before a rotation
    * @param concern a majority at least
    * @return the record as it is now, and how many members have it
    * @throws io.novakms.model.KmsException UNAVAILABLE where that is not decided in time, or another
    *     write took its place: it may survive
    */
-  Settled settle(AppId app, DataRecord record, WriteConcern concern);
+  Settled settle(AppId app, DataRecord record, EarlierSeals earlier, WriteConcern concern);
 
   /**
    * A plain write that was decided.

@@ -155,13 +155,39 @@ public final class RecordIntake {
    */
   public SwitchOutcome takeOnly(VerifiedSecret secret) {
     SwitchOutcome switched = store.switchTo(secret.hash());
-    digest(secret);
+    buildDigest(secret);
     return switched;
   }
 
-  /** The digest of what is stored under {@code secret}. */
+  /** Keeps the records of the earlier generations of {@code secret}; {@link DataStore#rotate}. */
+  public void rotate(VerifiedSecret secret) {
+    store.rotate(secret.secret().earlierHashes(), secret.hash());
+  }
+
+  /** Adds a bounded number of records to the digest, and returns whether it is complete. */
+  public boolean buildDigest(VerifiedSecret secret) {
+    return store.under(secret.hash()).buildDigest(secret.hash(), secret.keys()::digestHash);
+  }
+
+  /** Returns whether {@link #digest} is available. It is not for a moment after a rotation. */
+  public boolean hasDigest(VerifiedSecret secret) {
+    return store.under(secret.hash()).digest(secret.hash()).isPresent();
+  }
+
+  /**
+   * Returns the digest of what is stored under {@code secret}.
+   *
+   * @throws KmsException UNAVAILABLE while it is being built
+   */
   public StoreDigest digest(VerifiedSecret secret) {
-    return store.under(secret.hash()).digest(secret.keys()::digestHash);
+    return store
+        .under(secret.hash())
+        .digest(secret.hash())
+        .orElseThrow(
+            () ->
+                new KmsException(
+                    Kind.UNAVAILABLE,
+                    "this node is hashing its records under a new key; try again"));
   }
 
   /**

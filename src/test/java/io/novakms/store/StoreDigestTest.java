@@ -151,7 +151,11 @@ class StoreDigestTest {
   }
 
   private static StoreDigest digest(DataStore store, SecretHash hash) {
-    return store.under(hash).digest(() -> HASH);
+    RecordsUnderSecret records = store.under(hash);
+    while (records.digest(hash).isEmpty()) {
+      records.buildDigest(hash, () -> HASH);
+    }
+    return records.digest(hash).orElseThrow();
   }
 
   private static long total(StoreDigest digest) {

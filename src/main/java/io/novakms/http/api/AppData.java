@@ -17,6 +17,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.Stamping;
+import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.UndecidedException;
@@ -183,7 +184,8 @@ public class AppData {
             write.key(),
             write.writeConcern(),
             () -> Optional.of(stored.put(app, write.key(), sealed, write.ttlMs(), stamping)),
-            stamping.latestMs()),
+            stamping.latestMs(),
+            () -> WriteAttempt.of(write).earlierSeals(values, request.secret(), app)),
         done -> written(app, done.orElseThrow()));
   }
 
@@ -260,7 +262,8 @@ public class AppData {
             deletion.writeConcern(),
             () ->
                 stored.delete(app, key, stamping).or(() -> stored.deleteAgain(app, key, stamping)),
-            stamping.latestMs()),
+            stamping.latestMs(),
+            () -> EarlierSeals.NONE),
         done ->
             done.isPresent()
                 ? new DataStep.Done(deleted(request, deletion, done.get().replicas()))

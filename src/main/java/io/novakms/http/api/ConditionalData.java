@@ -91,6 +91,7 @@ final class ConditionalData {
    */
   DataWriteResponse write(
       AuthenticatedRequest<AppCaller> request, DataWriteRequest write, byte[] sealed) {
+    WriteAttempt attempt = WriteAttempt.of(write);
     Preconditions conditions = write.conditions();
     boolean creates = !conditions.isConditional() && settings.isCreateOnly(write.key());
     Condition condition = creates ? Condition.ABSENT : conditions.condition();
@@ -108,7 +109,9 @@ final class ConditionalData {
                 Optional.of(new SealedValue(sealed, write.ttlMs())),
                 conditions.id(),
                 settings.concern().atLeast(write.writeConcern()),
-                WriteAttempt.of(write).identity(creates)));
+                attempt
+                    .identity(creates)
+                    .with(attempt.earlierSeals(values, request.secret(), app(request)))));
     if (outcome instanceof Outcome.Written written) {
       return new DataWriteResponse(
           app(request).value(),

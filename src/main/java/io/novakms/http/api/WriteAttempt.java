@@ -3,13 +3,20 @@ package io.novakms.http.api;
 import io.novakms.crypto.DataKey;
 import io.novakms.crypto.Sha256;
 import io.novakms.crypto.StoredValues;
+import io.novakms.model.AppId;
 import io.novakms.model.Hex;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DataRecord;
 import io.novakms.store.Stamping;
+import io.novakms.store.VectorClock;
+import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.claim.Once;
 import io.novakms.sync.claim.WriteIdentity;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -40,6 +47,22 @@ record WriteAttempt(String key, Optional<byte[]> value, long ttlMs, Precondition
         .once()
         .map(once -> values.seal(dataKey, plain, call(once)))
         .orElseGet(() -> values.seal(dataKey, plain));
+  }
+
+  /** Returns the names that attempts of this call got before the rotations of {@code secret}. */
+  EarlierSeals earlierSeals(StoredValues values, VerifiedSecret secret, AppId app) {
+    if (conditions.once().isEmpty()) {
+      return EarlierSeals.NONE;
+    }
+    List<String> versions = new ArrayList<>();
+    List<Long> marks = new ArrayList<>();
+    for (int generation = 0; generation < secret.generation(); generation++) {
+      byte[] sealed = seal(values, secret.keys(generation).dataKey(app));
+      DataRecord record = new DataRecord(key, sealed, VectorClock.EMPTY, 0, ttlMs);
+      versions.add(record.valueVersion());
+      marks.add(record.mark());
+    }
+    return new EarlierSeals(versions, marks);
   }
 
   /** Returns the rule for this attempt's record if it is stored as a plain write. */

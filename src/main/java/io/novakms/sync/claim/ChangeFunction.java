@@ -6,9 +6,11 @@ import io.novakms.message.RecentWrites.Effect;
 import io.novakms.message.WriteName;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
+import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.claim.EarlierAttempts.PlainAttempt;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 /** What an operation wants of a key, and what follows from what a majority has. Immutable. */
@@ -115,7 +117,8 @@ sealed interface ChangeFunction {
       byte[] hash = Sha256.of(id.getBytes(StandardCharsets.UTF_8));
       return new WriteName(
           isRepeatable ? ByteBuffer.wrap(hash).getLong() : 0,
-          plainCall().isPresent() ? write.record(0, VectorClock.EMPTY).mark() : 0);
+          plainCall().isPresent() ? write.record(0, VectorClock.EMPTY).mark() : 0,
+          plainCall().isPresent() ? identity.earlier().marks() : List.of());
     }
 
     @Override
@@ -198,7 +201,12 @@ sealed interface ChangeFunction {
       }
       // With once, every attempt makes a record of the same name.
       Optional<Effect> effect =
-          former.or(() -> write.identity().once().flatMap(once -> history.of(record)));
+          former.or(
+              () ->
+                  write
+                      .identity()
+                      .once()
+                      .flatMap(once -> history.of(record, write.identity().earlier())));
       if (effect.isPresent()) {
         boolean isLease =
             write.identity().isConditional() && !record.isTombstone() && record.ttlMs() > 0;
@@ -243,10 +251,10 @@ sealed interface ChangeFunction {
   }
 
   /** Goes on with the plain write {@code record}, which members did not count. */
-  record Replace(DataRecord record) implements ChangeFunction {
+  record Replace(DataRecord record, EarlierSeals earlier) implements ChangeFunction {
     @Override
     public WriteName name() {
-      return new WriteName(0, record.mark());
+      return new WriteName(0, record.mark(), List.of());
     }
 
     @Override
@@ -263,7 +271,7 @@ sealed interface ChangeFunction {
     public Step decide(Found found, long timeMs, VectorClock clock, long sentMs) {
       RecentWrites past = found.whole(timeMs);
       KeyHistory history = new KeyHistory(past);
-      Optional<Effect> former = history.of(record);
+      Optional<Effect> former = history.of(record, earlier);
       if (former.isPresent()) {
         return again(found, timeMs, clock, new Written(former.get()));
       }

@@ -13,6 +13,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.ClaimedKeys;
+import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.claim.ChangeFunction.Present;
@@ -167,12 +168,12 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   }
 
   @Override
-  public Settled settle(AppId app, DataRecord record, WriteConcern asked) {
+  public Settled settle(AppId app, DataRecord record, EarlierSeals earlier, WriteConcern asked) {
     requireAble();
     VerifiedSecret secret =
         claims.secret().orElseThrow(() -> lost("the master secret is not verified yet"));
     RecordKey recordKey = new RecordKey(app, record.key());
-    Decided decided = decide(secret, recordKey, new ChangeFunction.Replace(record));
+    Decided decided = decide(secret, recordKey, new ChangeFunction.Replace(record, earlier));
     if (decided.result() instanceof Written) {
       int replicas = store(secret, recordKey, decided, Optional.of(asked));
       // It may have been replaced by one that had seen it.
@@ -322,7 +323,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   /** The name of a write; none that a client gives is another write's. */
   private String id(ConditionalWrite write) {
     if (write.id().isEmpty() && write.identity().once().isPresent()) {
-      return KeyHistory.claimed(write.record(0, VectorClock.EMPTY));
+      return KeyHistory.claimed(write.record(0, VectorClock.EMPTY), write.identity().earlier());
     }
     return write
         .id()

@@ -3,8 +3,10 @@ package io.novakms.sync.claim;
 import io.novakms.message.RecentWrites;
 import io.novakms.message.RecentWrites.Effect;
 import io.novakms.store.DataRecord;
+import io.novakms.sync.EarlierSeals;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Interprets the entries of a key's {@link RecentWrites}. Their names tell how they came about:
@@ -36,14 +38,24 @@ record KeyHistory(RecentWrites past) {
     return CLAIMED + name(record);
   }
 
+  /** Returns the name under which a claim writes {@code record} in every generation. */
+  static String claimed(DataRecord record, EarlierSeals earlier) {
+    return earlier.versions().isEmpty() ? claimed(record) : CLAIMED + earlier.versions().get(0);
+  }
+
   /** Returns the name of the refusal of the request {@code id}. */
   static String refusal(String id) {
     return "refused " + id;
   }
 
-  /** Returns how {@code record} took effect, as a plain write or through a claim. */
-  Optional<Effect> of(DataRecord record) {
-    return past.of(name(record)).or(() -> past.of(claimed(record)));
+  /**
+   * Returns how {@code record} took effect, as a plain write or through a claim, in this generation
+   * or an earlier one.
+   */
+  Optional<Effect> of(DataRecord record, EarlierSeals earlier) {
+    return Stream.concat(Stream.of(name(record)), earlier.versions().stream())
+        .flatMap(name -> past.of(name).or(() -> past.of(CLAIMED + name)).stream())
+        .findFirst();
   }
 
   /**

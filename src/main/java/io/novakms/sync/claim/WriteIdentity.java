@@ -1,5 +1,6 @@
 package io.novakms.sync.claim;
 
+import io.novakms.sync.EarlierSeals;
 import java.util.Optional;
 
 /**
@@ -10,13 +11,31 @@ import java.util.Optional;
  * @param version the only version that satisfies the condition, if there is one
  * @param once which attempt of a call this is, if the client says so
  * @param deletionMark the mark of the tombstone of a deletion with {@code once}; otherwise 0
+ * @param earlier the names that attempts before a rotation gave the value
  */
 public record WriteIdentity(
     String fingerprint,
     boolean isConditional,
     Optional<String> version,
     Optional<Once> once,
-    long deletionMark) {
+    long deletionMark,
+    EarlierSeals earlier) {
+
+  /** Creates the identity of a write that has the same name in every generation. */
+  public WriteIdentity(
+      String fingerprint,
+      boolean isConditional,
+      Optional<String> version,
+      Optional<Once> once,
+      long deletionMark) {
+    this(fingerprint, isConditional, version, once, deletionMark, EarlierSeals.NONE);
+  }
+
+  /** Returns this identity with the names of its value in earlier generations. */
+  public WriteIdentity with(EarlierSeals seals) {
+    return new WriteIdentity(fingerprint, isConditional, version, once, deletionMark, seals);
+  }
+
   /** Returns whether the client says that it has sent no other attempt. */
   boolean isFirstAttempt() {
     return once.filter(attempt -> !attempt.isRetry()).isPresent();

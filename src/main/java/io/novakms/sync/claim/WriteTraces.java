@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * What a member remembers of writes beside promises and proposals: which ids claimed a key, which
@@ -113,7 +114,12 @@ final class WriteTraces {
       claimedMs = ids.firstClaimMs(recordKey, name.id());
       request.ballot().ifPresent(ballot -> ids.add(recordKey, name.id(), ballot.timeMs()));
     }
-    long heldMs = name.mark() == 0 ? 0 : heldMs(name.mark(), record);
+    long heldMs =
+        Stream.concat(Stream.of(name.mark()), name.earlierMarks().stream())
+            .filter(mark -> mark != 0)
+            .mapToLong(mark -> heldMs(mark, record))
+            .max()
+            .orElse(0);
     return new WriteTrace(
         claimedMs,
         ids.sinceMs(recordKey),

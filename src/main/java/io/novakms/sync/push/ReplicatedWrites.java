@@ -12,6 +12,7 @@ import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.ClaimedKeys;
+import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.Payload;
 import io.novakms.sync.WaitingRequests;
 import java.time.Duration;
@@ -61,16 +62,18 @@ public final class ReplicatedWrites {
    * @param store stores a record of {@code app} under {@code key} without waiting, and returns it;
    *     empty if it stored none
    * @param latestMs the latest time that the record may be given if members object to its own
+   * @param earlier gives the record's names in earlier generations, if a claim has to decide it
    */
   public record Write(
       AppId app,
       String key,
       WriteConcern asked,
       Supplier<Optional<DataRecord>> store,
-      long latestMs) {
+      long latestMs,
+      Supplier<EarlierSeals> earlier) {
     /** Creates a write whose record may get any time. */
     public Write(AppId app, String key, WriteConcern asked, Supplier<Optional<DataRecord>> store) {
-      this(app, key, asked, store, Long.MAX_VALUE);
+      this(app, key, asked, store, Long.MAX_VALUE, () -> EarlierSeals.NONE);
     }
   }
 
@@ -239,7 +242,7 @@ public final class ReplicatedWrites {
       boolean isLate = waited.compareTo(settings.timeout().multipliedBy(2)) > 0;
       if (replicas == PendingWrite.CLAIMED && !isLate) {
         return restamped(record.get())
-            .or(() -> Optional.of(settled(write.app(), record.get(), concern, begun)));
+            .or(() -> Optional.of(settled(write, record.get(), concern, begun)));
       }
       if (replicas == PendingWrite.ENDED || replicas == PendingWrite.CLAIMED) {
         count(waited);
@@ -267,7 +270,10 @@ public final class ReplicatedWrites {
       Supplier<Optional<DataRecord>> store =
           () -> keys.restamp(write.app(), record, objections.timeMs(), objections.blind());
       Started again =
-          new Started(new Write(write.app(), write.key(), concern, store), false, begun);
+          new Started(
+              new Write(write.app(), write.key(), concern, store, Long.MAX_VALUE, write.earlier()),
+              false,
+              begun);
       try {
         again.pending.ignoreObjections();
         Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
@@ -286,9 +292,10 @@ public final class ReplicatedWrites {
   }
 
   /** Goes on with a write that met a promise. Once it is decided, {@link #hold} counts its end. */
-  private Replicated settled(AppId app, DataRecord record, WriteConcern concern, long begun) {
+  private Replicated settled(Write write, DataRecord record, WriteConcern concern, long begun) {
     try {
-      ClaimedKeys.Settled settled = claimed.orElseThrow().settle(app, record, concern);
+      ClaimedKeys.Settled settled =
+          claimed.orElseThrow().settle(write.app(), record, write.earlier().get(), concern);
       return new Replicated(settled.record(), settled.replicas());
     } catch (KmsException e) {
       if (e.code().equals(NOT_REPLICATED)) {

@@ -34,6 +34,11 @@ public final class ReceivedRecords {
     return repaired.sum();
   }
 
+  /** Returns whether {@link #digest} is available. */
+  boolean hasDigest(VerifiedSecret secret) {
+    return intake.hasDigest(secret);
+  }
+
   /** The digest of what is stored here under {@code secret}. */
   StoreDigest digest(VerifiedSecret secret) {
     return intake.digest(secret);

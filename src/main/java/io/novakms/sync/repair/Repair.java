@@ -88,7 +88,7 @@ public final class Repair {
       PeerRepair state = peers.get(peer.wallet());
       // A probe that ends meanwhile may say so only now.
       boolean mayStart = state != null && running < PARALLEL && !stopped && canCompareWith(peer);
-      if (mayStart && state.isDue(now)) {
+      if (mayStart && state.isDue(now) && received.hasDigest(secret)) {
         start(secret, peer, state, now);
         running++;
       }

@@ -1,6 +1,7 @@
 package io.novakms.sync.snapshot;
 
 import io.novakms.diagnostics.LogContext;
+import io.novakms.model.KmsException;
 import io.novakms.model.NotReady;
 import io.novakms.model.Permits;
 import io.novakms.model.Reason;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
@@ -30,7 +32,7 @@ import java.util.function.Supplier;
  * secret, which no node can read now, are set aside first. Where they come back with their secret,
  * and this node had all data then, it needs no further snapshot. The peers are asked one after
  * another, over as many ticks as it takes, and the first complete snapshot is enough: the other
- * peers push what its source lacks.
+ * peers push what its source lacks. A rotation is not such a change: the node keeps its data.
  *
  * <p>A node may open without one in five cases:
  *
@@ -197,9 +199,55 @@ public final class SnapshotPull {
   }
 
   private void beginUnlessUnder(VerifiedSecret secret) {
-    if (secret.hash().equals(under)) {
-      return;
+    if (!secret.hash().equals(under)) {
+      rotate(secret);
     }
+    if (!secret.hash().equals(under)) {
+      begin(secret);
+    }
+    if (!intake.buildDigest(secret)) {
+      // A rotation changes the digest's key. Hashing a large store must not keep the gate closed.
+      finishDigestLater(secret);
+    }
+  }
+
+  /** Transfers everything that this node has under an earlier generation to {@code secret}. */
+  private void rotate(VerifiedSecret secret) {
+    List<SecretHash> earlier = secret.secret().earlierHashes();
+    intake.rotate(secret);
+    context.catchUp().rotate(earlier, secret.hash());
+    if (completeBefore.removeAll(earlier)) {
+      completeBefore.add(secret.hash());
+    }
+    if (under != null && earlier.contains(under)) {
+      LOG.log(
+          Level.INFO,
+          "the master secret has generation {0} now; this node keeps its data",
+          secret.generation());
+      under = secret.hash();
+      completeUnder = completeUnder == null ? null : under;
+    }
+  }
+
+  private void finishDigestLater(VerifiedSecret secret) {
+    try {
+      context.scheduler().execute(() -> continueDigest(secret));
+    } catch (RejectedExecutionException e) {
+      LOG.log(Level.DEBUG, "no thread builds the digest; the next tick continues");
+    }
+  }
+
+  private void continueDigest(VerifiedSecret secret) {
+    try {
+      if (!intake.buildDigest(secret)) {
+        finishDigestLater(secret);
+      }
+    } catch (KmsException e) {
+      LOG.log(Level.DEBUG, "the digest is no longer needed: {0}", e.getMessage());
+    }
+  }
+
+  private void begin(VerifiedSecret secret) {
     end();
     SwitchOutcome done = intake.takeOnly(secret);
     if (done == SwitchOutcome.EMPTY && under != null) {
@@ -210,7 +258,8 @@ public final class SnapshotPull {
       LOG.log(Level.WARNING, "the cluster has a former master secret again, with its data");
     }
     under = secret.hash();
-    boolean isMadeHere = origin.get().origin() == Origin.GENERATED;
+    // Writes were acknowledged before a later generation, whichever node created it.
+    boolean isMadeHere = origin.get().origin() == Origin.GENERATED && secret.generation() == 0;
     context.catchUp().begin(under, done != SwitchOutcome.EMPTY, isMadeHere);
     boolean wasComplete = completeBefore.remove(under);
     completeUnder = wasComplete && done == SwitchOutcome.RETURNED ? under : null;

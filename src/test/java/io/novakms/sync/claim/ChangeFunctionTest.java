@@ -10,6 +10,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
+import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.claim.ChangeFunction.Change;
 import io.novakms.sync.claim.ChangeFunction.End;
 import io.novakms.sync.claim.ChangeFunction.Present;
@@ -120,7 +121,10 @@ class ChangeFunctionTest {
 
   @Test
   void plainWriteThatWasReplacedIsNotSaidToBeThere() {
-    Step step = decide(new ChangeFunction.Replace(old), found(answer(later, 0), answer(later, 0)));
+    Step step =
+        decide(
+            new ChangeFunction.Replace(old, EarlierSeals.NONE),
+            found(answer(later, 0), answer(later, 0)));
     assertThat(step).isEqualTo(new End(new ChangeFunction.Unknown()));
   }
 
@@ -142,7 +146,10 @@ class ChangeFunctionTest {
 
   @Test
   void plainWriteThatMetAPromiseGetsALaterTime() {
-    Step step = decide(new ChangeFunction.Replace(old), found(answer(null, 50), answer(null, 0)));
+    Step step =
+        decide(
+            new ChangeFunction.Replace(old, EarlierSeals.NONE),
+            found(answer(null, 50), answer(null, 0)));
     DataRecord written = ((Propose) step).record().orElseThrow();
     assertThat(written.updatedAtMs()).isEqualTo(NOW);
     assertThat(written.valueVersion()).isEqualTo(old.valueVersion());

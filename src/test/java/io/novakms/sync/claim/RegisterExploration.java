@@ -31,6 +31,7 @@ import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.StoreLimits;
 import io.novakms.store.VectorClock;
+import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.Replica;
 import io.novakms.sync.SyncContext;
@@ -335,7 +336,7 @@ public final class RegisterExploration {
         if (plain == null) {
           end(RegisterHistory.UNKNOWN);
         } else if (part.isClaimed(RECORD_KEY, plain.updatedAtMs())) {
-          run(new ChangeFunction.Replace(plain));
+          run(new ChangeFunction.Replace(plain, EarlierSeals.NONE));
         } else {
           push();
         }
@@ -364,7 +365,7 @@ public final class RegisterExploration {
           return;
         }
         if (isClaimed) {
-          run(new ChangeFunction.Replace(plain));
+          run(new ChangeFunction.Replace(plain, EarlierSeals.NONE));
         } else if (record.version().counter(wallet) >= plain.version().counter(wallet)) {
           acks.put(view.member(), view);
           int holders = CrashConsistentQuorum.holders(records.own(), acks.values()).size();
