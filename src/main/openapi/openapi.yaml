@@ -149,7 +149,10 @@ paths:
           description: The operation.
           schema:
             type: string
-            enum: [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload]
+            enum:
+              [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload,
+               restore_older, read_older_journal, rotate_check, rotate_prepare, rotate_confirm,
+               rotate_abort]
       requestBody:
         content:
           application/json:
@@ -2074,6 +2077,10 @@ components:
         state:
           description: "`off`, `not_open`, `open`, `full`, `no_segment` or `failed`"
           type: string
+        rewrite:
+          description: Whether the journal has been rewritten after the last rotation; null without one
+          type: [string, "null"]
+          enum: [complete, rewriting, unread, unknown, null]
         problem: {description: What is wrong and what to do, type: [string, "null"]}
         bytes:
           description: Bytes of its files; not while it is not open
@@ -2487,8 +2494,16 @@ components:
           description: For `lost`, wallets separated by commas, or `awaited`.
           type: string
         file:
-          description: For `restore`, the name of a backup in `KMS_DATA_DIR`.
+          description: For `restore` and `restore_older`, the name of a backup in `KMS_DATA_DIR`.
           type: string
+        hash:
+          description: >-
+            For `rotate_confirm`, the hash that `rotate_prepare` returned. Save the custody file
+            first.
+          type: string
+        older_generation:
+          description: For `upload`, whether to accept a backup from before a rotation.
+          type: boolean
         transfer:
           description: For `download` and `upload`, from the first response. Omit it to begin.
           type: string
@@ -3513,6 +3528,7 @@ components:
         - secret_rolled_back
         - journal_loading
         - journal_unusable
+        - journal_needs_consent
         - awaiting_copy
         - awaiting_snapshot
         - snapshot_too_large
@@ -4241,6 +4257,10 @@ components:
           description: Where the master secret came from
           type: object
         master_secret_initialized: {description: Whether there is one, type: boolean}
+        journal_rewrite:
+          description: Whether the journal has been rewritten after the last rotation; null without one
+          type: [string, "null"]
+          enum: [complete, rewriting, unread, unknown, null]
         attestation:
           $ref: "#/components/schemas/StatusResponse.AttestationView"
           description: What it runs, and which other images may have the master secret
@@ -4292,6 +4312,25 @@ components:
           description: "`uninitialized`, `generated`, `seeded` or `synced`"
           type: string
           enum: [uninitialized, generated, seeded, synced, recovered]
+        generation:
+          description: The newest generation; null until a secret is verified
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 63
+        rotation:
+          description: The rotation that this node takes part in, if any
+          type: [object, "null"]
+          required: [state, generation, hash, since]
+          properties:
+            state:
+              description: >-
+                `held`: the node has the new secret. `prepared`: it offers the new hash after a
+                reset. `cancelled`: it no longer does.
+              type: string
+              enum: [held, prepared, cancelled]
+            generation: {description: The generation that the rotation adds, type: integer}
+            hash: {description: The hash of the new secret, $ref: "#/components/schemas/CandidateHash"}
+            since: {description: When it entered this state, type: string, format: date-time}
         synced_from: {description: The URL of the peer that gave it, type: [string, "null"]}
         synced_from_wallet:
           description: The wallet of that peer
@@ -4389,6 +4428,11 @@ components:
           description: Identifies the record that a plain attempt may have stored, or 0
           type: integer
           format: int64
+        earlier_marks:
+          description: The same mark under each earlier generation of the master secret
+          type: array
+          maxItems: 63
+          items: {type: integer, format: int64}
     WriteTrace:
       description: What a node knows of earlier attempts of a write. Times are Unix milliseconds.
       type: object
