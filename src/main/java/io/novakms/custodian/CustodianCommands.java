@@ -85,6 +85,9 @@ public final class CustodianCommands {
             .value(RPC)
             .map(given -> Registry.read(file.cluster(), arguments.url(RPC), arguments.path(CA)));
     report.file(file, registry);
+    registry
+        .flatMap(read -> read.objectionTo(file.cluster()))
+        .ifPresent(why -> report.line("warning", why));
     return true;
   }
 

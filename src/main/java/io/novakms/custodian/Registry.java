@@ -48,6 +48,25 @@ record Registry(ChainSnapshot snapshot) {
     }
   }
 
+  /** Returns why a file of {@code cluster} cannot be used now, and what to do; empty if it can. */
+  Optional<String> objectionTo(ClusterIdentity cluster) {
+    if (hasHashOf(cluster)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        snapshot
+            .masterSecretHash()
+            .map(
+                hash ->
+                    "the master secret's hash on the chain differs from this file's. The file is"
+                        + " outdated, or belongs to a rotation that was not committed. Ask the"
+                        + " operators for the custody file of the secret "
+                        + hash)
+            .orElse(
+                "the chain has no master secret hash, as during a rotation. Try again when the"
+                    + " hash has been set"));
+  }
+
   /** Whether the chain has the hash of the secret of {@code cluster}. */
   boolean hasHashOf(ClusterIdentity cluster) {
     return snapshot.masterSecretHash().equals(Optional.of(cluster.secretHash()));

@@ -48,6 +48,7 @@ final class Report {
     line("contracts", "KMSRegistry " + file.cluster().kmsRegistry());
     line("", "NovaAppRegistry " + file.cluster().appRegistry());
     line("secret", file.cluster().secretHash() + registry.map(r -> hash(file, r)).orElse(""));
+    line("generation", file.generation());
     line("signed by", file.signer() + registry.map(r -> signer(file, r)).orElse(""));
     line("threshold", file.threshold() + " of " + file.entries().size() + " shares");
     for (CustodyEntry entry : file.entries()) {

@@ -62,9 +62,9 @@ final class ShareDelivery {
     SecretShare share = key.open(file);
     try {
       report.file(file, Optional.of(registry));
-      if (!registry.hasHashOf(file.cluster())) {
-        throw new ToolException(
-            "the master secret's hash on the chain differs from this file's: nothing was sent");
+      Optional<String> objection = registry.objectionTo(file.cluster());
+      if (objection.isPresent()) {
+        throw new ToolException(objection.get() + ": nothing was sent");
       }
       TeePublicKey receiver = receiver();
       CustodyEntry entry = key.entryIn(file);

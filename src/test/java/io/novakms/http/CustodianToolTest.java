@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.custodian.CustodianTool;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ScriptedRegistry;
 import io.novakms.registry.Structs;
 import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ManualTime;
@@ -300,6 +303,42 @@ class CustodianToolTest extends ServedNode {
 
     chainId = "0x1";
     assertNothingIsSent("the provider serves chain 1, but the custody file is for chain 31337");
+  }
+
+  @Test
+  void fileFromBeforeARotationIsCalledOutdated() {
+    MasterSecret rotated = node.secret.secret().rotated(filled());
+    registry.answer(registry.kms.masterSecretHash(), rotated.hash().toString());
+
+    assertThat(run(0, "look", file.toString(), "--rpc", rpc.url().toString()))
+        .contains("generation 0", "warning ", "is outdated", "of the secret " + rotated.hash());
+    assertNothingIsSent("is outdated");
+  }
+
+  @Test
+  void nothingIsSentWhileTheChainHasNoHash() {
+    registry.answer(registry.kms.masterSecretHash(), "0x" + "00".repeat(32));
+
+    assertNothingIsSent("the chain has no master secret hash");
+  }
+
+  @Test
+  void fileOfACandidateRecoversANodeAfterTheCommit() throws IOException {
+    MasterSecret rotated = node.secret.secret().rotated(filled());
+    Files.write(file, node.custody.fileForCandidate(rotated).orElseThrow().bytes());
+    assertThat(run(0, "check", file.toString(), "--key", path("ben.pem"))).contains("is right");
+    assertNothingIsSent("a rotation that was not committed");
+    registry.answer(registry.kms.masterSecretHash(), rotated.hash().toString());
+    node.custody.missing(rotated.hash());
+
+    assertThat(give(0, "anna")).contains("generation 1");
+    assertThat(give(0, "ben")).contains("the node has the master secret again");
+
+    assertThat(TestSecrets.verified(node.holder).secret()).isEqualTo(rotated);
+  }
+
+  private static byte[] filled() {
+    return Hex.decode("5e".repeat(MasterSecret.BYTES));
   }
 
   @Test

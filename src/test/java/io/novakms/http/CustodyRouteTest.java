@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.StrictJson;
+import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.Lies;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.testing.AuditLines;
 import io.novakms.testing.RawHttp.Answer;
+import io.novakms.testing.RotatedSecrets;
 import io.novakms.testing.TestCustodians;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -47,6 +50,19 @@ class CustodyRouteTest extends ServedNode {
     assertThat(read.signer()).isEqualTo(node.tee.wallet());
     assertThat(read.digest()).isEqualTo(node.custody.requireFile().digest());
     assertThat(answer.header("Cache-Control")).isEqualTo("no-cache");
+  }
+
+  @Test
+  void fileThatThePreparationSavedIsServedAfterTheRotation() {
+    MasterSecret rotated = RotatedSecrets.of(1, 2);
+    String tag = http.send("GET", "/custody").header("ETag");
+    byte[] saved = node.custody.fileForCandidate(rotated).orElseThrow().bytes();
+    node.custody.verified(TestSecrets.verified(rotated));
+
+    Answer answer = http.send("GET", "/custody", "If-None-Match: " + tag);
+
+    assertOk(answer);
+    assertThat(answer.body()).isEqualTo(new String(saved, StandardCharsets.UTF_8));
   }
 
   @Test
