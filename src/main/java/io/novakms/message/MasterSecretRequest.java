@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.util.Optional;
@@ -14,14 +15,25 @@ import java.util.Optional;
  *
  * @param ecdhPubkey a key that was made for this one request
  * @param attestation proves what the sender runs; empty where it can't, or the giver does not ask
+ * @param candidate the hash of a rotation's candidate, to ask for that instead of the current
+ *     secret
  */
 public record MasterSecretRequest(
-    Optional<Wallet> senderWallet, TeePublicKey ecdhPubkey, Optional<String> attestation) {
+    Optional<Wallet> senderWallet,
+    TeePublicKey ecdhPubkey,
+    Optional<String> attestation,
+    Optional<SecretHash> candidate) {
   /** The value of {@code type}. */
   public static final String TYPE = "master_secret_request";
 
   static final String ECDH_PUBKEY = "ecdh_pubkey";
   static final String ATTESTATION = "attestation";
+
+  /** Creates a request for the current secret. */
+  public MasterSecretRequest(
+      Optional<Wallet> senderWallet, TeePublicKey ecdhPubkey, Optional<String> attestation) {
+    this(senderWallet, ecdhPubkey, attestation, Optional.empty());
+  }
 
   /**
    * Reads a request.
@@ -32,7 +44,10 @@ public record MasterSecretRequest(
     String hex = SyncJson.text(body, ECDH_PUBKEY);
     try {
       return new MasterSecretRequest(
-          SyncJson.sender(body), TeePublicKey.parse(hex), attestation(body));
+          SyncJson.sender(body),
+          TeePublicKey.parse(hex),
+          attestation(body),
+          RotationRequest.candidate(body));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.BAD_REQUEST, "'ecdh_pubkey' is not a P-384 public key");
     }
@@ -49,6 +64,7 @@ public record MasterSecretRequest(
   public ObjectNode toJson() {
     ObjectNode json = SyncJson.request(TYPE, senderWallet).put(ECDH_PUBKEY, ecdhPubkey.hex());
     attestation.ifPresent(document -> json.put(ATTESTATION, document));
+    candidate.ifPresent(hash -> json.put(RotationRequest.CANDIDATE, hash.toString()));
     return json;
   }
 }

@@ -31,10 +31,14 @@ public enum Reason {
   PEERS_NOT_ALLOWED("peers_not_allowed"),
   /** All other members answered, and none has the secret whose hash the chain shows. */
   SECRET_LOST("secret_lost"),
+  /** The chain shows the hash of a master secret that a rotation has superseded. */
+  SECRET_ROLLED_BACK("secret_rolled_back"),
   /** The node reads its journal. */
   JOURNAL_LOADING("journal_loading"),
   /** The node's journal can't be used; see the detail. */
   JOURNAL_UNUSABLE("journal_unusable"),
+  /** Only a journal of an earlier generation exists, and no operator has allowed reading it. */
+  JOURNAL_NEEDS_CONSENT("journal_needs_consent"),
   /** This node made the master secret, and no other member has it yet. */
   AWAITING_COPY("awaiting_copy"),
   /** No peer gave a snapshot of the data yet. */

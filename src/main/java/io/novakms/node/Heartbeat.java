@@ -103,6 +103,14 @@ public final class Heartbeat {
     return beat(true);
   }
 
+  /** Makes the next tick due after {@code pause} at the latest. */
+  public synchronized void tickWithin(Duration pause) {
+    long due = ticker.nanos() + pause.toNanos();
+    if (due - nextStart < 0) {
+      nextStart = due;
+    }
+  }
+
   /** The latest tick that finished. */
   public synchronized Optional<TickReport> last() {
     return Optional.ofNullable(history.peekLast());

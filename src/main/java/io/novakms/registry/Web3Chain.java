@@ -183,6 +183,11 @@ public final class Web3Chain
     }
   }
 
+  /** Returns why {@code wallet} could not pay for setting a hash; see {@link HashSubmitter}. */
+  public Optional<String> whyUnpayable(Wallet wallet) {
+    return submitter.whyUnpayable(wallet);
+  }
+
   /** The chain's id (EIP-155); asked for once and remembered. */
   @Override
   public BigInteger chainId() {

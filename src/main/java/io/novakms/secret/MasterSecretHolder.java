@@ -34,6 +34,8 @@ public final class MasterSecretHolder {
 
   private volatile Held held = NOTHING;
   private final List<Held> spare = new ArrayList<>();
+  // Earlier generations of a verified secret. Late requests may still use them.
+  private final List<Held> superseded = new ArrayList<>();
   private boolean destroyed;
 
   /** A holder with nothing in it. */
@@ -69,15 +71,28 @@ public final class MasterSecretHolder {
     return Optional.ofNullable(held.secret());
   }
 
+  /** Returns the current secret if it has been verified against {@code onChain} before. */
+  Optional<VerifiedSecret> current(SecretHash onChain) {
+    return Optional.ofNullable(held.verified()).filter(known -> known.hash().equals(onChain));
+  }
+
+  /** Returns the secret with the hash {@code onChain}, without making it the current one. */
+  synchronized Optional<MasterSecret> find(SecretHash onChain) {
+    return match(onChain).map(Held::secret);
+  }
+
+  private Optional<Held> match(SecretHash onChain) {
+    return Stream.concat(Stream.of(held), spare.stream())
+        .filter(h -> h.secret() != null && h.secret().hash().equals(onChain))
+        .findFirst();
+  }
+
   /**
    * The secret whose hash is {@code onChain}, where this node has it; it is the current secret from
    * now on.
    */
   synchronized Optional<VerifiedSecret> verify(SecretHash onChain) {
-    Optional<Held> match =
-        Stream.concat(Stream.of(held), spare.stream())
-            .filter(h -> h.secret() != null && h.secret().hash().equals(onChain))
-            .findFirst();
+    Optional<Held> match = match(onChain);
     if (match.isEmpty()) {
       return Optional.empty();
     }
@@ -91,6 +106,10 @@ public final class MasterSecretHolder {
       keepSpare(held);
     }
     held = right;
+    List<SecretHash> earlier = right.secret().earlierHashes();
+    List<Held> prefixes = spare.stream().filter(h -> earlier.contains(h.secret().hash())).toList();
+    spare.removeAll(prefixes);
+    superseded.addAll(prefixes);
     return Optional.of(right.verified());
   }
 
@@ -119,6 +138,13 @@ public final class MasterSecretHolder {
   private static boolean isProposed(Held held) {
     Origin origin = held.status().origin();
     return held.verified() == null && (origin == Origin.GENERATED || origin == Origin.RECOVERED);
+  }
+
+  /** Takes the candidate of a rotation. It keeps the origin of the secret that it continues. */
+  synchronized void rotated(MasterSecret candidate) {
+    boolean continues = held.secret() != null && candidate.continues(held.secret().hash());
+    replace(
+        new Held(candidate, continues ? held.status() : new SecretStatus(Origin.RECOVERED), null));
   }
 
   /** Takes a secret that a peer gave. */
@@ -161,7 +187,9 @@ public final class MasterSecretHolder {
   public synchronized void destroy() {
     destroyed = true;
     Stream.concat(Stream.of(held), spare.stream()).forEach(MasterSecretHolder::destroy);
+    superseded.forEach(MasterSecretHolder::destroy);
     spare.clear();
+    superseded.clear();
     held = NOTHING;
   }
 

@@ -7,12 +7,14 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
+import io.novakms.secret.ServedGenerations.Served;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
  * Brings this node's master secret and the chain's hash together: the third step of the tick. The
- * chain's hash is authoritative: no secret is adopted before its hash is on the chain.
+ * chain's hash is authoritative: no secret is adopted before its hash is on the chain. The only
+ * exception is a hash that would undo a rotation; see {@link ServedGenerations}.
  */
 public final class MasterSecretReconciler {
   private static final String WAYS =
@@ -25,6 +27,8 @@ public final class MasterSecretReconciler {
   private final SecretFetch fetch;
   private final Predicate<Peer> reportsSecret;
   private final SecretListener listener;
+  private final PendingRotation rotation;
+  private final ServedGenerations served;
 
   /**
    * A reconciler.
@@ -36,6 +40,7 @@ public final class MasterSecretReconciler {
    * @param reportsSecret whether a peer reported, when it was last asked, that it holds a master
    *     secret
    * @param listener receives the outcome of each attempt
+   * @param rotation has the candidates that may replace the secret
    */
   public MasterSecretReconciler(
       MasterSecretHolder holder,
@@ -43,13 +48,16 @@ public final class MasterSecretReconciler {
       SecretSeal seal,
       SecretFetch fetch,
       Predicate<Peer> reportsSecret,
-      SecretListener listener) {
+      SecretListener listener,
+      PendingRotation rotation) {
     this.holder = holder;
     this.bootstrap = bootstrap;
     this.seal = seal;
     this.fetch = fetch;
     this.reportsSecret = reportsSecret;
     this.listener = listener;
+    this.rotation = rotation;
+    this.served = new ServedGenerations(seal);
   }
 
   /**
@@ -63,38 +71,78 @@ public final class MasterSecretReconciler {
    * @throws io.novakms.tee.TeeException where the TEE does not answer
    */
   public SecretCheck check(ChainSnapshot chain, Member self, PeerSet peers) {
+    SecretCheck check = reconcile(chain, self, peers);
+    boolean isKept = false;
+    if (check instanceof SecretCheck.Verified verified) {
+      served.add(verified.secret().secret());
+      isKept = seal.keep(verified.secret());
+      listener.verified(verified.secret());
+    }
+    rotation.checked(chain, peers, check, isKept);
+    return check;
+  }
+
+  private SecretCheck reconcile(ChainSnapshot chain, Member self, PeerSet peers) {
     if (chain.masterSecretHash().isEmpty()) {
-      return bootstrap.advance(self, peers);
+      return bootstrap.advance(self, peers, own -> rotation.offerInsteadOf(newest(own), chain));
     }
     if (chain.hashAwaits().isPresent()) {
       return new SecretCheck.NotYet(Reason.AWAITING_CHAIN, chain.hashAwaits().get());
     }
     SecretHash onChain = chain.masterSecretHash().get();
-    Optional<VerifiedSecret> local = holder.verify(onChain).or(() -> unsealed(onChain));
-    if (local.isPresent()) {
-      return verified(local.get());
-    }
-    SecretFetch.Outcome outcome = fetch.fetch(onChain, peers);
-    outcome.fetched().ifPresent(found -> holder.synced(found.secret(), found.from()));
     return holder
-        .verify(onChain)
-        .map(this::verified)
-        .orElseGet(() -> missing(onChain, outcome, peers));
+        .current(onChain)
+        .<SecretCheck>map(SecretCheck.Verified::new)
+        .or(() -> served.successorOf(onChain).map(MasterSecretReconciler::rolledBack))
+        .or(() -> adopt(onChain))
+        .or(() -> unsealed(onChain))
+        .or(() -> rotated(onChain))
+        .orElseGet(() -> fetched(onChain, peers));
+  }
+
+  /** Returns the hash of {@code own}, unless it is a seed, say, that a rotation has superseded. */
+  private SecretHash newest(MasterSecret own) {
+    return served.superseding(own).map(Served::hash).orElse(own.hash());
+  }
+
+  /** Makes the held secret with this hash the current one; empty if the holder has none. */
+  private Optional<SecretCheck> adopt(SecretHash onChain) {
+    return holder
+        .find(onChain)
+        .flatMap(served::superseding)
+        .map(MasterSecretReconciler::rolledBack)
+        .or(() -> holder.verify(onChain).map(SecretCheck.Verified::new));
   }
 
   /** The secret that outlived a restart of this node. */
-  private Optional<VerifiedSecret> unsealed(SecretHash onChain) {
+  private Optional<SecretCheck> unsealed(SecretHash onChain) {
     Optional<MasterSecret> kept = seal.find(onChain);
     if (kept.isPresent() && !holder.recovered(kept.get(), onChain)) {
       kept.get().destroy();
     }
-    return holder.verify(onChain);
+    return adopt(onChain);
   }
 
-  private SecretCheck verified(VerifiedSecret secret) {
-    seal.keep(secret);
-    listener.verified(secret);
-    return new SecretCheck.Verified(secret);
+  private Optional<SecretCheck> rotated(SecretHash onChain) {
+    rotation.find(onChain).ifPresent(holder::rotated);
+    return adopt(onChain);
+  }
+
+  private SecretCheck fetched(SecretHash onChain, PeerSet peers) {
+    SecretFetch.Outcome outcome = fetch.fetch(onChain, peers);
+    outcome.fetched().ifPresent(found -> holder.synced(found.secret(), found.from()));
+    return adopt(onChain).orElseGet(() -> missing(onChain, outcome, peers));
+  }
+
+  private static SecretCheck rolledBack(Served newer) {
+    return new SecretCheck.NotYet(
+        Reason.SECRET_ROLLED_BACK,
+        "the chain shows the hash of a superseded master secret, and this node has served"
+            + " generation "
+            + newer.generation()
+            + " ("
+            + newer.hash()
+            + "): stop or remove the node that set the hash, then reset the hash again");
   }
 
   /**

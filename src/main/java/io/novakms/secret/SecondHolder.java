@@ -44,7 +44,7 @@ public final class SecondHolder {
    * @return what is waited for; empty where it may open
    */
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers) {
-    if (status.get().origin() != Origin.GENERATED || secret.hash().equals(settled)) {
+    if (status.get().origin() != Origin.GENERATED || settled != null && secret.continues(settled)) {
       return Optional.empty();
     }
     Found found;

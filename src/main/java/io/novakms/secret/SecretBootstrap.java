@@ -3,6 +3,7 @@ package io.novakms.secret;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Reason;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -16,6 +17,7 @@ import io.novakms.tee.Tee;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The bootstrap of the master secret while {@code KMSRegistry} has no hash: the node submits its
@@ -73,7 +75,8 @@ public final class SecretBootstrap {
     this.search = search;
   }
 
-  SecretCheck.NotYet advance(Member self, PeerSet peers) {
+  /** Takes the next step; {@code offer} returns the hash to submit, given this node's secret. */
+  SecretCheck.NotYet advance(Member self, PeerSet peers, Function<MasterSecret, SecretHash> offer) {
     if (self.versionStatus() != VersionStatus.ENROLLED) {
       return waiting("this node's version is deprecated, so another node has to set the hash");
     }
@@ -105,7 +108,7 @@ public final class SecretBootstrap {
       awaited = null;
       holder.propose(this::former, () -> MasterSecret.of(tee.random(MasterSecret.BYTES)));
     }
-    return submit(holder.secret().orElseThrow());
+    return submit(offer.apply(holder.secret().orElseThrow()));
   }
 
   /** A secret that served is better than a new one: apps have keys of it, and journals are its. */
@@ -121,8 +124,8 @@ public final class SecretBootstrap {
     return latest;
   }
 
-  private SecretCheck.NotYet submit(MasterSecret secret) {
-    Submission submission = chain.submit(secret.hash());
+  private SecretCheck.NotYet submit(SecretHash hash) {
+    Submission submission = chain.submit(hash);
     return switch (submission.state()) {
       case PENDING, MINED -> new SecretCheck.NotYet(Reason.AWAITING_CHAIN, submission.detail());
       case REVERTED, UNPAYABLE -> {

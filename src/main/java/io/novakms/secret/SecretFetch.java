@@ -24,6 +24,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Asks peers for the master secret (protocol, section 7, {@code master_secret_request}). Several
@@ -135,6 +137,28 @@ public final class SecretFetch {
     return new Search(wanted, order).run();
   }
 
+  /**
+   * Fetches the candidate of a rotation from {@code peer}, under the same attestation rules as the
+   * secret itself. The caller must check what it receives. Safe for use by many threads.
+   *
+   * @throws PeerException if the peer does not give a secret in time
+   */
+  public MasterSecret fetchCandidate(Peer peer, SecretHash hash) throws InterruptedException {
+    SecretRequest call =
+        new SecretRequest(transport, sealing, handovers, peer, Optional.of(hash), budget);
+    try {
+      return call.open(scheduler.await(call.answer(), budget));
+    } catch (TimeoutException e) {
+      throw new PeerException(Fault.TIMED_OUT, "it did not answer in time");
+    } catch (ExecutionException | IllegalArgumentException | DecryptionException e) {
+      throw Failures.cause(e) instanceof PeerException known
+          ? known
+          : new PeerException(Fault.GARBLED, "it did not return a sealed secret", e);
+    } finally {
+      call.cancel();
+    }
+  }
+
   private final class Search {
     private final SecretHash wanted;
     private final List<Peer> order;
@@ -195,7 +219,8 @@ public final class SecretFetch {
     }
 
     private void askOne(Peer peer) {
-      SecretRequest call = new SecretRequest(transport, sealing, handovers, peer, budget);
+      SecretRequest call =
+          new SecretRequest(transport, sealing, handovers, peer, Optional.empty(), budget);
       calls.add(call);
       call.answer()
           .whenComplete(

@@ -12,6 +12,7 @@ import io.novakms.handover.Handovers.Terms;
 import io.novakms.handover.ProvenImage;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
+import io.novakms.model.SecretHash;
 import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
@@ -31,23 +32,26 @@ final class SecretRequest {
   private final SecretSealing sealing;
   private final Handovers handovers;
   private final Peer peer;
+  private final Optional<SecretHash> candidate;
   private final P384KeyPair key;
   private final CompletableFuture<JsonNode> answer;
   // Of the request that is answered: the transport may prove one anew before.
   private volatile String signature = "";
   private volatile CompletableFuture<?> underWay;
 
-  /** Asks {@code peer} now, for as long as {@code budget}. */
+  /** Asks {@code peer} now for {@code candidate}, or else for its current secret. */
   SecretRequest(
       PeerTransport transport,
       SecretSealing sealing,
       Handovers handovers,
       Peer peer,
+      Optional<SecretHash> candidate,
       Duration budget) {
     this.transport = transport;
     this.sealing = sealing;
     this.handovers = handovers;
     this.peer = peer;
+    this.candidate = candidate;
     this.key = sealing.requestKeys();
     this.answer = handovers.isOn() ? askAttested(budget) : ask(false, budget);
   }
@@ -118,6 +122,7 @@ final class SecretRequest {
     signature = proof;
     Optional<String> attestation =
         proves ? handovers.prove(HandoverRole.REQUEST, proof, key.publicKey()) : Optional.empty();
-    return new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation).toJson();
+    return new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation, candidate)
+        .toJson();
   }
 }

@@ -34,16 +34,28 @@ public final class SecretSeal {
     }
   }
 
-  /** Keeps {@code secret}. */
-  void keep(VerifiedSecret secret) {
+  /** Returns the kept secret that had {@code hash} before a rotation. */
+  Optional<MasterSecret> successorOf(SecretHash hash) {
+    try {
+      return secrets.flatMap(known -> known.successorOf(hash));
+    } catch (TeeException e) {
+      logFailure(e);
+      return Optional.empty();
+    }
+  }
+
+  /** Keeps {@code secret}, and returns false if that failed. */
+  boolean keep(VerifiedSecret secret) {
     if (secrets.isEmpty() || secret.hash().equals(kept)) {
-      return;
+      return true;
     }
     try {
       secrets.get().keep(secret.secret());
       kept = secret.hash();
+      return true;
     } catch (TeeException e) {
       logFailure(e);
+      return false;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.novakms.sync;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.HandoverRole;
@@ -10,20 +11,32 @@ import io.novakms.handover.ProvenImage;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
 import io.novakms.model.KmsException;
+import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Gives the master secret to another member, sealed for a key that the member made for this one
  * answer (protocol, section 7). It can only be called with a verified secret, so an unverified one
  * is never given away. Where this node demands it, the member has to prove first that it runs an
- * image that is allowed.
+ * image that is allowed. The candidate of a rotation is given to its recipients in the same way.
  */
 public final class MasterSecretHandler implements SyncHandler {
   private final SecretSealing sealing;
   private final Handovers handovers;
+  private final BiFunction<Wallet, SecretHash, MasterSecret> candidates;
 
-  /** A handler that seals with {@code sealing}, for whom {@code handovers} allow. */
-  public MasterSecretHandler(SecretSealing sealing, Handovers handovers) {
+  /**
+   * Creates a handler that seals with {@code sealing}, for members that {@code handovers} allow.
+   *
+   * @param candidates returns a rotation's candidate for a member, or throws a refusal
+   */
+  public MasterSecretHandler(
+      SecretSealing sealing,
+      Handovers handovers,
+      BiFunction<Wallet, SecretHash, MasterSecret> candidates) {
+    this.candidates = candidates;
     this.sealing = sealing;
     this.handovers = handovers;
   }
@@ -34,7 +47,11 @@ public final class MasterSecretHandler implements SyncHandler {
     if (handovers.isOn()) {
       requireAllowed(request, asked);
     }
-    SealedSecret sealed = sealing.seal(asked.ecdhPubkey(), request.secret().secret());
+    MasterSecret secret =
+        asked.candidate().isPresent()
+            ? candidates.apply(request.caller(), asked.candidate().get())
+            : request.secret().secret();
+    SealedSecret sealed = sealing.seal(asked.ecdhPubkey(), secret);
     Optional<String> proof =
         asked
             .attestation()

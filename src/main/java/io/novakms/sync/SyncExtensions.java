@@ -6,6 +6,7 @@ import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipJson;
 import io.novakms.message.RepairRequest;
+import io.novakms.message.RotationRequest;
 import io.novakms.peer.PeerClient;
 import java.util.List;
 
@@ -68,7 +69,8 @@ public final class SyncExtensions {
           CLAIMS,
           ATTESTED_SECRET,
           MembershipJson.EXTENSION,
-          ONCE);
+          ONCE,
+          RotationRequest.EXTENSION);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -64,17 +64,16 @@ import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.MasterSecretReconciler;
 import io.novakms.secret.SecondHolder;
 import io.novakms.secret.SecretBootstrap;
-import io.novakms.secret.SecretFetch;
 import io.novakms.secret.SecretListener;
 import io.novakms.secret.SecretSeal;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyCopy;
 import io.novakms.secret.custody.CustodyFileMaker;
+import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
 import io.novakms.store.SteadyClock;
 import io.novakms.store.StoreLimits;
 import io.novakms.sync.ExpirySweeper;
-import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.SyncService;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
@@ -125,6 +124,7 @@ public final class NodeGraph implements AutoCloseable {
   private final StoredValues values;
   private final MasterSecretHolder secret;
   private final Custody custody;
+  private final RotationGraph rotation;
 
   // The data.
   private final DurableLog log;
@@ -289,6 +289,21 @@ public final class NodeGraph implements AutoCloseable {
         new PeerHealthMonitor(
             transport, scheduler, ticker, clock, config.peers().cacheTtl(), PROBES_AT_ONCE);
 
+    this.custody = newCustody();
+    this.rotation =
+        new RotationGraph(
+            world,
+            new RotationGraph.Parts(
+                tee,
+                new SecretSealing(crypto),
+                handovers,
+                custody,
+                audit,
+                chain,
+                transport,
+                this::tickSoon),
+            config.peers().requestTimeout());
+
     this.gate = new Gate(clock, ticker, config.store().maxClockSkew());
     this.replication =
         new ReplicationGraph(
@@ -297,7 +312,7 @@ public final class NodeGraph implements AutoCloseable {
             new ReplicationGraph.Local(
                 tee::wallet, secret, store, values, log, disk.isPresent(), gate, this::tickSoon),
             new ReplicationGraph.Cluster(peers, transport, health, incarnations, registered),
-            new MasterSecretHandler(new SecretSealing(crypto), handovers),
+            rotation.handlers,
             metrics);
     this.stale =
         new StaleData(
@@ -315,7 +330,6 @@ public final class NodeGraph implements AutoCloseable {
             config.store().maxClockSkew(),
             config.chain().confirmations(),
             peerClocks::offsets);
-    this.custody = newCustody();
     this.heartbeat =
         new Heartbeat(
             substitutes.ticks(tick(custodyOn(disk))::run),
@@ -326,6 +340,7 @@ public final class NodeGraph implements AutoCloseable {
             metrics
                 .ticks()
                 .and(custody::expire)
+                .and(() -> rotation.ticks.maxPause().ifPresent(heartbeat()::tickWithin))
                 .and(replication.createOnly::tell)
                 .and(() -> handovers.learnSoon(scheduler, ticker)));
     this.maintenance =
@@ -375,14 +390,6 @@ public final class NodeGraph implements AutoCloseable {
     HolderSearch holders = new HolderSearch(transport, scheduler, HOLDER_SEARCH);
     SecretBootstrap bootstrap =
         new SecretBootstrap(secret, tee, chain, config.secret().generate(), holders, ticker);
-    SecretFetch fetch =
-        new SecretFetch(
-            transport,
-            new SecretSealing(crypto),
-            handovers,
-            scheduler,
-            ticker,
-            config.peers().requestTimeout());
     OpeningConditions conditions =
         new OpeningConditions(
             replication.legacy,
@@ -400,9 +407,10 @@ public final class NodeGraph implements AutoCloseable {
             secret,
             bootstrap,
             new SecretSeal(tee.sealedSecrets()),
-            fetch,
+            rotation.fetch,
             this::reportsSecret,
-            custodians),
+            custodians,
+            rotation.ticks),
         clocks::check,
         (verified, members) -> {
           // Before anything else: what this node forgot keeps the writes of others waiting.
@@ -495,6 +503,11 @@ public final class NodeGraph implements AutoCloseable {
     return replication;
   }
 
+  /** The journal; empty on a node without a disk. */
+  public Optional<NodeJournal> journal() {
+    return journal;
+  }
+
   /** Wall time. */
   @Produces
   @Singleton
@@ -533,6 +546,13 @@ public final class NodeGraph implements AutoCloseable {
   @Singleton
   public Custody custody() {
     return custody;
+  }
+
+  /** Prepares and aborts rotations of the master secret. */
+  @Produces
+  @Singleton
+  public Rotations rotations() {
+    return rotation.rotations;
   }
 
   /** The data of all apps. */
@@ -747,6 +767,7 @@ public final class NodeGraph implements AutoCloseable {
     stopOrWarn(http::close);
     stopOrWarn(chain::close);
     stopOrWarn(custody::destroy);
+    stopOrWarn(rotation.candidates::destroy);
     stopOrWarn(secret::destroy);
     stopOrWarn(metrics::close);
   }

@@ -5,7 +5,6 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.journal.DurableLog;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
-import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MembershipReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
@@ -27,7 +26,6 @@ import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataStore;
 import io.novakms.sync.DeltaHandler;
-import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.Payload;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
@@ -108,7 +106,7 @@ public final class ReplicationGraph {
       World world,
       Local local,
       Cluster cluster,
-      MasterSecretHandler secretHandler,
+      Map<String, SyncHandler> secretHandlers,
       NodeMetrics metrics) {
     Clock clock = local.store().clock();
     Ticker ticker = world.ticker();
@@ -209,7 +207,7 @@ public final class ReplicationGraph {
         recordHandlers(config, store, cluster.incarnations(), clock);
     handlers.put(MembershipReport.TYPE, membership::answer);
     handlers.replaceAll((type, handler) -> gossip.around(handler));
-    handlers.put(MasterSecretRequest.TYPE, secretHandler);
+    handlers.putAll(secretHandlers);
     this.sync = new SyncService(world.substitutes().handlers(handlers));
   }
 

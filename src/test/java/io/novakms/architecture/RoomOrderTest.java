@@ -44,6 +44,7 @@ class RoomOrderTest {
           "message",
           "secret",
           "secret.custody",
+          "secret.rotation",
           "sync",
           "sync.repair",
           "sync.push",

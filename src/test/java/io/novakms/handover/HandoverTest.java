@@ -27,6 +27,7 @@ import io.novakms.tee.CapsuleTee;
 import io.novakms.tee.Tee;
 import io.novakms.testing.LogLines;
 import io.novakms.testing.Members;
+import io.novakms.testing.NoRotation;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import java.net.ConnectException;
@@ -216,7 +217,9 @@ class HandoverTest {
 
   private static SyncService service(Handovers handovers) {
     return new SyncService(
-        Map.of(MasterSecretRequest.TYPE, new MasterSecretHandler(SEALING, handovers)));
+        Map.of(
+            MasterSecretRequest.TYPE,
+            new MasterSecretHandler(SEALING, handovers, NoRotation::candidate)));
   }
 
   /** That of a node of the giver's image. */

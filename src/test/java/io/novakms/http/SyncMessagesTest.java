@@ -24,6 +24,7 @@ import io.novakms.sync.SyncService;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.snapshot.SnapshotPageHandler;
 import io.novakms.testing.ManualTime;
+import io.novakms.testing.NoRotation;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestNode;
@@ -68,7 +69,8 @@ class SyncMessagesTest {
               new SnapshotPageHandler(
                   node.store.feed(), node.config.sync(), hash -> true, node.catchUp),
               MasterSecretRequest.TYPE,
-              new MasterSecretHandler(new SecretSealing(crypto), TestHandovers.off())));
+              new MasterSecretHandler(
+                  new SecretSealing(crypto), TestHandovers.off(), NoRotation::candidate)));
 
   @Test
   void wholeSnapshot() {

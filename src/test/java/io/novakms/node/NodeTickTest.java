@@ -44,6 +44,7 @@ import io.novakms.testing.FakeChain;
 import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.NoRotation;
 import io.novakms.testing.ScriptedPeers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -702,7 +703,8 @@ class NodeTickTest {
                 new SecretSeal(tee.sealedSecrets()),
                 fetch,
                 reportsSecret,
-                new NoCustody()),
+                new NoCustody(),
+                new NoRotation()),
             (block, members) -> clockFault,
             (secret, members) -> {
               order.add("catch up, " + gateWord());

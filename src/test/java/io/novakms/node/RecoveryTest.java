@@ -40,6 +40,7 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.testing.FakeChain;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.NoRotation;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestCustodians;
 import java.time.Duration;
@@ -274,7 +275,8 @@ class RecoveryTest {
                       time,
                       LEASE),
                   peer -> network.get(peer.publicKey()).gate.state() instanceof Serving,
-                  custody),
+                  custody,
+                  new NoRotation()),
               (block, peers) -> Optional.empty(),
               (secret, peers) -> missing,
               (secret, peers) -> "",

@@ -27,6 +27,7 @@ import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
 import io.novakms.testing.Members;
+import io.novakms.testing.NoRotation;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import io.novakms.wiring.server.ExecutorScheduler;
@@ -135,7 +136,9 @@ class AttestedFetchTest {
     Wire(Handovers giver) {
       this.service =
           new SyncService(
-              Map.of(MasterSecretRequest.TYPE, new MasterSecretHandler(SEALING, giver)));
+              Map.of(
+                  MasterSecretRequest.TYPE,
+                  new MasterSecretHandler(SEALING, giver, NoRotation::candidate)));
     }
 
     @Override

@@ -5,7 +5,9 @@ import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
 import io.novakms.tee.SealedSecrets;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,6 +15,7 @@ import java.util.Optional;
 final class Keystore implements SealedSecrets {
   private final Map<SecretHash, byte[]> secrets = new LinkedHashMap<>();
   private final CryptoProviders crypto;
+  private List<Map.Entry<byte[], byte[]>> candidates = List.of();
 
   /** An empty keystore; {@code crypto} derives keys from what it gives. */
   Keystore(CryptoProviders crypto) {
@@ -22,6 +25,7 @@ final class Keystore implements SealedSecrets {
   /** Loses all. */
   void clear() {
     secrets.clear();
+    candidates = List.of();
   }
 
   @Override
@@ -35,8 +39,31 @@ final class Keystore implements SealedSecrets {
   }
 
   @Override
+  public Optional<MasterSecret> successorOf(SecretHash hash) {
+    return secrets.values().stream()
+        .map(bytes -> MasterSecret.of(bytes, crypto))
+        .filter(secret -> secret.earlierHashes().contains(hash))
+        .max(Comparator.comparingInt(MasterSecret::generation));
+  }
+
+  @Override
+  public List<Candidate> candidates() {
+    return candidates.stream()
+        .map(one -> new Candidate(MasterSecret.of(one.getKey(), crypto), one.getValue()))
+        .toList();
+  }
+
+  @Override
+  public void keepCandidates(List<Candidate> all) {
+    candidates =
+        all.stream()
+            .map(one -> Map.entry(InsecureSecretAccess.bytes(one.secret()), one.state()))
+            .toList();
+  }
+
+  @Override
   public void keep(MasterSecret secret) {
-    secrets.remove(secret.hash());
+    secrets.keySet().removeIf(secret::continues);
     secrets.put(secret.hash(), InsecureSecretAccess.bytes(secret));
   }
 }

@@ -17,6 +17,7 @@ import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.testing.Members;
+import io.novakms.testing.NoRotation;
 import io.novakms.testing.TestHandovers;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,7 @@ class SyncServiceTest {
       new SyncService(
           Map.of(
               MasterSecretRequest.TYPE,
-              new MasterSecretHandler(SEALING, TestHandovers.off()),
+              new MasterSecretHandler(SEALING, TestHandovers.off(), NoRotation::candidate),
               "echo",
               request -> object().put("status", "ok").set("said", request.inner().get("say"))));
 

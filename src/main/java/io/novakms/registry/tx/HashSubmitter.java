@@ -3,6 +3,7 @@ package io.novakms.registry.tx;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.KmsRegistryContract;
@@ -35,6 +36,8 @@ public final class HashSubmitter {
 
   /** How long a question may be asked again. */
   private static final Duration AGAIN = Duration.ofSeconds(5);
+
+  private static final SecretHash ANY_HASH = new SecretHash("f".repeat(2 * SecretHash.BYTES));
 
   private final List<JsonRpc> providers;
   private final KmsRegistryContract registry;
@@ -92,6 +95,34 @@ public final class HashSubmitter {
     throw failure;
   }
 
+  /**
+   * Returns why {@code wallet} could not pay for setting a hash at today's fees; empty if it could.
+   * Sends nothing, and is safe for use by many threads.
+   *
+   * @throws ChainException if no provider tells the balance
+   */
+  public Optional<String> whyUnpayable(Wallet wallet) {
+    ChainException failure = new ChainException("no provider returned a balance", null);
+    for (JsonRpc provider : providers) {
+      try {
+        TransactionProbe probe = probe(provider, wallet, ANY_HASH, List.of());
+        BigInteger cost = probe.market().cost(probe.gasLimit());
+        if (probe.balance().isPresent()) {
+          return probe.balance().flatMap(balance -> shortfall(balance, cost));
+        }
+      } catch (ChainException e) {
+        failure = e;
+      }
+    }
+    throw failure;
+  }
+
+  private static Optional<String> shortfall(BigInteger balance, BigInteger cost) {
+    return cost.compareTo(balance) > 0
+        ? Optional.of("it has " + balance + " wei, and up to " + cost + " are needed")
+        : Optional.empty();
+  }
+
   private void next() {
     first = (first + 1) % providers.size();
   }
@@ -131,18 +162,23 @@ public final class HashSubmitter {
   private TransactionProbe probe(SecretHash hash) {
     List<String> sent = pending == null ? List.of() : pending.hashes();
     try {
-      return TransactionProbe.take(
-          providers.get(first),
-          RetryDeadline.of(ticker, AGAIN),
-          tee.wallet(),
-          registry.address(),
-          registry.setMasterSecretHash(hash),
-          sent);
+      return probe(providers.get(first), tee.wallet(), hash, sent);
     } catch (ChainException e) {
       // A node that was away may have lost what it had not mined.
       pending = pending == null ? null : pending.delivered(false);
       throw e;
     }
+  }
+
+  private TransactionProbe probe(
+      JsonRpc provider, Wallet from, SecretHash hash, List<String> sent) {
+    return TransactionProbe.take(
+        provider,
+        RetryDeadline.of(ticker, AGAIN),
+        from,
+        registry.address(),
+        registry.setMasterSecretHash(hash),
+        sent);
   }
 
   /**
@@ -256,9 +292,9 @@ public final class HashSubmitter {
       return unpayable("the provider says that its balance is too low");
     }
     BigInteger cost = fees.cost(probe.gasLimit());
-    Optional<BigInteger> balance = probe.balance();
-    if (balance.filter(has -> cost.compareTo(has) > 0).isPresent()) {
-      return unpayable("it has " + balance.get() + " wei, and up to " + cost + " are needed");
+    Optional<String> shortfall = probe.balance().flatMap(balance -> shortfall(balance, cost));
+    if (shortfall.isPresent()) {
+      return unpayable(shortfall.get());
     }
     SignedTransaction signed = tee.signTransaction(probe.transaction(before.nonce(), fees));
     SentTransaction transaction = new SentTransaction(hash, fees, signed);

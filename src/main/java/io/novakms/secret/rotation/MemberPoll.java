@@ -1,0 +1,116 @@
+package io.novakms.secret.rotation;
+
+import io.novakms.message.RotationRefusal;
+import io.novakms.message.RotationRequest;
+import io.novakms.message.RotationResponse;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.peer.Failures;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerException;
+import io.novakms.peer.PeerTransport;
+import io.novakms.secret.VerifiedSecret;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/** Sends one step of a rotation to all members at once, including this node. Thread-safe. */
+public final class MemberPoll {
+  /** A member that is asked to hold a candidate makes requests of its own before it answers. */
+  private static final int REQUESTS_PER_STEP = 3;
+
+  private final RotationMember self;
+  private final PeerTransport transport;
+  private final Scheduler scheduler;
+  private final Ticker ticker;
+  private final Duration time;
+
+  /**
+   * One member's reply.
+   *
+   * @param response empty if it gave none
+   * @param problem why it gave none or refused, as a sentence for the operator
+   */
+  record Reply(Wallet wallet, Optional<RotationResponse> response, Optional<String> problem) {
+    static Reply of(Wallet wallet, RotationResponse response) {
+      Optional<String> advice = response.refusal().map(RotationRefusal::advice);
+      return new Reply(wallet, Optional.of(response), advice.map(text -> about(wallet, text)));
+    }
+
+    static Reply none(Wallet wallet, String why) {
+      return new Reply(wallet, Optional.empty(), Optional.of(about(wallet, why)));
+    }
+  }
+
+  /** Creates a poll; {@code requestTime} is the time limit of one request between nodes. */
+  public MemberPoll(
+      RotationMember self,
+      PeerTransport transport,
+      Scheduler scheduler,
+      Ticker ticker,
+      Duration requestTime) {
+    this.self = self;
+    this.transport = transport;
+    this.scheduler = scheduler;
+    this.ticker = ticker;
+    this.time = requestTime.multipliedBy(REQUESTS_PER_STEP);
+  }
+
+  static String about(Wallet member, String predicate) {
+    return "member " + member + " " + predicate;
+  }
+
+  /** Returns a reply for every member of {@code view}, this node's first. */
+  List<Reply> ask(ChainView view, RotationRequest request) throws InterruptedException {
+    VerifiedSecret secret = view.secret();
+    List<Reply> replies = new ArrayList<>();
+    replies.add(Reply.of(view.self(), self.answer(secret, view.self(), request)));
+    long end = ticker.nanos() + time.toNanos();
+    Map<Wallet, CompletableFuture<Reply>> calls = new LinkedHashMap<>();
+    view.peers().peers().forEach(peer -> calls.put(peer.wallet(), ask(peer, request, secret)));
+    for (Map.Entry<Wallet, CompletableFuture<Reply>> call : calls.entrySet()) {
+      try {
+        replies.add(scheduler.await(call.getValue(), Duration.ofNanos(end - ticker.nanos())));
+      } catch (ExecutionException | TimeoutException e) {
+        replies.add(Reply.none(call.getKey(), silent(reason(e))));
+      }
+    }
+    view.peers().unknown().forEach((wallet, why) -> replies.add(Reply.none(wallet, silent(why))));
+    return replies;
+  }
+
+  /** A node that does not list the extension never receives the request. */
+  private CompletableFuture<Reply> ask(Peer peer, RotationRequest request, VerifiedSecret secret) {
+    return transport
+        .status(peer)
+        .thenCompose(
+            status ->
+                status.protocol().contains(RotationRequest.EXTENSION)
+                    ? transport
+                        .sync(peer, request.toJson(), Optional.of(secret.syncMac()), time)
+                        .thenApply(answer -> Reply.of(peer.wallet(), RotationResponse.of(answer)))
+                    : CompletableFuture.completedFuture(
+                        Reply.none(
+                            peer.wallet(),
+                            "does not support rotation: upgrade it to release 1.1.0 or later, or"
+                                + " remove it from the registry")));
+  }
+
+  private static String reason(Exception failure) {
+    if (Failures.cause(failure) instanceof PeerException known) {
+      return known.getMessage();
+    }
+    return failure instanceof TimeoutException ? "no response in time" : "no valid response";
+  }
+
+  private static String silent(String why) {
+    return "did not answer (" + why + "): bring it back, or remove it from the registry";
+  }
+}

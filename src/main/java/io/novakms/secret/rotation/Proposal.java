@@ -1,0 +1,13 @@
+package io.novakms.secret.rotation;
+
+import io.novakms.secret.custody.CustodyFile;
+import java.util.Optional;
+
+/**
+ * A candidate that every member holds.
+ *
+ * @param candidate its public facts
+ * @param custodyFile the file that the operator must save before confirming the rotation; empty if
+ *     the cluster has no custodians
+ */
+public record Proposal(Candidate candidate, Optional<CustodyFile> custodyFile) {}

@@ -1,0 +1,193 @@
+package io.novakms.secret.rotation;
+
+import io.novakms.crypto.MasterSecret;
+import io.novakms.message.CandidateState;
+import io.novakms.model.KmsException;
+import io.novakms.model.Scheduler;
+import io.novakms.model.SecretHash;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.peer.PeerSet;
+import io.novakms.registry.ChainSnapshot;
+import io.novakms.registry.Member;
+import io.novakms.secret.PendingRotation;
+import io.novakms.secret.SecretCheck;
+import io.novakms.secret.VerifiedSecret;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+
+/**
+ * Follows a rotation from tick to tick: offers the candidate when the hash is reset, cancels it
+ * when a recipient is removed, and makes ticks more frequent so that gates are closed only briefly.
+ * Thread-safe.
+ */
+public final class RotationTicks implements PendingRotation {
+  /** The pause between ticks while the owner may reset the hash at any moment. */
+  static final Duration WHILE_PREPARED = Duration.ofSeconds(2);
+
+  /** How long ticks follow each other without a pause once the new generation has been verified. */
+  static final Duration AFTER_COMMIT = Duration.ofSeconds(10);
+
+  private static final Duration FOR_A_TICK = Duration.ofSeconds(20);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final Candidates candidates;
+  private final Supplier<Wallet> self;
+  private final Runnable tickNow;
+  private final Scheduler scheduler;
+  private final Ticker ticker;
+  private final AtomicReference<CompletableFuture<ChainView>> next =
+      new AtomicReference<>(new CompletableFuture<>());
+  private volatile ChainView latest;
+  private volatile VerifiedSecret verified;
+  private volatile long hurriesUntil;
+
+  /** Creates the tracker; {@code tickNow} starts a tick unless one is running. */
+  public RotationTicks(
+      Candidates candidates,
+      Supplier<Wallet> self,
+      Runnable tickNow,
+      Scheduler scheduler,
+      Ticker ticker) {
+    this.candidates = candidates;
+    this.self = self;
+    this.tickNow = tickNow;
+    this.scheduler = scheduler;
+    this.ticker = ticker;
+    this.hurriesUntil = ticker.nanos();
+  }
+
+  @Override
+  public SecretHash offerInsteadOf(SecretHash own, ChainSnapshot chain) {
+    candidates.synchronize();
+    return candidates
+        .active()
+        .filter(one -> one.base().equals(own))
+        .map(KeptCandidate::facts)
+        .filter(facts -> facts.state() == CandidateState.PREPARED)
+        .filter(facts -> facts.recipients().stream().allMatch(one -> isKnownMember(one, chain)))
+        .map(Candidate::hash)
+        .orElse(own);
+  }
+
+  /** A record from an earlier block does not count: offering the old hash instead is harmless. */
+  private static boolean isKnownMember(Wallet wallet, ChainSnapshot chain) {
+    return chain.member(wallet).filter(Member::isEligible).isPresent()
+        && chain.age(wallet).isZero();
+  }
+
+  @Override
+  public Optional<MasterSecret> find(SecretHash onChain) {
+    candidates.synchronize();
+    return candidates.find(onChain).map(KeptCandidate::secret);
+  }
+
+  @Override
+  public void checked(ChainSnapshot chain, PeerSet peers, SecretCheck check, boolean isKept) {
+    candidates.synchronize();
+    ChainView view = new ChainView(self.get(), chain, peers, check);
+    if (check instanceof SecretCheck.Verified now) {
+      noteGeneration(now.secret());
+      candidates.settle(now.secret().secret(), isKept);
+    }
+    candidates.active().ifPresent(active -> cancelIfVoid(active, view));
+    latest = view;
+    next.getAndSet(new CompletableFuture<>()).complete(view);
+  }
+
+  private void noteGeneration(VerifiedSecret now) {
+    VerifiedSecret before = verified;
+    verified = now;
+    boolean isNew =
+        before == null
+            ? candidates.find(now.hash()).isPresent()
+            : now.secret().earlierHashes().contains(before.hash());
+    if (isNew) {
+      hurriesUntil = ticker.nanos() + AFTER_COMMIT.toNanos();
+      candidates.record("committed", now.generation(), now.hash(), self.get(), "");
+    }
+  }
+
+  private void cancelIfVoid(KeptCandidate active, ChainView view) {
+    Optional<SecretHash> hash = Optional.of(active.facts().hash());
+    if (hash.equals(view.chain().masterSecretHash())) {
+      return;
+    }
+    List<Wallet> members = view.members();
+    Optional<String> why =
+        active.facts().recipients().stream()
+            .filter(recipient -> !members.contains(recipient))
+            .findFirst()
+            .map(removed -> "recipient " + removed + " is no longer a member");
+    if (view.check() instanceof SecretCheck.Verified now
+        && !now.secret().hash().equals(active.base())) {
+      why = Optional.of("the cluster has another master secret");
+    }
+    why.ifPresent(text -> candidates.cancel(hash, view.self(), text));
+  }
+
+  /** Returns the longest pause before the next tick; empty if the usual interval will do. */
+  public Optional<Duration> maxPause() {
+    if (hurriesUntil - ticker.nanos() > 0) {
+      return Optional.of(Duration.ZERO);
+    }
+    ChainView view = latest;
+    boolean isChanging = view != null && view.isHashChanging();
+    return candidates
+        .active()
+        .filter(one -> isChanging || one.facts().state() == CandidateState.PREPARED)
+        .map(one -> isChanging ? Duration.ZERO : WHILE_PREPARED);
+  }
+
+  /** Returns this node's status, from memory. */
+  public RotationStatus status() {
+    Optional<VerifiedSecret> known = Optional.ofNullable(verified);
+    Optional<SecretHash> hash = known.map(VerifiedSecret::hash);
+    return new RotationStatus(
+        known.map(secret -> OptionalInt.of(secret.generation())).orElse(OptionalInt.empty()),
+        hash,
+        candidates
+            .latest()
+            .map(KeptCandidate::facts)
+            .filter(facts -> !hash.equals(Optional.of(facts.hash()))));
+  }
+
+  /** Starts a tick soon, after which {@link #maxPause} takes effect. */
+  void tickSoon() {
+    tickNow.run();
+  }
+
+  Optional<ChainView> latestView() {
+    return Optional.ofNullable(latest);
+  }
+
+  /**
+   * Starts a tick and waits for what it reads, so that a change that was just mined is seen.
+   *
+   * @throws KmsException UNAVAILABLE if no tick gets as far as checking the secret
+   */
+  ChainView freshView() throws InterruptedException {
+    CompletableFuture<ChainView> view = next.get();
+    long end = ticker.nanos() + FOR_A_TICK.toNanos();
+    while (end - ticker.nanos() > 0) {
+      tickNow.run();
+      try {
+        return scheduler.await(view, RETRY);
+      } catch (TimeoutException | ExecutionException e) {
+        // The running tick may have been past this step already.
+        continue;
+      }
+    }
+    throw new KmsException(
+        KmsException.Kind.UNAVAILABLE,
+        "this node could not confirm its membership on the chain: see its status, or ask another"
+            + " node");
+  }
+}

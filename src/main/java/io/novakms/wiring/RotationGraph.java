@@ -1,0 +1,74 @@
+package io.novakms.wiring;
+
+import io.novakms.audit.AuditLog;
+import io.novakms.crypto.SecretSealing;
+import io.novakms.handover.Handovers;
+import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.RotationRequest;
+import io.novakms.peer.PeerTransport;
+import io.novakms.registry.Web3Chain;
+import io.novakms.secret.SecretFetch;
+import io.novakms.secret.custody.Custody;
+import io.novakms.secret.rotation.Candidates;
+import io.novakms.secret.rotation.MemberPoll;
+import io.novakms.secret.rotation.RotationMember;
+import io.novakms.secret.rotation.RotationTicks;
+import io.novakms.secret.rotation.Rotations;
+import io.novakms.sync.MasterSecretHandler;
+import io.novakms.sync.SyncHandler;
+import io.novakms.tee.Tee;
+import java.time.Duration;
+import java.util.Map;
+
+/** The parts of a node that hand over and rotate the master secret. */
+final class RotationGraph {
+  final SecretFetch fetch;
+  final Candidates candidates;
+  final RotationTicks ticks;
+  final Rotations rotations;
+
+  /** The handlers of peers' requests, by type. */
+  final Map<String, SyncHandler> handlers;
+
+  /** The parts of the node that rotation builds on; {@code tickNow} starts a tick. */
+  record Parts(
+      Tee tee,
+      SecretSealing sealing,
+      Handovers handovers,
+      Custody custody,
+      AuditLog audit,
+      Web3Chain chain,
+      PeerTransport transport,
+      Runnable tickNow) {}
+
+  RotationGraph(World world, Parts node, Duration requestTime) {
+    this.fetch =
+        new SecretFetch(
+            node.transport(),
+            node.sealing(),
+            node.handovers(),
+            world.scheduler(),
+            world.ticker(),
+            requestTime);
+    this.candidates = new Candidates(node.tee().sealedSecrets(), node.audit(), world.clock());
+    this.ticks =
+        new RotationTicks(
+            candidates, node.tee()::wallet, node.tickNow(), world.scheduler(), world.ticker());
+    RotationMember member =
+        new RotationMember(candidates, ticks, fetch, node.custody()::custodiansDigest);
+    MemberPoll poll =
+        new MemberPoll(member, node.transport(), world.scheduler(), world.ticker(), requestTime);
+    this.rotations =
+        new Rotations(
+            candidates, ticks, poll, node.custody(), node.tee(), node.chain()::whyUnpayable);
+    this.handlers =
+        Map.of(
+            MasterSecretRequest.TYPE,
+            new MasterSecretHandler(node.sealing(), node.handovers(), candidates::secretFor),
+            RotationRequest.TYPE,
+            request ->
+                member
+                    .answer(request.secret(), request.caller(), RotationRequest.of(request.inner()))
+                    .toJson());
+  }
+}
