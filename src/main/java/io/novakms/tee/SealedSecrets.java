@@ -62,25 +62,19 @@ public interface SealedSecrets {
    *
    * @throws TeeException as {@link #find}
    */
-  default Optional<MasterSecret> successorOf(SecretHash hash) {
-    throw new UnsupportedOperationException();
-  }
+  Optional<MasterSecret> successorOf(SecretHash hash);
 
   /**
    * Returns the candidates in the order in which they were given. No other method returns them.
    *
    * @throws TeeException as {@link #find}
    */
-  default List<Candidate> candidates() {
-    throw new UnsupportedOperationException();
-  }
+  List<Candidate> candidates();
 
   /**
    * Replaces all candidates. When this returns, the change outlives a loss of power.
    *
    * @throws TeeException if they cannot be written, or the former ones cannot be read
    */
-  default void keepCandidates(List<Candidate> candidates) {
-    throw new UnsupportedOperationException();
-  }
+  void keepCandidates(List<Candidate> candidates);
 }
