@@ -7,6 +7,8 @@ import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.secret.MasterSecretHolder;
+import io.novakms.secret.rotation.RotationStatus;
+import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.tee.Tee;
@@ -35,6 +37,7 @@ public final class NodeObserver {
   private final Supplier<ReplicationSnapshot> replication;
   private final Clock clock;
   private volatile CertificateStatus certificates = CertificateStatus.NONE;
+  private volatile Supplier<RotationStatus> rotation = () -> RotationStatus.NONE;
 
   /**
    * An observer of the node that has these parts.
@@ -74,6 +77,11 @@ public final class NodeObserver {
     this.clock = clock;
   }
 
+  /** Includes the status of {@code rotations} in all later snapshots. */
+  public void watch(Rotations rotations) {
+    rotation = rotations::status;
+  }
+
   /** The state now. */
   public NodeSnapshot snapshot() {
     PeerSet members = peers.current();
@@ -87,6 +95,7 @@ public final class NodeObserver {
         replication.get(),
         gate.snapshot(),
         secret.status(),
+        rotation.get(),
         handovers.snapshot(),
         heartbeat.alive(),
         heartbeat.history(),

@@ -5,6 +5,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.quorum.Incarnations;
 import io.novakms.registry.Member;
 import io.novakms.secret.SecretStatus;
+import io.novakms.secret.rotation.RotationStatus;
 import io.novakms.tee.TeeIdentity;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param replication how requests of apps depend on other members
  * @param gate whether this node serves
  * @param secret where the master secret came from
+ * @param rotation its generation, and any rotation under way
  * @param handover what this node runs, and which other images may have the secret
  * @param isAlive whether ticks still come to an end
  * @param ticks the latest ticks that came to an end, oldest first
@@ -41,6 +43,7 @@ public record NodeSnapshot(
     ReplicationSnapshot replication,
     GateSnapshot gate,
     SecretStatus secret,
+    RotationStatus rotation,
     HandoverSnapshot handover,
     boolean isAlive,
     List<TickReport> ticks,
@@ -50,6 +53,11 @@ public record NodeSnapshot(
   /** Takes a copy that can't change. */
   public NodeSnapshot {
     ticks = List.copyOf(ticks);
+  }
+
+  /** Returns the newest generation of the master secret; empty until a secret is verified. */
+  public Optional<Integer> generation() {
+    return rotation.generation().stream().boxed().findFirst();
   }
 
   /** The membership as the registry last gave it. */
