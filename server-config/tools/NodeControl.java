@@ -1,18 +1,29 @@
 import java.io.Console;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.rmi.UnmarshalException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.logging.LogManager;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.management.AttributeList;
 import javax.management.AttributeNotFoundException;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
+import javax.management.MBeanAttributeInfo;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import javax.management.ReflectionException;
@@ -39,6 +50,11 @@ import javax.security.sasl.SaslException;
  *
  * <p>Nodes of earlier versions are shown and steered, too. What such a node does not tell is shown
  * as unknown.
+ *
+ * <p>This is the project's only JMX client: {@code nova-kms node} uses {@link #serverIn}, {@link
+ * #attributes} and {@link #call}. Operators copy this file to other machines, so it may use nothing
+ * but the JDK. A server is described by a map with the key {@code url}, and optionally {@code
+ * user}, {@code password} and {@code library}, a jar with the client of its connector.
  */
 public final class NodeControl {
   private static final String PASSWORD = "KMS_JMX_PASSWORD";
@@ -59,6 +75,7 @@ public final class NodeControl {
                                     the node waits for), so that it waits for them no more
                   drain [SECONDS]   close the gate for apps, and push all pending changes (60)
                   resume            open the gate again
+      Instead of --url, --dir DIR finds the port and the login in a server's directory.
       The password of USER is read from KMS_JMX_PASSWORD, or asked for.
       WildFly: java -cp $WILDFLY_HOME/bin/client/jboss-cli-client.jar NodeControl.java ...""";
 
@@ -70,7 +87,11 @@ public final class NodeControl {
     this.node = node;
   }
 
-  private record Arguments(String url, String user, List<String> command) {}
+  private record Arguments(Map<String, String> server, List<String> homes, List<String> command) {}
+
+  private interface Work<T> {
+    T on(NodeControl node) throws JMException, IOException;
+  }
 
   public static void main(String[] args) {
     // WildFly's client library would tell of its parts and their versions.
@@ -80,35 +101,120 @@ public final class NodeControl {
   }
 
   private static int run(String[] args) {
-    Arguments arguments;
-    Map<String, ?> credentials;
-    try {
-      arguments = parse(args);
-      credentials = credentials(arguments.user());
-    } catch (IllegalArgumentException e) {
-      System.err.println(e.getMessage() + System.lineSeparator() + USAGE);
-      return 2;
+    if (Stream.of(args).anyMatch(List.of("-h", "--help")::contains)) {
+      System.out.println(USAGE);
+      return 0;
     }
-    try (JMXConnector connector =
-        JMXConnectorFactory.connect(serviceUrl(arguments.url()), credentials)) {
+    try {
+      Arguments arguments = parse(args);
+      return connected(locate(arguments), node -> node.run(arguments.command()));
+    } catch (IllegalArgumentException e) {
+      return failed(e.getMessage() + System.lineSeparator() + USAGE);
+    } catch (IllegalStateException | IOException e) {
+      return failed(e.getMessage());
+    }
+  }
+
+  /**
+   * Describes the server in {@code home}, if there is one whose files this user may read.
+   *
+   * @param home the working directory of Payara Micro, a domain of Payara Server, or WildFly's home
+   */
+  public static Optional<Map<String, String>> serverIn(Path home, Map<String, String> environment)
+      throws IOException {
+    Path micro = home.resolve("payara-micro.operator");
+    Path domain = home.resolve("config/domain.xml");
+    Path library = home.resolve("bin/client/jboss-cli-client.jar");
+    Map<String, String> server = new HashMap<>();
+    if (Files.isReadable(micro.resolve("password"))) {
+      String port = "^com\\.sun\\.management\\.jmxremote\\.port=(\\d+)";
+      server.put("url", "127.0.0.1:" + find(micro.resolve("jmx.properties"), port).orElse(""));
+      server.put("user", "operator");
+      find(micro.resolve("password"), "^operator (.*)").ifPresent(it -> server.put("password", it));
+    } else if (Files.isReadable(domain)) {
+      server.put(
+          "url", "127.0.0.1:" + find(domain, "<jmx-connector [^>]*?\\bport=\"(\\d+)\"").orElse(""));
+      server.put("user", "admin");
+      String named = environment.getOrDefault("AS_ADMIN_PASSWORDFILE", "");
+      Path passwords = named.isEmpty() ? home.resolve("config/operator.password") : Path.of(named);
+      // The last line with that name counts.
+      find(passwords, "(?s:.*)^AS_ADMIN_PASSWORD=(.*)").ifPresent(it -> server.put("password", it));
+    } else if (Files.isReadable(library)) {
+      // WildFly recognizes its own user by a file that only this user can read.
+      Path settings = home.resolve("standalone/configuration/standalone.xml");
+      String port = "<socket-binding name=\"management-http\" .*port=\"(\\d+)\"";
+      server.put("url", "remote+http://127.0.0.1:" + find(settings, port).orElse("9990"));
+      server.put("library", library.toString());
+    }
+    return server.isEmpty() ? Optional.empty() : Optional.of(server);
+  }
+
+  /** Returns the first group of the first match in {@code file}, if the file may be read. */
+  private static Optional<String> find(Path file, String pattern) throws IOException {
+    if (!Files.isReadable(file)) {
+      return Optional.empty();
+    }
+    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    return Pattern.compile(pattern, Pattern.MULTILINE)
+        .matcher(text.replaceFirst("^\\x{feff}", ""))
+        .results()
+        .map(match -> match.group(1))
+        .findFirst();
+  }
+
+  /** Returns all attributes of the node. Fails as {@link #call} does. */
+  public static AttributeList attributes(Map<String, String> server) throws IOException {
+    return connected(server, NodeControl::getAll);
+  }
+
+  /**
+   * Runs an operation of the node. With a library, this changes the thread's context class loader.
+   *
+   * @throws IllegalArgumentException if the server's URL is malformed
+   * @throws IllegalStateException if the server or the node refuses
+   * @throws IOException if the node cannot be reached
+   */
+  public static Object call(Map<String, String> server, String operation, Object... arguments)
+      throws IOException {
+    return connected(server, node -> node.invoke(operation, arguments));
+  }
+
+  private static <T> T connected(Map<String, String> server, Work<T> work) throws IOException {
+    String url = server.get("url");
+    JMXServiceURL address = serviceUrl(url);
+    if (server.containsKey("library")) {
+      URL[] jar = {Path.of(server.get("library")).toUri().toURL()};
+      Thread.currentThread()
+          .setContextClassLoader(new URLClassLoader(jar, ClassLoader.getPlatformClassLoader()));
+    }
+    try (JMXConnector connector = JMXConnectorFactory.connect(address, credentials(server))) {
       ObjectName name = new ObjectName("io.novakms:type=Node");
-      return new NodeControl(connector.getMBeanServerConnection(), name).run(arguments.command());
+      return work.on(new NodeControl(connector.getMBeanServerConnection(), name));
     } catch (SecurityException | UnmarshalException | SaslException e) {
       // Payara Server refuses with an exception that can't be sent, so that another one comes.
-      return failed("refused: user or password are wrong, or the user may only read");
+      throw new IllegalStateException(
+          "refused: user or password are wrong, or the user may only read", e);
     } catch (InstanceNotFoundException e) {
-      return failed("the server has no io.novakms:type=Node: is the application deployed?");
+      throw new IOException(
+          "the server has no io.novakms:type=Node: is the application deployed?", e);
     } catch (RuntimeMBeanException e) {
-      return failed(words(e));
+      throw new IllegalStateException(words(e), e);
     } catch (ReflectionException e) {
-      return failed("the version that this node runs has no such operation");
+      throw new IllegalStateException("the version that this node runs has no such operation", e);
     } catch (JMRuntimeException e) {
       // WildFly's word for a user who may only read.
-      return failed("refused: the user may only read (" + e.getMessage() + ")");
+      throw new IllegalStateException(
+          "refused: the user may only read (" + e.getMessage() + ")", e);
     } catch (RuntimeException e) {
-      return failed(words(e));
+      throw new IllegalStateException(words(e), e);
+    } catch (MalformedURLException e) {
+      throw new IllegalArgumentException(
+          url
+              + ": this protocol needs a client library, such as WildFly's"
+              + " bin/client/jboss-cli-client.jar",
+          e);
     } catch (IOException | JMException e) {
-      return failed(arguments.url() + ": " + (isDown(e) ? "nothing listens there" : e));
+      throw new IOException(url + ": " + (isDown(e) ? "nothing listens there" : e), e);
     }
   }
 
@@ -133,32 +239,33 @@ public final class NodeControl {
   }
 
   private static Arguments parse(String[] args) {
-    String url = null;
-    String user = null;
+    Map<String, String> server = new HashMap<>();
+    List<String> homes = new ArrayList<>();
     List<String> command = new ArrayList<>();
     Iterator<String> typed = Stream.of(args).flatMap(NodeControl::parts).iterator();
     while (typed.hasNext()) {
       String word = typed.next();
       switch (word) {
-        case "--url" -> url = value(word, typed);
-        case "--user" -> user = value(word, typed);
+        case "--url" -> server.put("url", value(word, typed));
+        case "--user" -> server.put("user", value(word, typed));
+        case "--dir" -> homes.add(value(word, typed));
         default -> command.add(word);
       }
     }
-    if (url == null || command.isEmpty()) {
+    if (!server.containsKey("url") && homes.isEmpty() || command.isEmpty()) {
       throw new IllegalArgumentException("--url and a command are needed");
     }
     boolean hasParameter = List.of("pull", "restore", "lost", "drain").contains(command.get(0));
     if (command.size() > (hasParameter ? 2 : 1)) {
       throw new IllegalArgumentException("too many arguments: " + String.join(" ", command));
     }
-    return new Arguments(url, user, command);
+    return new Arguments(server, homes, command);
   }
 
   /** {@code --url=URL} is the same as {@code --url URL}, and a dash of a mail program as two. */
   private static Stream<String> parts(String typed) {
     String word = typed.strip().replaceFirst("^[\\x{2013}\\x{2014}]", "--");
-    return word.matches("--(url|user)=.*") ? Stream.of(word.split("=", 2)) : Stream.of(word);
+    return word.matches("--(url|user|dir)=.*") ? Stream.of(word.split("=", 2)) : Stream.of(word);
   }
 
   private static String value(String option, Iterator<String> typed) {
@@ -168,22 +275,43 @@ public final class NodeControl {
     return typed.next();
   }
 
-  private static JMXServiceURL serviceUrl(String typed) throws IOException {
-    if (typed.startsWith("service:")) {
-      return new JMXServiceURL(typed);
-    }
+  private static JMXServiceURL serviceUrl(String typed) {
     // WildFly's console has the same port by http.
     String url = typed.replaceFirst("/+$", "").replaceFirst("^(https?://)", "remote+$1");
-    return new JMXServiceURL(
-        url.contains("://")
-            ? "service:jmx:" + url
-            : "service:jmx:rmi:///jndi/rmi://" + url + "/jmxrmi");
+    try {
+      if (typed.startsWith("service:")) {
+        return new JMXServiceURL(typed);
+      }
+      return new JMXServiceURL(
+          url.contains("://")
+              ? "service:jmx:" + url
+              : "service:jmx:rmi:///jndi/rmi://" + url + "/jmxrmi");
+    } catch (MalformedURLException e) {
+      throw new IllegalArgumentException(
+          typed + ": the address must be HOST:PORT, remote+http://HOST:PORT or service:jmx:...", e);
+    }
   }
 
-  private static Map<String, ?> credentials(String user) {
-    if (user == null) {
-      return Map.of();
+  /** Returns the server of the first directory that has one, overridden by the other options. */
+  private static Map<String, String> locate(Arguments arguments) throws IOException {
+    Map<String, String> server = new HashMap<>();
+    for (Iterator<String> homes = arguments.homes().iterator();
+        server.isEmpty() && homes.hasNext(); ) {
+      serverIn(Path.of(homes.next()), System.getenv()).ifPresent(server::putAll);
     }
+    if (server.isEmpty() && !arguments.homes().isEmpty()) {
+      throw new IOException(
+          "there is no server here that this user may read; SERVER_HOME says where it is"
+              + " (--dir, without node-control.sh)");
+    }
+    server.putAll(arguments.server());
+    if (server.containsKey("user")) {
+      server.computeIfAbsent("password", key -> password(server.get("user")));
+    }
+    return server;
+  }
+
+  private static String password(String user) {
     String password = System.getenv(PASSWORD);
     Console console = System.console();
     if (password == null && console != null) {
@@ -194,8 +322,12 @@ public final class NodeControl {
       throw new IllegalArgumentException("there is no " + PASSWORD + ", and no terminal to ask at");
     }
     // A file from Windows leaves the end of a line behind it, which no password has.
-    String whole = password.replaceFirst("[\\r\\n]+$", "");
-    return Map.of(JMXConnector.CREDENTIALS, new String[] {user, whole});
+    return password.replaceFirst("[\\r\\n]+$", "");
+  }
+
+  private static Map<String, ?> credentials(Map<String, String> server) {
+    String[] login = {server.get("user"), server.get("password")};
+    return login[0] == null ? Map.of() : Map.of(JMXConnector.CREDENTIALS, login);
   }
 
   private int run(List<String> command) throws JMException, IOException {
@@ -239,7 +371,7 @@ public final class NodeControl {
     } catch (NumberFormatException e) {
       return failed("SECONDS is a number");
     }
-    int exit = delivery((CompositeData) invoke("drain", time, "int"));
+    int exit = delivery((CompositeData) invoke("drain", time));
     System.out.println("the gate is closed until resume, or a restart");
     return exit;
   }
@@ -248,7 +380,7 @@ public final class NodeControl {
     if (wallet == null) {
       return failed("pull needs the wallet of a node");
     }
-    CompositeData pull = (CompositeData) invoke("pullSnapshot", wallet, "java.lang.String");
+    CompositeData pull = (CompositeData) invoke("pullSnapshot", wallet);
     System.out.printf(
         "%s: %s records came, %s changed something, %s were rejected%n",
         field(pull, "detail"),
@@ -262,7 +394,7 @@ public final class NodeControl {
     if (wallets == null) {
       return failed("lost needs wallets of members with commas, or 'awaited'");
     }
-    String[] still = (String[]) invoke("declareLost", wallets, "java.lang.String");
+    String[] still = (String[]) invoke("declareLost", wallets);
     System.out.println("the node " + awaited(still));
     return still.length == 0 ? 0 : 1;
   }
@@ -278,7 +410,7 @@ public final class NodeControl {
     if (file == null) {
       return failed("restore needs the name of a backup in KMS_DATA_DIR");
     }
-    CompositeData restored = (CompositeData) invoke("restore", file, "java.lang.String");
+    CompositeData restored = (CompositeData) invoke("restore", file);
     System.out.printf(
         "%s records, of which %s changed something%n",
         field(restored, "records"), field(restored, "changed"));
@@ -435,12 +567,17 @@ public final class NodeControl {
     }
   }
 
-  private Object invoke(String operation) throws JMException, IOException {
-    return server.invoke(node, operation, new Object[0], new String[0]);
+  private AttributeList getAll() throws JMException, IOException {
+    MBeanAttributeInfo[] all = server.getMBeanInfo(node).getAttributes();
+    return server.getAttributes(
+        node, Stream.of(all).map(MBeanAttributeInfo::getName).toArray(String[]::new));
   }
 
-  private Object invoke(String operation, Object parameter, String type)
-      throws JMException, IOException {
-    return server.invoke(node, operation, new Object[] {parameter}, new String[] {type});
+  private Object invoke(String operation, Object... arguments) throws JMException, IOException {
+    String[] types =
+        Stream.of(arguments)
+            .map(value -> value instanceof Integer ? "int" : String.class.getName())
+            .toArray(String[]::new);
+    return server.invoke(node, operation, arguments, types);
   }
 }

@@ -56,7 +56,7 @@ class NodeCommandOverJmxTest {
     Result result = new TestShell().run("node", "status", "--jmx", "127.0.0.1:" + FreePorts.next());
 
     assertThat(result.status()).isEqualTo(3);
-    assertThat(result.err()).contains("cannot be reached");
+    assertThat(result.err()).contains("nothing listens there");
   }
 
   @Test
@@ -65,6 +65,54 @@ class NodeCommandOverJmxTest {
 
     assertThat(new TestShell().run("node", "status", "--dir", empty).err())
         .contains("No node runs in " + empty);
+  }
+
+  @Test
+  void directoryOfPayaraMicroSuppliesThePortAndTheLogin() throws Exception {
+    Path files = Files.createDirectories(directory.resolve("micro/payara-micro.operator"));
+    Files.writeString(files.resolve("password"), "operator " + RemoteProcess.PASSWORD + "\n");
+    Files.writeString(
+        files.resolve("jmx.properties"), "com.sun.management.jmxremote.port=" + port() + "\n");
+
+    assertThat(new TestShell().run("node", "tick", "--dir", files.getParent()).ok().out())
+        .contains("A tick");
+  }
+
+  @Test
+  void domainOfPayaraServerSuppliesThePortAndAPasswordFromItsFile() throws Exception {
+    Path config = Files.createDirectories(directory.resolve("domain/config"));
+    String connector = "<jmx-connector address=\"127.0.0.1\" port=\"%s\"></jmx-connector>\n";
+    Files.writeString(
+        config.resolve("domain.xml"), connector.formatted(port()) + connector.formatted(1));
+    Object[] tick = {"node", "tick", "--dir", config.getParent()};
+
+    assertThat(new TestShell().run(tick).err()).contains("KMS_JMX_PASSWORD");
+    Files.writeString(
+        config.resolve("operator.password"),
+        "AS_ADMIN_PASSWORD=old\r\nAS_ADMIN_PASSWORD=" + RemoteProcess.PASSWORD + "\r\n");
+    new TestShell().run(tick).ok();
+  }
+
+  @Test
+  void passwordComesFromTheEnvironmentElseFromAPrompt() {
+    Object[] tick = {"node", "tick", "--jmx", node.address(), "--user", "ops"};
+
+    new TestShell().with("KMS_JMX_PASSWORD", RemoteProcess.PASSWORD + "\r\n").run(tick).ok();
+    new TestShell().typing(RemoteProcess.PASSWORD).run(tick).ok();
+    Result wrong = new TestShell().with("KMS_JMX_PASSWORD", "mistyped").run(tick);
+    assertThat(wrong.status()).isEqualTo(1);
+    assertThat(wrong.err()).contains("password are wrong").doesNotContain("mistyped");
+    assertThat(new TestShell().run(tick).err()).contains("KMS_JMX_PASSWORD");
+  }
+
+  @Test
+  void wildFlyAddressWithoutItsLibraryNamesTheVariable() {
+    assertThat(new TestShell().run("node", "status", "--jmx", "http://127.0.0.1:1").err())
+        .contains("Set WILDFLY_HOME");
+  }
+
+  private static String port() {
+    return node.address().split(":")[1];
   }
 
   private static Result as(String user, Object... arguments) {

@@ -6,6 +6,7 @@ import io.novakms.devnet.FreePorts;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
 import io.novakms.testing.Members;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,27 @@ class NodeControlTest {
     assertThat(tool.run(Map.of(), "--url", node.address(), "--user", "ops", "status").printed())
         .contains("there is no KMS_JMX_PASSWORD");
     assertThat(as("ops", "explode").printed()).contains("there is no command explode");
+  }
+
+  @Test
+  void helpSucceedsWithoutAServer() {
+    Run help = tool.run(Map.of(), "--dir", directory.toString(), "--help");
+
+    assertThat(help.printed()).startsWith("usage:");
+    assertThat(help.exit()).isZero();
+  }
+
+  @Test
+  void usesTheFirstDirectoryThatHasAServer(@TempDir Path home) throws Exception {
+    String[] line = {"--dir", directory.toString(), "--dir", home.toString(), "status"};
+    assertThat(tool.run(Map.of(), line).printed()).contains("there is no server here");
+
+    Path files = Files.createDirectory(home.resolve("payara-micro.operator"));
+    Files.writeString(files.resolve("password"), "operator " + RemoteProcess.PASSWORD);
+    Files.writeString(
+        files.resolve("jmx.properties"),
+        "com.sun.management.jmxremote.port=" + node.address().split(":")[1]);
+    assertThat(tool.run(Map.of(), line).printed()).contains("wallet   0x");
   }
 
   private static Run as(String user, String... command) {

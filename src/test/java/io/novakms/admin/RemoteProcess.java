@@ -28,7 +28,7 @@ import javax.management.remote.JMXServiceURL;
  * ops} may read and steer, {@code watcher} may read.
  */
 final class RemoteProcess {
-  /** The password of both. */
+  /** The password of these users, and of the servers' own, {@code operator} and {@code admin}. */
   static final String PASSWORD = "a-long-password";
 
   private final Path directory;
@@ -45,8 +45,20 @@ final class RemoteProcess {
   RemoteProcess(Path directory, Class<? extends MBeanServerBuilder> beans) throws IOException {
     this.directory = directory;
     this.printed = directory.resolve("printed.txt");
-    Path passwords = ownersOnly("jmxremote.password", "ops " + PASSWORD, "watcher " + PASSWORD);
-    Path access = ownersOnly("jmxremote.access", "ops readwrite", "watcher readonly");
+    Path passwords =
+        ownersOnly(
+            "jmxremote.password",
+            "ops " + PASSWORD,
+            "watcher " + PASSWORD,
+            "operator " + PASSWORD,
+            "admin " + PASSWORD);
+    Path access =
+        ownersOnly(
+            "jmxremote.access",
+            "ops readwrite",
+            "watcher readonly",
+            "operator readwrite",
+            "admin readwrite");
     this.process =
         Jvm.of(
                 List.of(

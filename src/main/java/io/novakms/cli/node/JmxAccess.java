@@ -6,22 +6,10 @@ import io.novakms.admin.OpenJson;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.tool.ToolException;
-import java.io.IOException;
-import java.rmi.UnmarshalException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-import javax.management.InstanceNotFoundException;
-import javax.management.JMException;
-import javax.management.JMRuntimeException;
-import javax.management.MBeanServerConnection;
-import javax.management.ObjectName;
-import javax.management.ReflectionException;
-import javax.management.RuntimeMBeanException;
-import javax.management.remote.JMXConnector;
-import javax.security.sasl.SaslException;
 
 /**
  * Runs operations through the server's JMX connector.
@@ -29,8 +17,6 @@ import javax.security.sasl.SaslException;
  * @param server where the connector is, and how to log in
  */
 record JmxAccess(JmxServer server) implements NodeAccess {
-  private static final String BEAN = "io.novakms:type=Node";
-
   @Override
   public ObjectNode call(AdminOperation operation, ObjectNode arguments) {
     if (operation != AdminOperation.STATUS && operation.jmxName().isEmpty()) {
@@ -44,7 +30,7 @@ record JmxAccess(JmxServer server) implements NodeAccess {
     try {
       return task.get(NodeAccess.timeLimit(operation).toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
-      throw explain(e.getCause());
+      throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e);
     } catch (TimeoutException e) {
       throw new CommandException(ExitCode.UNAVAILABLE, server + " did not answer in time");
     } catch (InterruptedException e) {
@@ -53,49 +39,11 @@ record JmxAccess(JmxServer server) implements NodeAccess {
     }
   }
 
-  private ObjectNode invoke(AdminOperation operation, ObjectNode arguments)
-      throws IOException, JMException {
-    try (JMXConnector connector = server.connect()) {
-      MBeanServerConnection beans = connector.getMBeanServerConnection();
-      ObjectName bean = new ObjectName(BEAN);
-      if (operation == AdminOperation.STATUS) {
-        String[] names = OpenJson.attributeNames(beans.getMBeanInfo(bean));
-        return OpenJson.ofAttributes(beans.getAttributes(bean, names));
-      }
-      Object[] values = operation.arguments(arguments);
-      String[] types =
-          Stream.of(values)
-              .map(value -> value instanceof Integer ? "int" : String.class.getName())
-              .toArray(String[]::new);
-      return OpenJson.ofResult(
-          beans.invoke(bean, operation.jmxName().orElseThrow(), values, types));
-    }
-  }
-
-  /** Each server reports the same few failures with other exceptions. */
-  private CommandException explain(Throwable failure) {
-    if (failure instanceof InstanceNotFoundException) {
-      return new CommandException(ExitCode.UNAVAILABLE, server + " has not deployed Nova KMS");
-    }
-    if (failure instanceof ReflectionException) {
-      return new CommandException(ExitCode.REFUSED, "The node's release lacks this operation");
-    }
-    // Payara Server refuses a login with an exception that cannot be deserialized.
-    if (failure instanceof SecurityException
-        || failure instanceof SaslException
-        || failure instanceof UnmarshalException
-        || failure instanceof JMRuntimeException && !(failure instanceof RuntimeMBeanException)) {
-      return new CommandException(
-          ExitCode.REFUSED, "The JMX user or password is wrong, or the user may only read");
-    }
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    return failure instanceof RuntimeException
-        ? new CommandException(ExitCode.REFUSED, String.valueOf(root.getMessage()))
-        : new CommandException(
-            ExitCode.UNAVAILABLE, server + " cannot be reached: " + root.getMessage());
+  private ObjectNode invoke(AdminOperation operation, ObjectNode arguments) {
+    return operation == AdminOperation.STATUS
+        ? OpenJson.ofAttributes(server.attributes())
+        : OpenJson.ofResult(
+            server.call(operation.jmxName().orElseThrow(), operation.arguments(arguments)));
   }
 
   @Override

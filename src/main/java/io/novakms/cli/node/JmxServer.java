@@ -1,91 +1,106 @@
 package io.novakms.cli.node;
 
-import io.novakms.config.TypedText;
-import io.novakms.tool.SettingsFile;
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
 import io.novakms.tool.ToolException;
-import io.novakms.tool.ToolFiles;
 import java.io.IOException;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.management.remote.JMXConnector;
-import javax.management.remote.JMXConnectorFactory;
-import javax.management.remote.JMXServiceURL;
+import java.util.function.Supplier;
+import javax.management.AttributeList;
 
-/** The address of a server's JMX connector, with the credentials for it. */
+/**
+ * A server's JMX connector. The client is {@code server-config/tools/NodeControl.java}, which must
+ * also run by itself. It is therefore in the unnamed package, which only reflection can reach.
+ */
 final class JmxServer {
-  private static final String OPERATOR = "operator";
+  private static final String CLIENT = "NodeControl";
 
-  private final String address;
-  private final JMXServiceURL url;
-  private final Map<String, ?> environment;
-  private final Optional<Path> library;
+  private final Map<String, String> description;
+
+  private JmxServer(Map<String, String> description, Supplier<String> password) {
+    this.description = new HashMap<>(description);
+    if (description.containsKey("user") && !description.containsKey("password")) {
+      this.description.put("password", password.get());
+    }
+  }
 
   /**
-   * Describes a connector.
+   * Returns the connector at {@code address}.
    *
    * @param address HOST:PORT for RMI, remote+http://HOST:PORT for WildFly, or service:jmx:...
-   * @param login the user and the password
-   * @param library a jar with the connector's client, if the JDK lacks it
+   * @param wildFly a directory of WildFly, whose connector needs its own client library
    */
-  JmxServer(String address, Optional<String[]> login, Optional<Path> library) {
-    this.address = address;
-    this.url = serviceUrl(address);
-    this.environment = login.map(pair -> Map.of(JMXConnector.CREDENTIALS, pair)).orElse(Map.of());
-    this.library = library;
-    if (url.getProtocol().startsWith("remote+") && library.filter(Files::isReadable).isEmpty()) {
-      throw new ToolException(
-          "WildFly's JMX needs its client library. Set WILDFLY_HOME to a directory that has"
-              + " bin/client/jboss-cli-client.jar");
+  static JmxServer at(
+      String address, Optional<String> user, Supplier<String> password, Optional<Path> wildFly) {
+    Map<String, String> description = new HashMap<>(Map.of("url", address));
+    user.ifPresent(name -> description.put("user", name));
+    if (address.matches("(service:jmx:)?(remote\\+)?https?://.*")) {
+      Path library =
+          wildFly
+              .map(home -> home.resolve("bin/client/jboss-cli-client.jar"))
+              .filter(Files::isReadable)
+              .orElseThrow(
+                  () ->
+                      new ToolException(
+                          "WildFly's JMX needs its client library. Set WILDFLY_HOME to a directory"
+                              + " that has bin/client/jboss-cli-client.jar"));
+      description.put("library", library.toString());
     }
+    return new JmxServer(description, password);
   }
 
-  /** Returns the connector of the Payara Micro that runs in {@code directory}. */
-  static JmxServer ofMicroIn(Path directory) {
-    Path files = directory.resolve("payara-micro.operator");
-    if (!Files.isReadable(files.resolve("password"))) {
-      throw new ToolException(
-          "No node runs in " + directory + ", or this user may not read its JMX credentials");
-    }
-    String line = TypedText.of(ToolFiles.readKey(files.resolve("password"))).strip();
-    String port =
-        SettingsFile.read(files.resolve("jmx.properties")).get("com.sun.management.jmxremote.port");
-    String[] login = {OPERATOR, line.replaceFirst("^" + OPERATOR + " ", "")};
-    return new JmxServer("127.0.0.1:" + port, Optional.of(login), Optional.empty());
+  /** Returns the connector of the Payara Micro, Payara domain or WildFly in {@code directory}. */
+  @SuppressWarnings("unchecked")
+  static JmxServer in(Path directory, Map<String, String> environment, Supplier<String> password) {
+    var found =
+        (Optional<Map<String, String>>)
+            client("serverIn", List.of(Path.class, Map.class), directory, environment);
+    String none =
+        "No node runs in " + directory + ", or this user may not read its JMX credentials";
+    return new JmxServer(found.orElseThrow(() -> new ToolException(none)), password);
   }
 
-  /** Connects. It changes the context class loader, so it needs a thread of its own. */
-  JMXConnector connect() throws IOException {
-    if (url.getProtocol().startsWith("remote+")) {
-      URL[] jar = {library.orElseThrow().toUri().toURL()};
-      Thread.currentThread()
-          .setContextClassLoader(new URLClassLoader(jar, ClassLoader.getPlatformClassLoader()));
-    }
-    return JMXConnectorFactory.connect(url, environment);
+  /** Returns the node's attributes. Like {@link #call}, it needs a thread of its own. */
+  AttributeList attributes() {
+    return (AttributeList) client("attributes", List.of(Map.class), description);
   }
 
-  private static JMXServiceURL serviceUrl(String typed) {
-    String address = typed.replaceFirst("/+$", "").replaceFirst("^(https?://)", "remote+$1");
+  /** Runs an operation. It may change the context class loader, so it needs its own thread. */
+  Object call(String operation, Object[] arguments) {
+    List<Class<?>> types = List.of(Map.class, String.class, Object[].class);
+    return client("call", types, description, operation, arguments);
+  }
+
+  private static Object client(String method, List<Class<?>> types, Object... arguments) {
     try {
-      if (address.startsWith("service:")) {
-        return new JMXServiceURL(address);
-      }
-      return new JMXServiceURL(
-          address.contains("://")
-              ? "service:jmx:" + address
-              : "service:jmx:rmi:///jndi/rmi://" + address + "/jmxrmi");
-    } catch (MalformedURLException e) {
-      throw new ToolException(
-          "--jmx must be HOST:PORT, remote+http://HOST:PORT or service:jmx:...");
+      return Class.forName(CLIENT)
+          .getMethod(method, types.toArray(Class<?>[]::new))
+          .invoke(null, arguments);
+    } catch (InvocationTargetException e) {
+      throw new CommandException(exitCode(e.getCause()), e.getCause().getMessage());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the command was built without " + CLIENT, e);
     }
+  }
+
+  private static ExitCode exitCode(Throwable failure) {
+    if (failure instanceof IOException) {
+      return ExitCode.UNAVAILABLE;
+    }
+    if (failure instanceof IllegalArgumentException) {
+      return ExitCode.FAILED;
+    }
+    return failure instanceof IllegalStateException ? ExitCode.REFUSED : ExitCode.INTERNAL;
   }
 
   @Override
   public String toString() {
-    return address;
+    return description.get("url");
   }
 }

@@ -42,7 +42,9 @@ abstract class NodeSubcommand extends Subcommand {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Reach the node that runs in this directory on Payara Micro, over JMX.")
+      description =
+          "Reach the node over JMX by its server's directory: that of nova-kms server or Payara"
+              + " Micro, a domain of Payara Server, or WildFly's home.")
   private Path directory;
 
   @Option(
@@ -83,6 +85,11 @@ abstract class NodeSubcommand extends Subcommand {
     delivery.path("lacking").forEach(member -> output().line("  missing  " + member.asText()));
   }
 
+  /** Returns the options that locate the cluster. */
+  final ClusterOptions cluster() {
+    return cluster;
+  }
+
   static ExitCode okIf(boolean condition) {
     return condition ? ExitCode.OK : ExitCode.REFUSED;
   }
@@ -95,19 +102,15 @@ abstract class NodeSubcommand extends Subcommand {
       return new SignedAccess(address(), wallet.load(), new HttpTransport(cluster.authorities()));
     }
     if (directory != null) {
-      return new JmxAccess(JmxServer.ofMicroIn(directory));
+      return new JmxAccess(JmxServer.in(directory, shell().environment(), this::password));
     }
-    Optional<Path> library =
-        shell()
-            .variable("WILDFLY_HOME")
-            .map(home -> Path.of(home, "bin/client/jboss-cli-client.jar"));
+    Optional<Path> wildFly = ClusterOptions.pathIn(shell(), "WILDFLY_HOME");
     return new JmxAccess(
-        new JmxServer(
-            TypedText.unquoted(jmx), Optional.ofNullable(user).map(this::login), library));
+        JmxServer.at(TypedText.unquoted(jmx), Optional.ofNullable(user), this::password, wildFly));
   }
 
-  private String[] login(String name) {
-    return new String[] {name, new String(input().password(Optional.empty(), "KMS_JMX_PASSWORD"))};
+  private String password() {
+    return new String(input().password(Optional.empty(), "KMS_JMX_PASSWORD"));
   }
 
   /**
