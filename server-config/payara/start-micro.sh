@@ -8,6 +8,8 @@
 # kept small, unless an option or the environment says otherwise.
 set -eu
 
+case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
+
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 quiet="-Xlog:cds=off -Xlog:cds+dynamic=off"
 

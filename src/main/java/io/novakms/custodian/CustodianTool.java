@@ -3,6 +3,7 @@ package io.novakms.custodian;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ProcessTerminal;
+import io.novakms.tool.StandardOptions;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.time.Clock;
@@ -66,6 +67,9 @@ public final class CustodianTool {
 
   /** Runs the command in {@code args}, and returns the exit status. */
   public int run(String... args) {
+    if (StandardOptions.answer(args, USAGE, terminal.out())) {
+      return DONE;
+    }
     try {
       Arguments arguments = Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes"), args);
       return new CustodianCommands(terminal, clock)

@@ -3,6 +3,7 @@ package io.novakms.registrar;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ProcessTerminal;
+import io.novakms.tool.StandardOptions;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.util.Map;
@@ -87,6 +88,9 @@ public final class RegistryTool {
 
   /** Runs the command in {@code args}, and returns the exit status. */
   public int run(String... args) {
+    if (StandardOptions.answer(args, USAGE, terminal.out())) {
+      return DONE;
+    }
     try {
       Arguments arguments = Arguments.parse(WITH_VALUE, WITHOUT_VALUE, args);
       if (commands.run(arguments).isEmpty()) {
