@@ -154,6 +154,15 @@ class WalletRoutesTest extends ServedApp {
   }
 
   @Test
+  void refusalSaysWhetherTheListIsMalformed() {
+    write(ADMINS, other.wallet().address());
+    assertThat(send(other, LIST, object()).body()).contains("not a JSON array of addresses");
+
+    write(ADMINS, "[]");
+    assertThat(send(other, LIST, object()).body()).contains("the app names its admins");
+  }
+
+  @Test
   void ownerIsNotAdmittedWhileTheAdminsAreUnknown() {
     node.catchUp.know(new Members(Set.of(joinPeer().wallet()), Set.of()));
 

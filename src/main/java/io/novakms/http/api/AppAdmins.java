@@ -28,6 +28,12 @@ public class AppAdmins {
   /** The key under which an app stores its admins, as a JSON array of addresses. */
   static final String KEY = "nova-kms/admins";
 
+  private static final String MALFORMED =
+      "the value under the key "
+          + KEY
+          + " is not a JSON array of addresses, so nobody is an admin until the app replaces or"
+          + " deletes it";
+
   private final AppOwners owners;
   private final ConditionalWrites reads;
   private final StoredValues values;
@@ -52,7 +58,12 @@ public class AppAdmins {
     if (list.isEmpty() && !owner.equals(wallet)) {
       throw refusal(wallet, app, "only its owner, " + owner + ", is one");
     }
-    if (list.isPresent() && !parse(open(secret, app, list.get())).contains(wallet)) {
+    if (list.isEmpty()) {
+      return;
+    }
+    Set<Wallet> admins =
+        parse(open(secret, app, list.get())).orElseThrow(() -> refusal(wallet, app, MALFORMED));
+    if (!admins.contains(wallet)) {
       throw refusal(wallet, app, "the app names its admins under the key " + KEY);
     }
   }
@@ -62,16 +73,17 @@ public class AppAdmins {
   }
 
   /** A malformed list admits nobody: falling back to the owner would undo the app's choice. */
-  private static Set<Wallet> parse(byte[] stored) {
+  private static Optional<Set<Wallet>> parse(byte[] stored) {
     Set<Wallet> admins = new HashSet<>();
     try {
       JsonNode list = StrictJson.value(TypedText.of(stored));
-      if (list.isArray()) {
-        list.forEach(entry -> admins.add(TypedAddress.parse(entry.asText())));
+      if (!list.isArray()) {
+        return Optional.empty();
       }
-      return admins;
+      list.forEach(entry -> admins.add(TypedAddress.parse(entry.asText())));
+      return Optional.of(admins);
     } catch (KmsException | IllegalArgumentException e) {
-      return Set.of();
+      return Optional.empty();
     }
   }
 
