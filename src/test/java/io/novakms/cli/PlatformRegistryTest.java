@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.Utf8String;
+import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint256;
 
 /** The registry commands on a registry that behaves like the Nova platform's. */
@@ -23,7 +24,8 @@ class PlatformRegistryTest extends OnAnvil {
   void deployThePlatformWithSomebodyElsesApp() {
     platform = Wallet.parse(chain.call("eth_accounts").get(1).asText());
     registry = Contract.deploy(chain, platform, "PlatformAppRegistry");
-    registry.send(platform, "createApp", Address.DEFAULT, new Utf8String("somebody else's"));
+    registry.send(
+        platform, "createApp", Bytes32.DEFAULT, Address.DEFAULT, new Utf8String("somebody else's"));
   }
 
   @Test
@@ -75,23 +77,30 @@ class PlatformRegistryTest extends OnAnvil {
   }
 
   @Test
-  void appsOwnerRemovesAnInstance() {
-    createKmsApp(DevChain.OWNER);
+  void appsOwnerRemovesAnInstanceWhichAlsoLeavesTheListOfOperators() {
+    Contract kms = createKmsApp(DevChain.OWNER);
+    String node = "0x" + "12".repeat(20);
+    change("set-app", 2).ok();
+    registry.send(platform, "addInstance", new Uint256(2), new Address(node));
+    assertThat(kms.callRaw("isOperator", new Address(node))).endsWith("1");
 
-    assertThat(change("remove", OTHER).ok().out()).contains("instance   1 STOPPED");
+    assertThat(change("remove", node).ok().out()).contains("instance   2 STOPPED");
+    assertThat(kms.callRaw("isOperator", new Address(node))).endsWith("0");
+    assertThat(change("remove", node).err()).contains("has no ACTIVE instance");
   }
 
   @Test
   void removalFromAnAppThatThePlatformOwnsPointsToThePortal() {
     createKmsApp(platform);
 
-    assertThat(change("remove", OTHER).err()).contains("not authorized", "in its portal");
+    assertThat(change("remove", OTHER).err()).contains("NotInstanceOperator", "in its portal");
   }
 
-  private void createKmsApp(Wallet owner) {
+  private Contract createKmsApp(Wallet owner) {
     String kms = deployBeside("--json").json().path("kms_registry").asText();
-    registry.send(owner, "createApp", new Address(kms), new Utf8String("our KMS"));
+    registry.send(owner, "createApp", Bytes32.DEFAULT, new Address(kms), new Utf8String("our KMS"));
     registry.send(platform, "addInstance", new Uint256(2), new Address(OTHER));
+    return new Contract(chain, Wallet.parse(kms));
   }
 
   private Result deployBeside(String option) {

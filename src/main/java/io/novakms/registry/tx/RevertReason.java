@@ -30,6 +30,8 @@ public final class RevertReason {
               "AppNotFound(): the registry has no app of this id",
               "VersionNotFound(): the app has no such version",
               "InstanceNotFound(): the registry has no such instance",
+              "NotInstanceOperator(): only the instance's operator, the app's owner and the"
+                  + " registry's owner may do this",
               "WalletInUse(address): the wallet has an ACTIVE instance already",
               "KmsAppIdAlreadySet(): this KMSRegistry permanently belongs to another app",
               "NotAContract(address): there is no contract at the address of the registry")
