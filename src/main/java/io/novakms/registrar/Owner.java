@@ -48,7 +48,7 @@ final class Owner implements AutoCloseable {
     this.terminal = terminal;
     this.arguments = arguments;
     World world = Machine.world(arguments.path("--ca"));
-    this.rpc = new PatientRpc(Machine.provider(world, provider), world.scheduler(), world.ticker());
+    this.rpc = new PatientRpc(Machine.provider(world, provider));
     this.account =
         arguments
             .path("--key")

@@ -13,7 +13,6 @@ import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.testing.Members;
-import io.novakms.wiring.server.ExecutorScheduler;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Map;
@@ -38,13 +37,10 @@ class AccountTest {
   @AutoClose private final RpcDouble node = RpcDouble.answering(this::answer);
 
   @AutoClose
-  private final JsonRpc rpc =
-      ChainSettings.at(node.url()).clients(THREADS, System::nanoTime).get(0);
+  private final JsonRpc rpc = ChainSettings.at(node.url()).clients(THREADS, this::nanos).get(0);
 
   private final Account account =
-      new Account(
-          new PatientRpc(rpc, new ExecutorScheduler(THREADS), this::nanos),
-          WalletKey.generate(CryptoProviders.available()));
+      new Account(new PatientRpc(rpc), WalletKey.generate(CryptoProviders.available()));
 
   /** A chain without a history of fees, on which the account has one ether. */
   AccountTest() {
@@ -142,7 +138,7 @@ class AccountTest {
     Throwable failure = catchThrowable(this::send);
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(failure).hasMessageContaining("interrupted while a transaction was waited for");
+    assertThat(failure).hasMessageContaining("interrupted while");
   }
 
   private long nanos() {

@@ -11,9 +11,7 @@ import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.Machine;
 import io.novakms.tool.ToolException;
-import io.novakms.wiring.World;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -90,9 +88,8 @@ final class ReplaceCommand extends Subcommand {
   /** A mistyped wallet would otherwise look like a record that has already been removed. */
   private void requireEverRegistered() {
     ClusterSettings settings = cluster.settings();
-    World world = Machine.world(cluster.authorities());
-    try (JsonRpc provider = Machine.provider(world, settings.rpc())) {
-      PatientRpc rpc = new PatientRpc(provider, world.scheduler(), world.ticker());
+    try (JsonRpc provider = cluster.provider()) {
+      PatientRpc rpc = new PatientRpc(provider);
       new OwnedContracts(rpc, settings.appRegistry(), settings.kmsRegistry())
           .instance(old)
           .filter(instance -> instance.appId().equals(settings.app()))

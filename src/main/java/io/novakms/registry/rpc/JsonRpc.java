@@ -100,7 +100,7 @@ public final class JsonRpc implements AutoCloseable {
   }
 
   /** Measures the time of requests. */
-  Ticker ticker() {
+  public Ticker ticker() {
     return ticker;
   }
 
@@ -284,7 +284,7 @@ public final class JsonRpc implements AutoCloseable {
   }
 
   /** Blocks for {@code time}. */
-  void pause(Duration time) {
+  public void pause(Duration time) {
     if (time.isZero() || time.isNegative()) {
       return;
     }

@@ -1,7 +1,5 @@
 package io.novakms.registry.tx;
 
-import io.novakms.model.Scheduler;
-import io.novakms.model.Ticker;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.RpcCall;
@@ -9,9 +7,6 @@ import io.novakms.registry.rpc.RpcResponse;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
@@ -26,15 +21,11 @@ public final class PatientRpc {
   private static final Duration MAX_LAG = Duration.ofMinutes(2);
 
   private final JsonRpc provider;
-  private final Scheduler scheduler;
-  private final Ticker ticker;
   private BigInteger minBlock = BigInteger.ZERO;
 
   /** Reads through {@code provider}. */
-  public PatientRpc(JsonRpc provider, Scheduler scheduler, Ticker ticker) {
+  public PatientRpc(JsonRpc provider) {
     this.provider = provider;
-    this.scheduler = scheduler;
-    this.ticker = ticker;
   }
 
   /** Returns the provider itself, whose calls are made once. */
@@ -96,19 +87,10 @@ public final class PatientRpc {
   }
 
   long nanos() {
-    return ticker.nanos();
+    return provider.ticker().nanos();
   }
 
   void pause() {
-    try {
-      scheduler.await(new CompletableFuture<Void>(), POLL);
-    } catch (TimeoutException e) {
-      // The pause is over.
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("nobody completes it", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ChainException("interrupted while a transaction was waited for", e);
-    }
+    provider.pause(POLL);
   }
 }
