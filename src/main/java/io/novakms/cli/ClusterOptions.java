@@ -39,18 +39,24 @@ public final class ClusterOptions {
               + " settings.")
   private Path authorities;
 
+  private ClusterSettings settings;
+
   /** Returns the settings file that the option or the environment names. */
   public Optional<Path> file() {
     return Optional.ofNullable(file).or(() -> pathIn(shell(), "NOVA_KMS_SETTINGS"));
   }
 
   /**
-   * Returns the cluster's settings. A missing setting is reported only when it is used.
+   * Returns the cluster's settings. A missing setting is reported only when it is used. The file is
+   * read once, because it may be a pipe.
    *
    * @throws ToolException if the settings file can't be read
    */
   public ClusterSettings settings() {
-    return ClusterSettings.of(file(), Optional.ofNullable(rpc), shell().environment());
+    if (settings == null) {
+      settings = ClusterSettings.of(file(), Optional.ofNullable(rpc), shell().environment());
+    }
+    return settings;
   }
 
   /** Returns the PEM file of additional certificate authorities. */

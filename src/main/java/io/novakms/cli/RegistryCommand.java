@@ -1,15 +1,18 @@
 package io.novakms.cli;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.setup.IdentityFile;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.RegistryCommands;
+import io.novakms.tool.Arguments;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,13 +51,18 @@ final class RegistryCommand {
     /** Adds the values that come from the environment or from files. */
     abstract void complete(Map<String, String> values);
 
+    /** Passes the arguments on. */
+    Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
+      return commands.run(arguments);
+    }
+
     @Override
     protected final ExitCode run() {
       Map<String, String> more = new HashMap<>();
       complete(more);
       Terminal terminal = terminal(WalletOptions.PASSWORD_VARIABLE, "Send this?");
       RegistryCommands commands = new RegistryCommands(terminal, shell().environment());
-      output().result(commands.run(arguments(more)).orElseThrow(), () -> {});
+      output().result(run(commands, arguments(more)).orElseThrow(), () -> {});
       return ExitCode.OK;
     }
   }
@@ -62,6 +70,11 @@ final class RegistryCommand {
   /** An operation on an existing cluster. */
   abstract static class OnCluster extends Operation {
     @Mixin ClusterOptions cluster;
+
+    @Override
+    final Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
+      return commands.run(arguments, cluster::settings);
+    }
 
     @Override
     void complete(Map<String, String> values) {

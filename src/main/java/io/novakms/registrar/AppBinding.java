@@ -9,6 +9,7 @@ import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -42,7 +43,7 @@ record AppBinding(Owner owner, Arguments arguments, ClusterSettings cluster) {
       return;
     }
     owner.result().put("kms_app_id", app.value());
-    Optional<Path> file = arguments.path("--settings");
+    Optional<Path> file = arguments.path("--settings").filter(Files::isRegularFile);
     file.ifPresent(path -> ClusterSettings.addApp(path, app));
     owner.line(
         "done",

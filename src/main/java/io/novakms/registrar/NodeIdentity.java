@@ -23,8 +23,11 @@ import java.util.function.Consumer;
 record NodeIdentity(Wallet wallet, TeePublicKey key) {
   private static final int NONCE_BYTES = 32;
 
-  /** What a node without the route answers. While it is closed, it may answer 503 to any path. */
-  private static final Set<Integer> WITHOUT_ROUTE = Set.of(404, 405, 503);
+  /** What a node without the route answers while it serves. */
+  private static final Set<Integer> WITHOUT_ROUTE = Set.of(404, 405);
+
+  /** A closed native node answers this to any path. So does a Java node whose TEE is busy. */
+  private static final int UNAVAILABLE = 503;
 
   /**
    * Asks {@code node}, whose answer counts only where its wallet signed it for this very question.
@@ -38,8 +41,8 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
     crypto.random().nextBytes(random);
     String nonce = Hex.encode(random);
     NodeClient.Content content = node.getContent("/identity?nonce=" + nonce);
-    if (WITHOUT_ROUTE.contains(content.status())) {
-      Optional<NodeIdentity> reported = reportedBy(node);
+    if (WITHOUT_ROUTE.contains(content.status()) || content.status() == UNAVAILABLE) {
+      Optional<NodeIdentity> reported = reportedByNativeNode(node);
       if (reported.isPresent()) {
         warn.accept(
             "/identity answered HTTP "
@@ -60,9 +63,17 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
     return checked(nonce, answer.body(), crypto);
   }
 
-  private static Optional<NodeIdentity> reportedBy(NodeClient node) {
+  /**
+   * Returns the keys in {@code /status}, unless it is that of a node that has {@code /identity}.
+   */
+  private static Optional<NodeIdentity> reportedByNativeNode(NodeClient node) {
     try {
-      NodeClient.ReportedIdentity reported = node.status();
+      NodeClient.Answer status = node.get("/status");
+      // Every release of this project reports its incarnation, and native nodes do not.
+      if (status.body().path("node").has("life")) {
+        return Optional.empty();
+      }
+      NodeClient.ReportedIdentity reported = node.identityIn(status);
       return Optional.of(new NodeIdentity(reported.wallet(), reported.key()));
     } catch (ToolException e) {
       // The caller reports the response of /identity.

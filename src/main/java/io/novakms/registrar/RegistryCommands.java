@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The operations behind both {@code nova-kms registry} and {@link RegistryTool}. */
 public final class RegistryCommands {
@@ -34,6 +35,16 @@ public final class RegistryCommands {
    * @throws ToolException if the command was not carried out
    */
   public Optional<ObjectNode> run(Arguments arguments) {
+    return run(
+        arguments,
+        () -> {
+          Optional<URI> rpc = arguments.value("--rpc").map(given -> arguments.url("--rpc"));
+          return ClusterSettings.of(arguments.path("--settings"), rpc, environment);
+        });
+  }
+
+  /** As {@link #run(Arguments)}, for a caller that reads the cluster's settings itself. */
+  public Optional<ObjectNode> run(Arguments arguments, Supplier<ClusterSettings> settings) {
     String command = arguments.word(0).orElse("");
     arguments.requireAtMost(
         switch (command) {
@@ -50,14 +61,12 @@ public final class RegistryCommands {
                   arguments.url("--rpc"),
                   owner -> new Deployment(owner, arguments).run());
           case "set-app", "enroll", "register", "update", "remove", "list", "fund" ->
-              onCluster(command, arguments);
+              onCluster(command, arguments, settings.get());
           default -> null;
         });
   }
 
-  private ObjectNode onCluster(String command, Arguments arguments) {
-    Optional<URI> rpc = arguments.value("--rpc").map(given -> arguments.url("--rpc"));
-    ClusterSettings cluster = ClusterSettings.of(arguments.path("--settings"), rpc, environment);
+  private ObjectNode onCluster(String command, Arguments arguments, ClusterSettings cluster) {
     return as(
         arguments,
         cluster.rpc(),

@@ -78,7 +78,11 @@ public final class NodeClient {
    * @throws ToolException where it does not say
    */
   public ReportedIdentity status() {
-    Answer answer = get("/status");
+    return identityIn(get("/status"));
+  }
+
+  /** As {@link #status}, for a response of {@code /status} that the caller already has. */
+  public ReportedIdentity identityIn(Answer answer) {
     try {
       ObjectNode body = answer.body();
       return new ReportedIdentity(

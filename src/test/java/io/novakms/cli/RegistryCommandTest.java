@@ -3,19 +3,31 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.devnet.CertificateAuthority;
 import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.tee.TeeKeys;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.crypto.Hash;
 
 /** {@code nova-kms registry} on this project's own contracts. */
@@ -23,6 +35,7 @@ class RegistryCommandTest extends OnAnvil {
   private static final String PCR0 = "a0".repeat(48);
   private static final String PCR1 = "b1".repeat(48);
   private static final String PCR2 = "c2".repeat(48);
+  private static final InetSocketAddress ANY_PORT = new InetSocketAddress("127.0.0.1", 0);
 
   @BeforeEach
   void deployTheContracts() {
@@ -48,26 +61,65 @@ class RegistryCommandTest extends OnAnvil {
     assertThat(change("enroll", "1.1.0", "--measurement", PCR0).err()).contains("PCR 0, 1 and 2");
   }
 
-  @Test
-  void registersANodeWithoutAnIdentityRouteWithAWarning() throws IOException {
-    change("enroll", "1.1.0").ok();
-    TeeKeys keys = TeeKeys.generate(CryptoProviders.available());
-    String wallet = keys.walletKey().wallet().address();
-    String status =
-        String.format(
-            "{\"node\":{\"tee_wallet\":\"%s\",\"tee_pubkey\":\"%s\"}}",
-            wallet, keys.envelopeKeys().publicKey().hex());
-    HttpServer node =
-        HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-    node.createContext("/status", exchange -> RpcDouble.send(exchange, 200, status));
-    node.start();
-    try {
-      String url = "http://127.0.0.1:" + node.getAddress().getPort();
+  @ParameterizedTest
+  @ValueSource(ints = {404, 405, 503})
+  void registersANodeWithoutAnIdentityRouteWithAWarning(int identityStatus) throws IOException {
+    assertThat(registerNode(identityStatus, "").ok().out())
+        .containsSubsequence("WARNING", "not proven", "will       register 0x", "ACTIVE");
+  }
 
-      assertThat(change("register", "--node", url).ok().out())
-          .containsSubsequence("WARNING", "not proven", "will       register " + wallet, "ACTIVE");
+  @ParameterizedTest
+  @ValueSource(ints = {404, 503})
+  void refusesTheUnprovenKeysOfANodeThatCanProveThem(int identityStatus) throws IOException {
+    Result result = registerNode(identityStatus, ",\"life\":null");
+
+    assertThat(result.err()).contains("does not prove who it is: it answered " + identityStatus);
+    assertThat(shell.run("registry", "list", "--json").json().get("instances")).isEmpty();
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  @Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void settingsMayComeFromAPipe() throws Exception {
+    Path pipe = directory.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+
+    for (String group : List.of("registry list", "cluster status")) {
+      Process writer = new ProcessBuilder("cp", settings.toString(), pipe.toString()).start();
+      try {
+        Result piped = shell.run((Object[]) (group + " --json --settings=" + pipe).split(" ", 4));
+
+        assertThat(piped).isEqualTo(shell.run((Object[]) (group + " --json").split(" ")));
+      } finally {
+        writer.destroyForcibly();
+      }
+    }
+  }
+
+  @Test
+  void deployTrustsTheAuthorityInTheEnvironment() throws IOException {
+    CertificateAuthority authority = CertificateAuthority.create(directory.resolve("ca.pem"));
+    HttpsServer front = HttpsServer.create(ANY_PORT, 0);
+    Instant end = Instant.now().plus(Duration.ofDays(1));
+    front.setHttpsConfigurator(new HttpsConfigurator(authority.servingContext("localhost", end)));
+    front.createContext(
+        "/",
+        exchange -> {
+          JsonNode request = new ObjectMapper().readTree(exchange.getRequestBody());
+          RpcDouble.send(exchange, 200, provider.properAnswer(request).toString());
+        });
+    front.start();
+    try {
+      Path second = directory.resolve("second.env");
+      shell.with("NOVA_KMS_SETTINGS", second);
+      shell.with("NODE_URL", "https://localhost:" + front.getAddress().getPort());
+
+      assertThat(change("deploy").status()).isNotZero();
+      shell.with("KMS_CA_FILE", authority.file());
+      change("deploy").ok();
+      assertThat(second).content().contains("NODE_URL=https://localhost:", "KMS_APP_ID=1");
     } finally {
-      node.stop(0);
+      front.stop(0);
     }
   }
 
@@ -101,5 +153,24 @@ class RegistryCommandTest extends OnAnvil {
     assertThat(shell.run("registry", "enroll", "1.1.0").err()).contains("Add --yes");
     assertThat(shell.typing("no").run("registry", "enroll", "1.1.0").status()).isEqualTo(2);
     assertThat(transactions()).isEqualTo(before);
+  }
+
+  /** Registers a node that fails {@code /identity}, and has {@code more} fields in its status. */
+  private Result registerNode(int identityStatus, String more) throws IOException {
+    change("enroll", "1.1.0").ok();
+    TeeKeys keys = TeeKeys.generate(CryptoProviders.available());
+    String status =
+        String.format(
+            "{\"node\":{\"tee_wallet\":\"%s\",\"tee_pubkey\":\"%s\"%s}}",
+            keys.walletKey().wallet().address(), keys.envelopeKeys().publicKey().hex(), more);
+    HttpServer node = HttpServer.create(ANY_PORT, 0);
+    node.createContext("/status", exchange -> RpcDouble.send(exchange, 200, status));
+    node.createContext("/identity", exchange -> RpcDouble.send(exchange, identityStatus, "{}"));
+    node.start();
+    try {
+      return change("register", "--node", "http://127.0.0.1:" + node.getAddress().getPort());
+    } finally {
+      node.stop(0);
+    }
   }
 }
