@@ -423,6 +423,19 @@
         <version>3.6.1</version>
         <executions>
           <execution>
+            <!-- NodeControl.java runs by itself, and is also the JMX client of the nova-kms command. -->
+            <id>tool-sources</id>
+            <goals>
+              <goal>add-source</goal>
+            </goals>
+            <phase>generate-sources</phase>
+            <configuration>
+              <sources>
+                <source>server-config/tools</source>
+              </sources>
+            </configuration>
+          </execution>
+          <execution>
             <!-- The local network, which tests use, too. -->
             <id>devnet-sources</id>
             <goals>
@@ -575,7 +588,7 @@
           <failOnMissingWebXml>false</failOnMissingWebXml>
           <attachClasses>false</attachClasses>
           <!-- The nova-kms command is packaged separately. -->
-          <packagingExcludes>WEB-INF/classes/io/novakms/cli/,WEB-INF/classes/io/novakms/dev/,WEB-INF/classes/io/novakms/caller/</packagingExcludes>
+          <packagingExcludes>WEB-INF/classes/io/novakms/cli/,WEB-INF/classes/io/novakms/dev/,WEB-INF/classes/io/novakms/caller/,WEB-INF/classes/*.class</packagingExcludes>
           <webResources>
             <resource>
               <directory>${library.marks}</directory>
