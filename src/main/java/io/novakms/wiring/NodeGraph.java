@@ -370,6 +370,7 @@ public final class NodeGraph implements AutoCloseable {
             incarnations,
             replication::snapshot,
             clock);
+    observer.watch(rotation.rotations);
     metrics
         .watch(observer, gate, config)
         .watch(clocks)
