@@ -15,6 +15,7 @@ WORKDIR /build
 COPY pom.xml ./
 COPY .mvn .mvn
 COPY src src
+COPY server-config/tools server-config/tools
 # Maven leaves out what seems to be of 1970, as all files are where they get the time 0.
 RUN find . -exec touch {} + \
   && JAVA_HOME="$(echo /usr/lib/jvm/java-25-openjdk-*)" mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
