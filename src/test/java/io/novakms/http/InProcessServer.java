@@ -32,6 +32,7 @@ import io.novakms.testing.PersonBeans;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.server.LockWatchdog;
+import io.novakms.wiring.server.ServerSupport;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.File;
@@ -66,6 +67,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   private volatile MemoryBudget memory;
   private volatile LockWatchdog locks;
   private volatile OwnRequests own;
+  private volatile ServerSupport support;
   private volatile boolean wasDirect;
 
   InProcessServer() {
@@ -86,10 +88,16 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   RawHttp serve(TestNode node, MemoryBudget memory) {
     this.node = node;
     this.memory = memory;
+    this.support = new ServerSupport();
     this.locks = new LockWatchdog(node.graph, node.world);
     URI url = URI.create("http://127.0.0.1:" + tomcat.getConnector().getLocalPort() + "/");
     this.own = new OwnRequests(node.graph, node.world, () -> Optional.of(url));
     return new RawHttp(url, LiveAnswers.OF_THIS_BUILD);
+  }
+
+  /** Returns what the node knows about its server. */
+  ServerSupport support() {
+    return support;
   }
 
   /** Whether the last request reached its resource without JAX-RS. */
@@ -175,6 +183,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> node.audit).to(AuditLog.class);
                 bindFactory(() -> node.heart.gate()).to(Gate.class);
                 bindFactory(() -> node.observer).to(NodeObserver.class);
+                bindFactory(() -> support).to(ServerSupport.class);
                 bindFactory(() -> node.health).to(PeerHealthMonitor.class);
                 bindFactory(() -> node.nonces).to(NonceStore.class);
                 bindFactory(() -> node.limits).to(RateLimits.class);

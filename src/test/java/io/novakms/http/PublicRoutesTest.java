@@ -62,6 +62,16 @@ class PublicRoutesTest extends ServedNode {
   }
 
   @Test
+  void healthIsDownOnAServerThatLacksAMethod() {
+    node.heart.open();
+    assertThat(get("/health").path("status").textValue()).isEqualTo("UP");
+
+    server.support().reportMissing("Request.getExchange");
+
+    assertRefused(http.send("GET", "/health"), 503, "service_unavailable");
+  }
+
+  @Test
   void healthAndStatusTellOfANodeThatLeavesWritesToOthers(@TempDir Path directory) {
     serve(Map.of("KMS_DATA_DIR", directory.toString()));
     joinPeer();

@@ -4,6 +4,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.node.Gate;
 import io.novakms.node.NodeObserver;
+import io.novakms.wiring.server.ServerSupport;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -13,10 +14,11 @@ import jakarta.ws.rs.core.MediaType;
 import java.util.Optional;
 
 /**
- * {@code GET /health}: 200 where the gate is open, 503 with the reason where it is closed, and
- * where this node leaves writes to other members ({@link NodeObserver#leavesWritesToOthers}) or its
- * TLS certificate is not valid. Where the server puts MicroProfile Health on the application's
- * port, as Payara does, that answers instead, with the same status.
+ * {@code GET /health}: 200 if the node is ready, and otherwise 503 with the reason. It is not ready
+ * if its gate is closed, it leaves writes to other members ({@link
+ * NodeObserver#leavesWritesToOthers}), its TLS certificate is not valid, or its server is not
+ * supported. If the server puts MicroProfile Health on the application's port, as Payara does, that
+ * answers instead, with the same status.
  */
 @ApplicationScoped
 @Path("/health")
@@ -24,20 +26,22 @@ import java.util.Optional;
 public class HealthResource {
   private final Gate gate;
   private final NodeObserver node;
+  private final ServerSupport server;
 
   /** The answer of an open gate; a closed one is an error. */
   public record HealthResponse(String status) {}
 
   /** For the container's proxy, which calls no method of it. */
   public HealthResource() {
-    this(null, null);
+    this(null, null, null);
   }
 
-  /** A resource that asks {@code gate} and {@code node}. */
+  /** A resource that asks {@code gate}, {@code node} and {@code server}. */
   @Inject
-  public HealthResource(Gate gate, NodeObserver node) {
+  public HealthResource(Gate gate, NodeObserver node, ServerSupport server) {
     this.gate = gate;
     this.node = node;
+    this.server = server;
   }
 
   /** Whether this node serves. */
@@ -54,6 +58,11 @@ public class HealthResource {
     if (certificate.isPresent()) {
       throw new KmsException(
           Kind.UNAVAILABLE, "clients reject this node's TLS certificate: " + certificate.get());
+    }
+    if (server.missingMethod().isPresent()) {
+      throw new KmsException(
+          Kind.UNAVAILABLE,
+          "this node does not support its server's version (unsupported_server): see its log");
     }
     return new HealthResponse("UP");
   }
