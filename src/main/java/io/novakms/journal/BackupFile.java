@@ -1,7 +1,10 @@
 package io.novakms.journal;
 
 import io.novakms.crypto.JournalKey;
+import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.SegmentHeader.Purpose;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.store.Change;
 import java.io.Closeable;
@@ -34,7 +37,8 @@ final class BackupFile implements Closeable {
   static BackupFile create(
       String name, DiskFile file, JournalIdentity identity, JournalKey key, byte[] salt)
       throws IOException {
-    SegmentHeader header = new SegmentHeader(Purpose.BACKUP, 0, 0, identity, salt);
+    SegmentHeader header =
+        new SegmentHeader(Purpose.BACKUP, 0, 0, identity, salt, SegmentHeader.FIRST_FORMAT);
     byte[] encoded = header.encoded();
     file.write(0, encoded, 0, encoded.length);
     return new BackupFile(name, file, header, key);
@@ -43,10 +47,12 @@ final class BackupFile implements Closeable {
   /**
    * A backup that was written, by whichever node.
    *
-   * @param secret the hash of the master secret that it has to be sealed under
+   * @param secret the master secret that it has to be sealed under
+   * @param allowsOlder whether an operator has allowed an older generation of that secret
+   * @throws KmsException BAD_REQUEST if it belongs to an older generation, and that is not allowed
    * @throws DamagedException where it is none, or one of another master secret
    */
-  static BackupFile open(String name, DiskFile file, SecretHash secret, JournalKey key)
+  static BackupFile open(String name, DiskFile file, MasterSecret secret, boolean allowsOlder)
       throws IOException {
     byte[] encoded = new byte[SegmentHeader.BYTES];
     int length = file.read(0, encoded, 0, encoded.length);
@@ -58,10 +64,23 @@ final class BackupFile implements Closeable {
     if (header == null || header.purpose() != Purpose.BACKUP) {
       throw new DamagedException(name, 0, "it is not a backup, or its header is damaged");
     }
-    if (!header.identity().secret().equals(secret)) {
+    SecretHash sealedUnder = header.identity().secret();
+    if (!secret.continues(sealedUnder)) {
       throw new DamagedException(name, 0, "it is a backup of another master secret");
     }
-    return new BackupFile(name, file, header, key);
+    int older = secret.earlierHashes().indexOf(sealedUnder);
+    if (older >= 0 && !allowsOlder) {
+      throw new KmsException(
+          Kind.BAD_REQUEST,
+          "older_generation",
+          ("nothing was merged: " + name + " is sealed under generation " + older)
+              + (" of the master secret, and the cluster has generation " + secret.generation())
+              + ". Anyone with the older generation could have forged it. If you know that it is"
+              + " genuine, restore it with --older-generation",
+          null);
+    }
+    int generation = older >= 0 ? older : secret.generation();
+    return new BackupFile(name, file, header, secret.keys(generation).journalKey());
   }
 
   /** Adds a record. */

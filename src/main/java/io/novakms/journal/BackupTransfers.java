@@ -94,6 +94,8 @@ public final class BackupTransfers {
         () -> {
           BackupDownload download = state(secret, transfer, BackupDownload.class);
           byte[] bytes = download.read(offset, CHUNK_BYTES);
+          // A record that is written after a rotation must not leave under the older key.
+          store.under(secret.hash());
           boolean isLast = download.endsAt(offset + bytes.length);
           if (isLast) {
             backups.completed();
@@ -102,9 +104,18 @@ public final class BackupTransfers {
         });
   }
 
-  /** Begins an upload and returns its name. */
+  /** Begins the upload of a backup of the newest generation, and returns its name. */
   public String beginUpload(MasterSecret secret) {
-    return exclusively(() -> begin(secret, "", new BackupUpload(maxRecordBytes)));
+    return beginUpload(secret, false);
+  }
+
+  /**
+   * Begins an upload and returns its name.
+   *
+   * @param allowsOlder whether the operator allows a backup of an older generation
+   */
+  public String beginUpload(MasterSecret secret, boolean allowsOlder) {
+    return exclusively(() -> begin(secret, "", new BackupUpload(maxRecordBytes, allowsOlder)));
   }
 
   /**

@@ -13,6 +13,7 @@ final class BackupUpload {
 
   private final FileWindow window = new FileWindow();
   private final long maxRecordBytes;
+  private final boolean allowsOlder;
   private BackupFile file;
   private long records;
   private long changed;
@@ -21,8 +22,10 @@ final class BackupUpload {
    * Expects the first bytes of a backup.
    *
    * @param maxRecordBytes how many bytes may wait for the end of their record
+   * @param allowsOlder whether the backup may belong to an older generation
    */
-  BackupUpload(long maxRecordBytes) {
+  BackupUpload(long maxRecordBytes, boolean allowsOlder) {
+    this.allowsOlder = allowsOlder;
     this.maxRecordBytes = maxRecordBytes;
   }
 
@@ -43,7 +46,7 @@ final class BackupUpload {
           Kind.BAD_REQUEST, "'offset' must be " + window.size() + ", not " + offset);
     }
     if (file == null && (isLast || window.size() >= SegmentHeader.BYTES)) {
-      file = BackupFile.open(NAME, window, secret.hash(), secret.keys().journalKey());
+      file = BackupFile.open(NAME, window, secret, allowsOlder);
       window.forgetBefore(SegmentHeader.BYTES);
     }
     if (file != null) {

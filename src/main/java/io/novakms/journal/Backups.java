@@ -120,18 +120,26 @@ public final class Backups {
     return oneAtATime(time, awaited -> write(directory, secret, awaited));
   }
 
+  /** Merges a backup of the newest generation. */
+  public Restored restore(MasterSecret secret, String typed, Duration time)
+      throws InterruptedException {
+    return restore(secret, typed, false, time);
+  }
+
   /**
    * Merges a backup. It is read twice: nothing is merged before all of it was found to be whole.
    *
    * @param secret verified to be the cluster's
    * @param typed the name of a file in {@code KMS_DATA_DIR}
+   * @param allowsOlder whether the operator allows a backup of an older generation, which anyone
+   *     with that generation could have forged
    * @param time how long it may take
    * @throws KmsException BAD_REQUEST where {@code typed} is no name of a backup, or the file is
-   *     damaged or of another secret: nothing has changed then. NOT_FOUND where there is no such
-   *     file. Others where the store or its journal did not take a record: a part is merged then,
-   *     and to repeat it is safe
+   *     damaged, of another secret, or of a generation that is not allowed: nothing has changed
+   *     then. NOT_FOUND where there is no such file. Others where the store or its journal did not
+   *     take a record: a part is merged then, and to repeat it is safe
    */
-  public Restored restore(MasterSecret secret, String typed, Duration time)
+  public Restored restore(MasterSecret secret, String typed, boolean allowsOlder, Duration time)
       throws InterruptedException {
     String name = TypedText.unquoted(String.valueOf(typed));
     if (!NAME.matcher(name).matches()) {
@@ -140,7 +148,7 @@ public final class Backups {
           "a backup must have its original name: backup-*.backup, without a directory");
     }
     Disk directory = directory();
-    return oneAtATime(time, awaited -> restore(directory, secret, name, awaited));
+    return oneAtATime(time, awaited -> restore(directory, secret, name, allowsOlder, awaited));
   }
 
   private Disk directory() {
@@ -160,7 +168,7 @@ public final class Backups {
     try {
       Written written;
       try (BackupFile file = create(name, directory.create(name + UNFINISHED, 0), secret)) {
-        long records = copy(store.under(secret.hash()), file, requireAwaited);
+        long records = copy(secret, file, requireAwaited);
         written = new Written(name, records, file.seal());
       }
       directory.rename(name + UNFINISHED, name);
@@ -208,8 +216,9 @@ public final class Backups {
    * The feed has each record once, so reading all of it is a snapshot. To its current end, not to
    * the first one: a record that changes moves to the end.
    */
-  private long copy(RecordsUnderSecret held, BackupFile file, Runnable requireAwaited)
+  private long copy(MasterSecret secret, BackupFile file, Runnable requireAwaited)
       throws IOException {
+    RecordsUnderSecret held = store.under(secret.hash());
     BatchLimit page = new BatchLimit(PAGE_RECORDS, PAGE_BYTES, record -> record.chargedBytes());
     long records = 0;
     long at = ChangeFeed.START;
@@ -217,6 +226,8 @@ public final class Backups {
     do {
       requireAwaited.run();
       batch = store.feed().after(at, page);
+      // A record that is written after a rotation must not be sealed under the older key.
+      store.under(secret.hash());
       for (Change change : batch.changes()) {
         file.add(change);
       }
@@ -228,20 +239,24 @@ public final class Backups {
   }
 
   private Restored restore(
-      Disk directory, MasterSecret secret, String name, Runnable requireAwaited)
+      Disk directory,
+      MasterSecret secret,
+      String name,
+      boolean allowsOlder,
+      Runnable requireAwaited)
       throws IOException {
     if (!directory.list().contains(name)) {
       throw new KmsException(Kind.NOT_FOUND, "there is no " + name + " in KMS_DATA_DIR");
     }
-    RecordsUnderSecret held = store.under(secret.hash());
-    JournalKey key = secret.keys().journalKey();
     try (BackupFile file =
-        BackupFile.open(name, directory.openForReading(name), secret.hash(), key)) {
+        BackupFile.open(name, directory.openForReading(name), secret, allowsOlder)) {
       file.read(change -> requireAwaited.run());
       long[] counts = new long[2];
       file.read(
           change -> {
             requireAwaited.run();
+            // Asked for each record, so that a rotation ends the restore.
+            RecordsUnderSecret held = store.under(secret.hash());
             MergeOutcome outcome = held.merge(change.app(), change.record(), self.get());
             counts[0]++;
             counts[1] += outcome.isMerged() ? 1 : 0;

@@ -100,6 +100,8 @@ final class Compactor {
       keepIfCurrent(frame, current);
     } else if (frame.kind() == FrameKind.INCARNATION) {
       writer.keepIncarnation(segment.number());
+    } else if (frame.kind() == FrameKind.REWRITTEN) {
+      writer.append(FrameKind.REWRITTEN, segment.codec().open(frame), true);
     }
     offset = frame.end();
     return frame.end() - frame.offset();

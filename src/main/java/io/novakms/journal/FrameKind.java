@@ -18,7 +18,9 @@ enum FrameKind {
   /** The incarnation of the node ({@link IncarnationMark}). */
   INCARNATION,
   /** As {@link #CLOSED}, in the place of a torn tail, which was cut. */
-  CUT;
+  CUT,
+  /** The completion mark: this journal replaces those of older generations. Only in format 2. */
+  REWRITTEN;
 
   private static final FrameKind[] ALL = values();
 

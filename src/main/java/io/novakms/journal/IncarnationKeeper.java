@@ -25,6 +25,29 @@ public interface IncarnationKeeper {
       boolean isWhole,
       Function<IncarnationMark, CompletableFuture<Void>> journal);
 
+  /**
+   * Appends the present incarnation, which continues, to {@code journal}.
+   *
+   * @return completes once it is on the disk, and fails if the journal does not take it
+   */
+  CompletableFuture<Void> keepIn(Function<IncarnationMark, CompletableFuture<Void>> journal);
+
+  /**
+   * Tells a journal that a rotation has ended that it will lack later records. A node that reads it
+   * again, because a stalled provider shows the old hash, has then not caught up.
+   */
+  void leave(Function<IncarnationMark, CompletableFuture<Void>> journal);
+
+  /**
+   * Sets whether the node can catch up only from enough members that have caught up. It must while
+   * an unread journal may hold acknowledged records, so that no loss is taken for granted. Setting
+   * it ends the present incarnation, and is followed by {@link #begin}.
+   */
+  void requireCaughtUpMembers(boolean isRequired);
+
+  /** Returns whether the present incarnation has caught up. */
+  boolean hasCaughtUp();
+
   /** Whether the registry has, or may have, another member with that wallet. */
   boolean isOtherMember(Wallet wallet);
 

@@ -30,7 +30,7 @@ final class InheritedJournals {
   private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
 
   /** How many calls of {@link #tidy}, one each second, have to find no member with a wallet. */
-  private static final int GONE = 120;
+  static final int GONE = 120;
 
   /** The part of the retention that is taken off, to be safe. */
   private static final int MARGIN = 8;
@@ -97,6 +97,11 @@ final class InheritedJournals {
           }
           return names;
         });
+  }
+
+  /** Returns whether one that was read has the completion mark of a rewrite. */
+  boolean isAnyRewritten() {
+    return all.stream().anyMatch(left -> left.isRead && left.history.isRewritten());
   }
 
   private void find(SegmentFiles own) throws IOException {

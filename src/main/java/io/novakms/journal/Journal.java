@@ -38,11 +38,13 @@ public final class Journal {
   private final LoadedSegments loaded;
   private final JournalWriter writer;
   private final Compactor compactor;
+  private volatile boolean isRewritten;
 
   private Journal(JournalSetup setup, SegmentFiles files, Closeable diskLock, LoadedSegments loaded)
       throws IOException {
     this.others = files.underOtherSecrets();
     this.loaded = loaded;
+    this.isRewritten = loaded.isRewritten();
     this.writer = new JournalWriter(setup, files, loaded, () -> letGo(diskLock));
     this.compactor = new Compactor(files, writer);
   }
@@ -120,6 +122,16 @@ public final class Journal {
    */
   public CompletableFuture<Void> append(IncarnationMark incarnation) {
     return writer.append(FrameKind.INCARNATION, incarnation.encoded(), true).copy();
+  }
+
+  /** Appends the completion mark of a rewrite; the result completes once it is on the disk. */
+  CompletableFuture<Void> markRewritten() {
+    return writer.append(FrameKind.REWRITTEN, new byte[0], true).thenRun(() -> isRewritten = true);
+  }
+
+  /** Returns whether the completion mark is on the disk. */
+  boolean isRewritten() {
+    return isRewritten;
   }
 
   /** Runs {@code appends}, which must not wait, so that their records share one sync. */

@@ -38,7 +38,8 @@ final class JournalLoader {
         torn,
         history.incarnation(),
         history.incarnationSegment(),
-        history.isWhole());
+        history.isWhole(),
+        history.isRewritten());
   }
 
   /**

@@ -106,6 +106,7 @@ final class JournalMaintenance {
       opening.tidyInherited(store);
     }
     journal.maintain(held, CLEANED_BYTES);
+    opening.advanceRewrite(executor);
     incarnations.goesOn();
     if (journal != last) {
       last = journal;

@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalException.Problem;
+import io.novakms.journal.JournalRewrite.Source;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
@@ -22,8 +23,28 @@ final class JournalOpening {
   private static final Set<Problem> LASTING =
       EnumSet.of(Problem.DAMAGED, Problem.LATER, Problem.UNREADABLE);
 
+  /** What to do with the files that are there. */
+  enum Mode {
+    /** Read the journals of the newest generation. */
+    READ,
+    /** Read those of older generations as well, as an operator has allowed. */
+    READ_OLDER,
+    /** Set all of them aside. */
+    AFRESH
+  }
+
+  /** What the store holds of the journals of older generations. */
+  enum Memory {
+    /** Possibly not everything. */
+    PARTIAL,
+    /** Everything, and possibly records that no journal has. */
+    COMPLETE,
+    /** Everything, and nothing that is not on the disk. */
+    DURABLE
+  }
+
   private final SecretHash hash;
-  private final boolean isAfresh;
+  private final Mode mode;
   private final Runnable nudged;
   private final CompletableFuture<Journal> done = new CompletableFuture<>();
   private volatile long records;
@@ -31,16 +52,21 @@ final class JournalOpening {
   private volatile Throwable failure;
   private volatile InheritedJournals inherited;
   private volatile Journal journal;
+  private volatile OlderJournals older;
+
+  /** Null in generation 0, which has nothing to replace. */
+  private volatile Source source;
+
+  private volatile JournalRewrite rewrite;
 
   /**
    * One that was not begun.
    *
-   * @param isAfresh whether the files that there are have to be set aside first
    * @param nudged called at the end where {@link #nudge} was called before
    */
-  JournalOpening(SecretHash hash, boolean isAfresh, Runnable nudged) {
+  JournalOpening(SecretHash hash, Mode mode, Runnable nudged) {
     this.hash = hash;
-    this.isAfresh = isAfresh;
+    this.mode = mode;
     this.nudged = nudged;
   }
 
@@ -48,8 +74,31 @@ final class JournalOpening {
     return hash;
   }
 
-  boolean isAfresh() {
-    return isAfresh;
+  Mode mode() {
+    return mode;
+  }
+
+  RewriteState rewriteState() {
+    Journal open = journal;
+    if (open == null) {
+      return RewriteState.UNKNOWN;
+    }
+    if (source == null || open.isRewritten()) {
+      return RewriteState.COMPLETE;
+    }
+    return isUnread(open) ? RewriteState.UNREAD : RewriteState.REWRITING;
+  }
+
+  /**
+   * Returns whether an older journal that was not read may have records that {@code read} lacks.
+   */
+  boolean isUnread(Journal read) {
+    return source == Source.MEMBERS && !read.isRewritten();
+  }
+
+  /** Returns whether {@code read} has everything that its last incarnation acknowledged. */
+  boolean isWhole(Journal read) {
+    return read.isWhole() && (source == null || read.isRewritten());
   }
 
   /**
@@ -87,6 +136,10 @@ final class JournalOpening {
    * failed halfway, and records that were set aside with their secret may include some that the
    * journal failed to write.
    *
+   * <p>After a rotation, a running node only creates the new journal here. {@link JournalRewrite}
+   * copies the records later, so that the time for which the gate is closed does not depend on
+   * them.
+   *
    * @throws KmsException where it can't be used
    */
   Journal read(
@@ -95,15 +148,30 @@ final class JournalOpening {
       MasterSecret secret,
       Succession succession,
       RecordsUnderSecret store,
+      Memory memory,
       Scheduler scheduler) {
-    inherited =
-        isAfresh
-            ? new InheritedJournals(setup, succession)
-            : InheritedJournals.read(
-                setup,
-                new SegmentFiles(setup, self, secret),
-                succession,
-                change -> replay(change, store));
+    SegmentFiles own = new SegmentFiles(setup, self, secret);
+    older = new OlderJournals(setup, self, secret, succession);
+    inherited = new InheritedJournals(setup, succession);
+    if (memory == Memory.DURABLE && Journal.whileClosed(setup, () -> own.numbers().isEmpty())) {
+      source = Source.STORE;
+      return Journal.open(setup, self, secret, change -> replay(change, store));
+    }
+    if (mode != Mode.AFRESH) {
+      inherited = InheritedJournals.read(setup, own, succession, change -> replay(change, store));
+    }
+    // The node may have caught up and begun to delete the older journals since the consent.
+    if (mode == Mode.READ_OLDER
+        && !Journal.whileClosed(setup, () -> SegmentHistory.of(own).isRewritten())) {
+      older.read(change -> replay(change, store));
+    }
+    if (secret.generation() > 0) {
+      boolean isUnread =
+          mode == Mode.READ
+              && memory == Memory.PARTIAL
+              && Journal.whileClosed(setup, () -> older.areNeededBeside(inherited));
+      source = isUnread ? Source.MEMBERS : Source.JOURNAL;
+    }
     // What others wrote is not in this node's journal yet.
     store.beginReplay();
     Journal read = Journal.open(setup, self, secret, change -> replay(change, store));
@@ -114,6 +182,25 @@ final class JournalOpening {
       read.close();
       throw e;
     }
+  }
+
+  /** Starts the rewrite that {@code read} needs, if any, now that the store writes to it. */
+  void beginRewrite(
+      Journal read,
+      RecordsUnderSecret store,
+      IncarnationKeeper incarnations,
+      Scheduler scheduler,
+      Executor executor) {
+    if (source != null) {
+      UnwrittenRecords copies = new UnwrittenRecords(store, read, scheduler);
+      rewrite = new JournalRewrite(source, read, store, copies, older, incarnations);
+      advanceRewrite(executor);
+    }
+  }
+
+  /** Resumes the rewrite, if one is unfinished. Returns at once. */
+  void advanceRewrite(Executor executor) {
+    Optional.ofNullable(rewrite).ifPresent(begun -> begun.advance(executor));
   }
 
   private void replay(Change change, RecordsUnderSecret store) {

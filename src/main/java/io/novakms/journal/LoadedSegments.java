@@ -15,6 +15,7 @@ import java.util.TreeMap;
  * @param incarnation the last incarnation that wrote to it; empty where none did
  * @param incarnationSegment the segment that says so; 0 where none does
  * @param isWhole whether nothing was cut since that incarnation began
+ * @param isRewritten whether it has the completion mark of a rewrite
  */
 record LoadedSegments(
     TreeMap<Long, Long> segments,
@@ -24,4 +25,5 @@ record LoadedSegments(
     long tornBytes,
     Optional<IncarnationMark> incarnation,
     long incarnationSegment,
-    boolean isWhole) {}
+    boolean isWhole,
+    boolean isRewritten) {}

@@ -2,7 +2,10 @@ package io.novakms.journal;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.JournalOpening.Memory;
+import io.novakms.journal.JournalOpening.Mode;
 import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.model.NotReady;
 import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
@@ -11,9 +14,11 @@ import io.novakms.model.Wallet;
 import io.novakms.store.DataStore;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -23,6 +28,10 @@ import java.util.function.Supplier;
  * Keeps the journal of a node's store: opens that of the verified master secret, hands what is in
  * it to the store, and then lets the store write to it. When the secret changes, the former one's
  * journal is closed and stays on the disk; it is opened again when that secret comes back.
+ *
+ * <p>After a rotation, the node writes to a new journal at once, and a {@link JournalRewrite} makes
+ * it replace the old one. A node that starts before that is complete reads the old journal only
+ * with an operator's consent, because anyone with the old secret could have forged it.
  *
  * <p>Nothing here keeps a tick waiting for longer than a moment: a journal is read on the threads
  * of the disk. Safe for use by many threads.
@@ -46,6 +55,15 @@ public final class NodeJournal {
   private volatile boolean ended;
   private SecretHash aside;
   private boolean isOutdated;
+
+  /** The secret under which an operator has allowed to read older journals. */
+  private SecretHash consent;
+
+  /** The epoch of the store that wrote to {@link #current}; null if none did. */
+  private UUID usedBy;
+
+  /** The epoch of a store that holds everything in the journals of older generations. */
+  private volatile UUID completeMemory;
 
   /**
    * A journal that is not open yet.
@@ -84,15 +102,22 @@ public final class NodeJournal {
    * The store has to be that of this secret.
    *
    * @param secret verified to be the cluster's
+   * @param replacement says why the other members cannot replace an unread journal of an older
+   *     generation; empty if they can
    * @return why it is not open yet; empty where it is
    */
-  public Optional<NotReady> missing(MasterSecret secret) {
+  public Optional<NotReady> missing(MasterSecret secret, Supplier<Optional<NotReady>> replacement) {
     JournalOpening opening = opening(secret);
     try {
-      scheduler.await(opening.done(), MOMENT);
-      // The store may have been another secret's meanwhile, and this one's again.
-      opening.journal().ifPresent(journal -> use(journal, opening));
-      return Optional.empty();
+      Journal journal = scheduler.await(opening.done(), MOMENT);
+      boolean isReplaced = log.isOf(journal) && incarnations.hasCaughtUp();
+      Optional<NotReady> lacking =
+          opening.isUnread(journal) && !isReplaced ? replacement.get() : Optional.empty();
+      if (lacking.isEmpty()) {
+        // The store may have been another secret's meanwhile, and this one's again.
+        use(journal, opening);
+      }
+      return lacking;
     } catch (TimeoutException e) {
       opening.nudge();
       return loading(opening);
@@ -112,6 +137,30 @@ public final class NodeJournal {
   public synchronized void setAside(SecretHash secret) {
     aside = secret;
     isOutdated = true;
+  }
+
+  /**
+   * Allows the next tick to read the unread journals of older generations. The consent is not
+   * remembered over a restart.
+   *
+   * @throws KmsException CONFLICT unless the state is {@link RewriteState#UNREAD}
+   */
+  public synchronized void readOlderJournal() {
+    if (rewriteState() != RewriteState.UNREAD) {
+      throw new KmsException(
+          Kind.CONFLICT,
+          "this node has no unread journal of an older generation; its journal's state is '"
+              + rewriteState().code()
+              + "'. Nothing was changed");
+    }
+    consent = current.hash();
+    isOutdated = true;
+  }
+
+  /** Returns whether the journal has replaced those of older generations. */
+  public RewriteState rewriteState() {
+    JournalOpening now = current;
+    return now == null ? RewriteState.UNKNOWN : now.rewriteState();
   }
 
   /** The journal now; empty while it is not open. */
@@ -154,26 +203,70 @@ public final class NodeJournal {
   private JournalOpening begin(MasterSecret secret, JournalOpening former) {
     log.shut();
     isOutdated = false;
-    JournalOpening next = new JournalOpening(secret.hash(), secret.hash().equals(aside), opened);
-    CompletableFuture<Void> free =
+    JournalOpening next = new JournalOpening(secret.hash(), mode(secret), opened);
+    boolean isHandedOver = former != null && handOver(former, secret);
+    usedBy = null;
+    CompletableFuture<Boolean> isSealed =
         former == null
-            ? CompletableFuture.completedFuture(null)
-            : former.close(setup.executor()).exceptionally(e -> null);
-    free.thenRunAsync(() -> open(secret, next), setup.executor());
+            ? CompletableFuture.completedFuture(false)
+            : former.close(setup.executor()).handle((none, failure) -> failure == null);
+    isSealed.thenAcceptAsync(
+        isClosed -> open(secret, next, isHandedOver && isClosed), setup.executor());
     return next;
   }
 
-  private void open(MasterSecret secret, JournalOpening opening) {
+  private Mode mode(MasterSecret secret) {
+    if (aside != null && secret.continues(aside)) {
+      return Mode.AFRESH;
+    }
+    return secret.hash().equals(consent) ? Mode.READ_OLDER : Mode.READ;
+  }
+
+  /** Returns whether this is a rotation, and the store holds everything that was ever journaled. */
+  private boolean handOver(JournalOpening former, MasterSecret secret) {
+    Optional<Journal> used =
+        former
+            .journal()
+            .filter(journal -> secret.earlierHashes().contains(former.hash()))
+            .filter(journal -> store.feed().epoch().equals(usedBy) && !former.isUnread(journal));
+    if (used.isEmpty()) {
+      return false;
+    }
+    completeMemory = usedBy;
     try {
-      if (opening.isAfresh()) {
+      incarnations.leave(used.get()::append);
+    } catch (KmsException e) {
+      LOG.log(
+          Level.WARNING, "the journal from before the rotation is failing: {0}", e.getMessage());
+    }
+    return true;
+  }
+
+  private Memory memory(boolean isDurable) {
+    if (!store.feed().epoch().equals(completeMemory)) {
+      return Memory.PARTIAL;
+    }
+    return isDurable ? Memory.DURABLE : Memory.COMPLETE;
+  }
+
+  private void open(MasterSecret secret, JournalOpening opening, boolean isDurable) {
+    try {
+      if (opening.mode() == Mode.AFRESH) {
         SegmentFiles own = new SegmentFiles(setup, self.get(), secret);
-        List<String> files = InheritedJournals.setAside(setup, own, succession);
+        List<String> files = new ArrayList<>(InheritedJournals.setAside(setup, own, succession));
+        files.addAll(new OlderJournals(setup, self.get(), secret, succession).setAside());
         forgetAside(opening);
         LOG.log(Level.WARNING, "set aside the journal in KMS_DATA_DIR: {0}", files);
       }
       Journal journal =
           opening.read(
-              setup, self.get(), secret, succession, store.under(secret.hash()), scheduler);
+              setup,
+              self.get(),
+              secret,
+              succession,
+              store.under(secret.hash()),
+              memory(isDurable),
+              scheduler);
       JournalStatus status = journal.status();
       LOG.log(Level.INFO, "read the journal: {0} records", status.loadedRecords());
       if (status.tornBytes() > 0) {
@@ -190,7 +283,14 @@ public final class NodeJournal {
                 + " they are",
             status.others().size());
       }
-      use(journal, opening);
+      if (opening.isUnread(journal)) {
+        LOG.log(
+            Level.WARNING,
+            "the journal was not rewritten after a rotation, so the older one is not read: this node"
+                + " needs the data of other members, or an operator's consent");
+      } else {
+        useOrClose(journal, opening);
+      }
       opening.complete(journal);
     } catch (KmsException e) {
       LOG.log(Level.ERROR, e.getMessage(), e.getCause());
@@ -198,6 +298,16 @@ public final class NodeJournal {
     } catch (RuntimeException | LinkageError e) {
       LOG.log(Level.ERROR, "the journal could not be opened", e);
       opening.fail(e);
+    }
+  }
+
+  /** A journal that stayed open would keep the directory locked. */
+  private void useOrClose(Journal journal, JournalOpening opening) {
+    try {
+      use(journal, opening);
+    } catch (KmsException e) {
+      journal.close();
+      throw e;
     }
   }
 
@@ -212,16 +322,27 @@ public final class NodeJournal {
     if (ended || current != opening) {
       return;
     }
-    store.whileUnder(opening.hash(), () -> use(journal, opening.hash()));
+    store.whileUnder(opening.hash(), () -> writeTo(journal, opening));
     maintenance.begin();
   }
 
-  private void use(Journal journal, SecretHash secret) {
-    if (!log.isOf(journal)) {
-      // Before any record of this incarnation, so that none is there without it.
-      incarnations.begin(secret, journal.formerIncarnation(), journal.isWhole(), journal::append);
-      log.open(journal);
+  private void writeTo(Journal journal, JournalOpening opening) {
+    if (log.isOf(journal)) {
+      return;
     }
+    usedBy = store.feed().epoch();
+    consent = opening.mode() == Mode.READ_OLDER ? null : consent;
+    // Before any record of this incarnation, so that none is there without it.
+    if (usedBy.equals(completeMemory)) {
+      incarnations.keepIn(journal::append);
+    } else {
+      incarnations.requireCaughtUpMembers(opening.isUnread(journal));
+      incarnations.begin(
+          opening.hash(), journal.formerIncarnation(), opening.isWhole(journal), journal::append);
+    }
+    log.open(journal);
+    opening.beginRewrite(
+        journal, store.under(opening.hash()), incarnations, scheduler, setup.executor());
   }
 
   private static String words(Throwable cause) {

@@ -4,6 +4,7 @@ import io.novakms.crypto.JournalKey;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.JournalException.Problem;
 import io.novakms.journal.SegmentHeader.Purpose;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,24 +26,41 @@ final class SegmentFiles {
   private final Disk disk;
   private final JournalIdentity identity;
   private final JournalKey key;
+  private final List<SecretHash> earlier;
   private final RandomGenerator random;
   private final int bytes;
 
   /** The segments of the node with {@code wallet} under {@code secret}. */
   SegmentFiles(JournalSetup setup, Wallet wallet, MasterSecret secret) {
+    this(setup, wallet, secret, secret.generation());
+  }
+
+  /** The segments that it wrote while {@code generation} was the newest one of {@code secret}. */
+  SegmentFiles(JournalSetup setup, Wallet wallet, MasterSecret secret, int generation) {
     this(
         setup.disk(),
-        new JournalIdentity(wallet, secret.hash()),
-        secret.keys().journalKey(),
+        new JournalIdentity(
+            wallet,
+            generation == secret.generation()
+                ? secret.hash()
+                : secret.earlierHashes().get(generation)),
+        secret.keys(generation).journalKey(),
+        secret.earlierHashes().subList(0, generation),
         setup.random(),
         setup.segmentBytes());
   }
 
   private SegmentFiles(
-      Disk disk, JournalIdentity identity, JournalKey key, RandomGenerator random, int bytes) {
+      Disk disk,
+      JournalIdentity identity,
+      JournalKey key,
+      List<SecretHash> earlier,
+      RandomGenerator random,
+      int bytes) {
     this.disk = disk;
     this.identity = identity;
     this.key = key;
+    this.earlier = earlier;
     this.random = random;
     this.bytes = bytes;
   }
@@ -74,11 +92,25 @@ final class SegmentFiles {
   }
 
   private boolean isUnderSecret(String name) {
-    return name.contains("-" + identity.secretDigits() + "-");
+    return isUnder(identity.secret(), name);
+  }
+
+  private boolean isUnder(SecretHash secret, String name) {
+    return name.contains("-" + new JournalIdentity(wallet(), secret).secretDigits() + "-");
+  }
+
+  /** Returns whether any wallet has a segment under this secret. */
+  boolean hasAnyWallet() throws IOException {
+    return disk.list().stream().anyMatch(name -> isSegment(name) && isUnderSecret(name));
+  }
+
+  /** Returns whether this identity has a segment, finished or not. */
+  boolean hasAnyFile() throws IOException {
+    return disk.list().stream().anyMatch(name -> name.startsWith(identity.filePrefix()));
   }
 
   private SegmentFiles of(JournalIdentity other) {
-    return new SegmentFiles(disk, other, key, random, bytes);
+    return new SegmentFiles(disk, other, key, earlier, random, bytes);
   }
 
   private JournalIdentity owner(String name) throws IOException {
@@ -107,6 +139,7 @@ final class SegmentFiles {
   List<String> underOtherSecrets() throws IOException {
     return disk.list().stream()
         .filter(name -> isSegment(name) && !isUnderSecret(name))
+        .filter(name -> earlier.stream().noneMatch(secret -> isUnder(secret, name)))
         .sorted()
         .toList();
   }
@@ -122,7 +155,9 @@ final class SegmentFiles {
   Segment create(long number) throws IOException {
     byte[] salt = new byte[JournalKey.SALT_BYTES];
     random.nextBytes(salt);
-    SegmentHeader header = new SegmentHeader(Purpose.SEGMENT, number, bytes, identity, salt);
+    short format = earlier.isEmpty() ? SegmentHeader.FIRST_FORMAT : SegmentHeader.ROTATED_FORMAT;
+    SegmentHeader header =
+        new SegmentHeader(Purpose.SEGMENT, number, bytes, identity, salt, format);
     DiskFile file = prepare(name(number) + UNFINISHED, header.encoded());
     disk.rename(name(number) + UNFINISHED, name(number));
     disk.sync();

@@ -17,9 +17,10 @@ import java.util.zip.CRC32C;
  * @param bytes the length that a segment was made with; 0 of a backup
  * @param identity whose it is
  * @param salt random bytes, so that no two files have the same key; not to be changed
+ * @param format {@link #FIRST_FORMAT} or {@link #ROTATED_FORMAT}
  */
 record SegmentHeader(
-    Purpose purpose, long number, long bytes, JournalIdentity identity, byte[] salt) {
+    Purpose purpose, long number, long bytes, JournalIdentity identity, byte[] salt, short format) {
   static final int BYTES = 128;
 
   /** What a file is. */
@@ -31,12 +32,17 @@ record SegmentHeader(
   /** "NovaKMSj" in ASCII. */
   private static final long MAGIC = 0x4e6f76614b4d536aL;
 
-  private static final short FORMAT = 1;
+  /** The format of release 1.0.0. */
+  static final short FIRST_FORMAT = 1;
+
+  /** The format of segments after a rotation, which may have a {@link FrameKind#REWRITTEN}. */
+  static final short ROTATED_FORMAT = 2;
+
   private static final int CRC_AT = BYTES - Integer.BYTES;
 
   byte[] encoded() {
     ByteBuffer buffer = ByteBuffer.allocate(BYTES);
-    buffer.putLong(MAGIC).putShort(FORMAT).putShort((short) purpose.ordinal()).putInt(0);
+    buffer.putLong(MAGIC).putShort(format).putShort((short) purpose.ordinal()).putInt(0);
     buffer.putLong(number).putLong(bytes);
     buffer.put(identity.wallet().bytes()).put(identity.secret().bytes()).put(salt);
     buffer.putInt(CRC_AT, crc(buffer.array()));
@@ -52,7 +58,9 @@ record SegmentHeader(
     if (encoded.length != BYTES || buffer.getInt(CRC_AT) != crc(encoded)) {
       return Optional.empty();
     }
-    boolean known = buffer.getLong() == MAGIC && buffer.getShort() == FORMAT;
+    long magic = buffer.getLong();
+    short format = buffer.getShort();
+    boolean known = magic == MAGIC && format >= FIRST_FORMAT && format <= ROTATED_FORMAT;
     int purpose = buffer.getShort();
     if (!known || purpose < 0 || purpose >= Purpose.values().length || buffer.getInt() != 0) {
       return Optional.empty();
@@ -66,7 +74,8 @@ record SegmentHeader(
       return Optional.empty();
     }
     JournalIdentity identity = new JournalIdentity(wallet, SecretHash.of(secret));
-    return Optional.of(new SegmentHeader(Purpose.values()[purpose], number, bytes, identity, salt));
+    return Optional.of(
+        new SegmentHeader(Purpose.values()[purpose], number, bytes, identity, salt, format));
   }
 
   /** Whether the bytes are a header as a later release writes it. */
@@ -75,7 +84,7 @@ record SegmentHeader(
     return encoded.length == BYTES
         && buffer.getInt(CRC_AT) == crc(encoded)
         && buffer.getLong() == MAGIC
-        && buffer.getShort() > FORMAT;
+        && buffer.getShort() > ROTATED_FORMAT;
   }
 
   private static int crc(byte[] encoded) {

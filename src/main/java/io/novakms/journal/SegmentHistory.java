@@ -23,6 +23,7 @@ final class SegmentHistory {
   private long incarnationSegment;
   private long cutSegment;
   private long latestMs;
+  private boolean isRewritten;
 
   private SegmentHistory(SegmentFiles files, boolean mayLackOldest) throws IOException {
     this.files = files;
@@ -87,6 +88,11 @@ final class SegmentHistory {
   /** Whether nothing was cut since that incarnation began. */
   boolean isWhole() {
     return cutSegment == 0 || incarnationSegment > cutSegment;
+  }
+
+  /** Returns whether it has the completion mark of a rewrite. */
+  boolean isRewritten() {
+    return isRewritten;
   }
 
   /** The latest time that anything in it tells, in Unix milliseconds; 0 where nothing does. */
@@ -174,6 +180,7 @@ final class SegmentHistory {
     byte[] plaintext = codec.open(frame);
     switch (frame.kind()) {
       case RELEASED -> released = Math.max(released, ByteBuffer.wrap(plaintext).getLong());
+      case REWRITTEN -> isRewritten = true;
       case INCARNATION ->
           noteMark(segment, codec.decode(frame, plaintext, IncarnationMark::decode));
       default ->

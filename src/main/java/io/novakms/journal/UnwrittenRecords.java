@@ -7,6 +7,7 @@ import io.novakms.model.Scheduler;
 import io.novakms.store.Change;
 import io.novakms.store.RecordsUnderSecret;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -39,8 +40,13 @@ final class UnwrittenRecords {
    * @throws KmsException where the journal does not take all of them, or not in time
    */
   void write() {
+    write(store.notReplayed());
+  }
+
+  /** As {@link #write()}, for those of {@code changes} that the store still holds. */
+  void write(List<Change> changes) {
     long pendingBytes = 0;
-    for (Change change : store.notReplayed()) {
+    for (Change change : changes) {
       append(change);
       pendingBytes += change.record().chargedBytes();
       if (pendingBytes > MOST_PENDING_BYTES) {
@@ -54,7 +60,12 @@ final class UnwrittenRecords {
   }
 
   private void awaitDurable() {
-    if (!endsWithin(LONGEST_WAIT, journal.durable())) {
+    await(journal.durable());
+  }
+
+  /** Waits for a result of the journal, and throws as {@link #write()} does. */
+  void await(CompletableFuture<Void> durable) {
+    if (!endsWithin(LONGEST_WAIT, durable)) {
       throw tooSlow(null);
     }
   }

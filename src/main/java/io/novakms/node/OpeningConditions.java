@@ -49,7 +49,10 @@ public final class OpeningConditions implements NodeTick.CatchUp {
     return stale
         .missing(secret, peers)
         .or(() -> pull.prepare(secret))
-        .or(() -> journal.flatMap(own -> own.missing(secret.secret())))
+        .or(
+            () ->
+                journal.flatMap(
+                    own -> own.missing(secret.secret(), () -> stale.withUnreadJournal(peers))))
         .or(() -> second.missing(secret, peers))
         .or(() -> pull.missing(secret, peers))
         .or(warmUp::missing);

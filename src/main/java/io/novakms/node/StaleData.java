@@ -190,10 +190,36 @@ public final class StaleData {
     if (!others.areAsked()) {
       return awaiting(age + ": this node asks the others first whether they have everything");
     }
-    Set<Wallet> askable = parts.catchUp().members().map(Members::askable).orElse(Set.of());
-    return others.caughtUp(askable) >= new Majority(askable.size() + 1).recovery()
+    return areEnoughCaughtUp(others)
         ? beginEmpty(secret, age)
         : keep(age + ", and is used, as too few others report that they have everything");
+  }
+
+  /**
+   * Returns why the other members cannot replace an unread journal of an older generation; empty if
+   * enough of them report that they have caught up.
+   */
+  Optional<NotReady> withUnreadJournal(PeerSet members) {
+    String unread = "this node's journal was not rewritten after a rotation of the master secret";
+    PeerReports others = reported(members);
+    if (!others.areAsked()) {
+      return awaiting(unread + ": this node asks the others first whether they have everything");
+    }
+    if (areEnoughCaughtUp(others)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new NotReady(
+            Reason.JOURNAL_NEEDS_CONSENT,
+            unread
+                + ", and too few other members have caught up to replace it. Anyone with an older"
+                + " generation could have forged it. Start the other members, or, if you trust this"
+                + " node's disk, run 'nova-kms node read-older-journal'"));
+  }
+
+  private boolean areEnoughCaughtUp(PeerReports others) {
+    Set<Wallet> askable = parts.catchUp().members().map(Members::askable).orElse(Set.of());
+    return others.caughtUp(askable) >= new Majority(askable.size() + 1).recovery();
   }
 
   private Optional<NotReady> beginEmpty(VerifiedSecret secret, String why) {

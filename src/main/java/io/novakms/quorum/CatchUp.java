@@ -245,7 +245,14 @@ public final class CatchUp {
   private boolean isCaughtUp() {
     return under.isPresent()
         && incarnations.reported().isPresent()
-        && (isCaughtUp || members.filter(known -> known.all().isEmpty()).isPresent());
+        && (isCaughtUp
+            || members.filter(known -> known.all().isEmpty() && !lacksCaughtUp(known)).isPresent());
+  }
+
+  /** A node with an unread journal of an older generation must not count itself as empty. */
+  private boolean lacksCaughtUp(Members known) {
+    return incarnations.requiresCaughtUpMembers()
+        && !recovery.hasEnoughCaughtUp(incarnations.own(), known.askable());
   }
 
   private void settle() {
@@ -267,6 +274,9 @@ public final class CatchUp {
     waiting.removeAll(pulled);
     waiting.removeAll(lost);
     waiting.addAll(recovery.waitingFor(incarnations.own(), known.askable()));
+    if (lacksCaughtUp(known)) {
+      waiting.addAll(known.all());
+    }
     waiting.addAll(recovery.waitingInChange(incarnations.own(), memberships));
     return waiting;
   }

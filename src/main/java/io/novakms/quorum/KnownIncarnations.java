@@ -56,6 +56,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
   private CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
   private long savedAtMs;
   private boolean hasBegun;
+  private volatile boolean requiresCaughtUpMembers;
 
   /**
    * Begins an incarnation that ends with the process. No other has been known yet.
@@ -193,6 +194,39 @@ public final class KnownIncarnations implements IncarnationKeeper {
     hasBegun = true;
     state = goesOn ? now.resumed(former.orElseThrow()) : now.decided(former);
     save(journal);
+  }
+
+  @Override
+  public synchronized CompletableFuture<Void> keepIn(
+      Function<IncarnationMark, CompletableFuture<Void>> journal) {
+    save(journal);
+    return saved;
+  }
+
+  @Override
+  public synchronized void leave(Function<IncarnationMark, CompletableFuture<Void>> journal) {
+    IncarnationState now = current();
+    journal.apply(
+        new IncarnationMark(now.incarnation(), false, now.others().byWallet(), clock.millis()));
+  }
+
+  @Override
+  public synchronized void requireCaughtUpMembers(boolean isRequired) {
+    requiresCaughtUpMembers = isRequired;
+    if (isRequired) {
+      IncarnationState now = current();
+      state = born(now.memory(), now.incarnation() + 1, now.named(), now.others());
+    }
+  }
+
+  /** Returns what {@link #requireCaughtUpMembers} has set. */
+  boolean requiresCaughtUpMembers() {
+    return requiresCaughtUpMembers;
+  }
+
+  @Override
+  public boolean hasCaughtUp() {
+    return isComplete(incarnation());
   }
 
   @Override

@@ -49,14 +49,18 @@ public final class MemoryRecovery {
    * @param others the other members that can be asked
    */
   public Set<Wallet> waitingFor(IncarnationView self, Collection<Wallet> others) {
-    int need = new Majority(others.size() + 1).recovery();
-    if (counted(self, caughtUp, others).size() >= need) {
+    if (hasEnoughCaughtUp(self, others)) {
       return Set.of();
     }
     Set<Wallet> waiting = new HashSet<>(others);
     waiting.removeAll(counted(self, merged, others));
     waiting.removeAll(lost);
     return waiting;
+  }
+
+  /** Returns whether enough of {@code others} had caught up when their data was merged. */
+  boolean hasEnoughCaughtUp(IncarnationView self, Collection<Wallet> others) {
+    return counted(self, caughtUp, others).size() >= new Majority(others.size() + 1).recovery();
   }
 
   /**

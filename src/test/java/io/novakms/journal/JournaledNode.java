@@ -74,7 +74,7 @@ final class JournaledNode {
   Optional<NotReady> missing() {
     threads.isSlow = false;
     store.switchTo(Fixtures.SECRET.hash());
-    return journal.missing(Fixtures.SECRET);
+    return journal.missing(Fixtures.SECRET, Optional::empty);
   }
 
   void open() {
@@ -84,7 +84,7 @@ final class JournaledNode {
   void open(MasterSecret secret) {
     threads.isSlow = false;
     store.switchTo(secret.hash());
-    assertThat(journal.missing(secret)).isEmpty();
+    assertThat(journal.missing(secret, Optional::empty)).isEmpty();
   }
 
   void close() {
@@ -139,6 +139,7 @@ final class JournaledNode {
     final List<String> begun = new ArrayList<>();
     final Set<Wallet> members = new HashSet<>();
     Optional<IncarnationMark> former = Optional.empty();
+    boolean hasCaughtUp;
 
     RecordingKeeper(long incarnation) {
       this.incarnation = incarnation;
@@ -155,6 +156,27 @@ final class JournaledNode {
           former.map(IncarnationMark::incarnation).orElse(0L) + (isWhole ? " whole" : " cut"));
       journal.apply(
           new IncarnationMark(incarnation, true, Map.of(PEER, incarnation + 10), Fixtures.NOW_MS));
+    }
+
+    @Override
+    public CompletableFuture<Void> keepIn(
+        Function<IncarnationMark, CompletableFuture<Void>> journal) {
+      return journal.apply(new IncarnationMark(incarnation, true, Map.of(), Fixtures.NOW_MS));
+    }
+
+    @Override
+    public void leave(Function<IncarnationMark, CompletableFuture<Void>> journal) {
+      journal.apply(new IncarnationMark(incarnation, false, Map.of(), Fixtures.NOW_MS));
+    }
+
+    @Override
+    public void requireCaughtUpMembers(boolean isRequired) {
+      hasCaughtUp = false;
+    }
+
+    @Override
+    public boolean hasCaughtUp() {
+      return hasCaughtUp;
     }
 
     @Override

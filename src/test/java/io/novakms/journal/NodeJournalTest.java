@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -81,7 +82,7 @@ class NodeJournalTest {
 
     node = newNode();
     node.threads.isSlow = true;
-    NotReady notReady = node.journal.missing(Fixtures.SECRET).orElseThrow();
+    NotReady notReady = node.journal.missing(Fixtures.SECRET, Optional::empty).orElseThrow();
     assertThat(notReady.reason()).isEqualTo(Reason.JOURNAL_LOADING);
     assertThat(node.opened).hasValue(0);
     assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("key", "other"));
@@ -187,7 +188,7 @@ class NodeJournalTest {
     assertRefusedAs(Kind.UNAVAILABLE, node.log::awaitDurable);
     assertRefusedAs(Kind.UNAVAILABLE, () -> node.put("other", "value"));
     assertThat(node.value("other")).isEmpty();
-    assertThat(node.journal.missing(Fixtures.SECRET)).isEmpty();
+    assertThat(node.journal.missing(Fixtures.SECRET, Optional::empty)).isEmpty();
 
     disk.processEnds();
     restart();

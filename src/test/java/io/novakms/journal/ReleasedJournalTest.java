@@ -41,11 +41,7 @@ class ReleasedJournalTest {
     Map<String, DataRecord> found = new TreeMap<>();
     DiskFile file = new FileDisk(copyOf("backup")).open(ReleasedJournal.BACKUP);
     try (BackupFile backup =
-        BackupFile.open(
-            ReleasedJournal.BACKUP,
-            file,
-            Fixtures.SECRET.hash(),
-            Fixtures.SECRET.keys().journalKey())) {
+        BackupFile.open(ReleasedJournal.BACKUP, file, Fixtures.SECRET, false)) {
       backup.read(change -> found.put(place(change), change.record()));
     }
 

@@ -1,0 +1,135 @@
+package io.novakms.journal;
+
+import io.novakms.crypto.MasterSecret;
+import io.novakms.diagnostics.LogContext;
+import io.novakms.model.Wallet;
+import io.novakms.store.Change;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The journals in a node's directory that are sealed under older generations of its master secret,
+ * by this wallet or by others. Anyone who has such a generation can forge them, so only {@link
+ * #read} looks at their records, and it requires an operator's consent. Not thread-safe.
+ */
+final class OlderJournals {
+
+  private static final System.Logger LOG = LogContext.logger("io.novakms.journal");
+
+  private final JournalSetup setup;
+  private final Succession succession;
+
+  /** This wallet's journal in each older generation, newest first. */
+  private final List<SegmentFiles> own = new ArrayList<>();
+
+  /** How many calls of {@link #delete} in a row found that a journal's wallet is not a member. */
+  private Map<SegmentFiles, Integer> absences;
+
+  OlderJournals(JournalSetup setup, Wallet self, MasterSecret secret, Succession succession) {
+    this.setup = setup;
+    this.succession = succession;
+    for (int generation = secret.generation() - 1; generation >= 0; generation--) {
+      own.add(new SegmentFiles(setup, self, secret, generation));
+    }
+  }
+
+  /**
+   * Returns whether there is an older journal that no completion mark replaces. Opens no file.
+   *
+   * @param inherited the journals of other wallets in the newest generation. Their marks do not
+   *     stand for a journal of this wallet
+   */
+  boolean areNeededBeside(InheritedJournals inherited) throws IOException {
+    return areNeeded(own, inherited);
+  }
+
+  private static boolean areNeeded(List<SegmentFiles> older, InheritedJournals inherited)
+      throws IOException {
+    for (SegmentFiles files : older) {
+      if (!files.numbers().isEmpty() || !inherited.isAnyRewritten() && files.hasAnyWallet()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Passes on their records, from the newest generation back to the first that has a completion
+   * mark. Changes no file.
+   *
+   * @throws JournalException as {@link Journal#open}
+   */
+  void read(Consumer<Change> records) {
+    boolean isNeeded = true;
+    for (int i = 0; isNeeded && i < own.size(); i++) {
+      SegmentFiles files = own.get(i);
+      List<SegmentFiles> older = own.subList(i + 1, own.size());
+      InheritedJournals inherited = InheritedJournals.read(setup, files, succession, records);
+      isNeeded =
+          Journal.whileClosed(
+              setup,
+              () -> {
+                SegmentHistory history = SegmentHistory.of(files);
+                history.deliver(records);
+                return !history.isRewritten() && areNeeded(older, inherited);
+              });
+    }
+  }
+
+  /** Renames them as {@link InheritedJournals#setAside} does, and returns the new names. */
+  List<String> setAside() {
+    return own.stream()
+        .flatMap(files -> InheritedJournals.setAside(setup, files, succession).stream())
+        .toList();
+  }
+
+  /**
+   * Deletes them: this wallet's at once, and another wallet's when that has not been a member for
+   * two minutes. To be called every second, once a completion mark is on the disk.
+   *
+   * @return whether none is left
+   */
+  boolean delete() throws IOException {
+    if (absences == null) {
+      for (SegmentFiles files : own) {
+        delete(files);
+      }
+      absences = ofOtherWallets();
+    }
+    absences.replaceAll((files, n) -> succession.isMember().test(files.wallet()) ? 0 : n + 1);
+    for (SegmentFiles files : List.copyOf(absences.keySet())) {
+      if (absences.get(files) >= InheritedJournals.GONE) {
+        delete(files);
+        absences.remove(files);
+      }
+    }
+    return absences.isEmpty();
+  }
+
+  private Map<SegmentFiles, Integer> ofOtherWallets() throws IOException {
+    Map<SegmentFiles, Integer> found = new LinkedHashMap<>();
+    for (SegmentFiles files : own) {
+      try {
+        files.ofOtherWallets().forEach(other -> found.put(other, 0));
+      } catch (DamagedException e) {
+        LOG.log(
+            Level.WARNING,
+            "journals of an older generation stay in KMS_DATA_DIR, because {0}. Delete them",
+            e.getMessage());
+      }
+    }
+    return found;
+  }
+
+  private static void delete(SegmentFiles files) throws IOException {
+    if (files.hasAnyFile()) {
+      files.deleteAll();
+      LOG.log(Level.INFO, "deleted the journal of {0} from before a rotation", files.wallet());
+    }
+  }
+}
