@@ -43,7 +43,7 @@ class DocsTest {
   static Stream<Path> documents() throws IOException {
     try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
       return Stream.concat(
-          Stream.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")),
+          Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md").map(ROOT::resolve),
           docs.filter(file -> file.toString().endsWith(".md")).sorted().toList().stream())
           .map(ROOT::relativize)
           .toList()
@@ -51,8 +51,13 @@ class DocsTest {
     }
   }
 
+  static Stream<Path> clientReadmes() {
+    return Stream.of("java", "python", "typescript")
+        .map(client -> Path.of("clients", client, "README.md"));
+  }
+
   @ParameterizedTest(name = "{0}")
-  @MethodSource("documents")
+  @MethodSource({"documents", "clientReadmes"})
   void everyLinkLeadsSomewhere(Path document) {
     List<String> dead = new ArrayList<>();
     for (String link : links(text(document))) {
