@@ -56,8 +56,7 @@ public final class AttestationVerifier {
     CertificateChain chain = new CertificateChain(payload.certificate(), payload.authorities());
     // Before the certificates, which cost four times as much.
     if (!message.isSignedBy(chain.key())) {
-      throw new AttestationException(
-          "the signature of the attestation document is wrong: it was altered");
+      throw new AttestationException("the signature of the attestation document is invalid");
     }
     chain.verify(root, payload.at());
     return payload.attestation();

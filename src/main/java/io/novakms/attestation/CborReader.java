@@ -63,7 +63,7 @@ final class CborReader {
       case TEXT -> text(string(info));
       case ARRAY -> array(info, depth + 1);
       case MAP -> map(info, depth + 1);
-      default -> throw malformed("it holds a tag, or a value that no attestation document has");
+      default -> throw malformed("it contains a CBOR tag or an unsupported type of value");
     };
   }
 
@@ -83,7 +83,7 @@ final class CborReader {
         throw malformed("a key of a map is neither a number nor a text");
       }
       if (entries.containsKey(key)) {
-        throw malformed("a map has a key twice");
+        throw malformed("a map has a duplicate key");
       }
       entries.put(key, value(depth));
     }

@@ -120,7 +120,7 @@ public record Binding(String method, String route, String request) {
       return;
     }
     if (!reported.isTextual()) {
-      throw malformed("has '" + name + "' as a string");
+      throw malformed("must have '" + name + "' as a string");
     }
     if (!reported.textValue().equals(expected)) {
       throw new KmsException(

@@ -42,7 +42,7 @@ public record Credentials(
     if (value == null || value.isEmpty()) {
       throw new KmsException(
           KmsException.Kind.UNAUTHORIZED,
-          "the header " + name + " is missing: sign a nonce of GET /nonce");
+          "the header " + name + " is missing: sign a nonce from GET /nonce");
     }
     return value;
   }

@@ -143,7 +143,7 @@ public final class ProofOfPossession {
             () ->
                 new UnprovenException(
                     Flaw.MALFORMED,
-                    kind.nonceHeader() + " must be a nonce of GET /nonce as sent",
+                    kind.nonceHeader() + " must be a nonce from GET /nonce, unchanged",
                     null));
   }
 

@@ -51,7 +51,7 @@ public record ClaimPageResponse(
    * @throws NotAcknowledgedException where it is none
    */
   public static ClaimPageResponse of(JsonNode answer, Wallet peer) {
-    SyncJson.requireOk(answer, "its answer does not say what it promised");
+    SyncJson.requireOk(answer, "its response does not list its promises");
     try {
       return new ClaimPageResponse(
           IncarnationViewJson.memory(answer, peer),

@@ -52,7 +52,7 @@ public record ClaimResponse(
    * @throws NotAcknowledgedException where it is none
    */
   public static ClaimResponse of(JsonNode answer, Wallet peer) {
-    SyncJson.requireOk(answer, "its answer does not say what it promised");
+    SyncJson.requireOk(answer, "its response does not state its promise");
     try {
       return new ClaimResponse(
           ClaimRequest.view(answer, peer),

@@ -37,7 +37,7 @@ public record LookupResponse(MemoryState memory, int whole, RecordData data) {
    * @throws NotAcknowledgedException where it is none
    */
   public static LookupResponse of(JsonNode answer, LookupRequest request, Wallet peer) {
-    SyncJson.requireOk(answer, "its answer does not say that it looked");
+    SyncJson.requireOk(answer, "its response is not the result of a lookup");
     try {
       return new LookupResponse(
           IncarnationViewJson.memory(answer, peer),

@@ -83,7 +83,7 @@ public record RepairResponse(
    * @throws NotAcknowledgedException where it is none
    */
   public static RepairResponse of(JsonNode answer, RepairRequest request, Wallet peer) {
-    SyncJson.requireOk(answer, "its answer does not say that it compared");
+    SyncJson.requireOk(answer, "its response is not the result of a comparison");
     try {
       return new RepairResponse(
           request.digest().map(asked -> comparison(answer, peer)),

@@ -29,7 +29,7 @@ public record SnapshotPageResponse(
     RecordData data = RecordData.ofSnapshot(answer);
     JsonNode next = answer.path(NEXT_CURSOR);
     if (!next.isTextual() && !next.isNull()) {
-      throw new NotAcknowledgedException("a page of its snapshot does not say where the next is");
+      throw new NotAcknowledgedException("a page of its snapshot has no cursor for the next page");
     }
     return new SnapshotPageResponse(
         data,

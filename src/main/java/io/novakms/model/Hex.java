@@ -56,7 +56,7 @@ public final class Hex {
 
   private static IllegalArgumentException notHex() {
     return new IllegalArgumentException(
-        "not hex: an even number of the digits 0-9 and a-f is needed");
+        "not hex: it must be an even number of the digits 0-9 and a-f");
   }
 
   /**

@@ -70,7 +70,7 @@ final class PeerAnswers {
       return PeerException.refused(answer.status(), PeerJson.code(error));
     }
     return new PeerException(
-            Fault.UNTRUSTED, "nothing proves that its HTTP status " + answer.status() + " is its")
+            Fault.UNTRUSTED, "its HTTP status " + answer.status() + " is not authenticated")
         .withStatus(answer.status());
   }
 
@@ -89,7 +89,7 @@ final class PeerAnswers {
     } catch (KmsException e) {
       if (e.kind() == KmsException.Kind.TOO_LARGE) {
         throw new PeerException(
-            Fault.TOO_LARGE, "its answer is longer than this node's TEE opens in one piece", e);
+            Fault.TOO_LARGE, "its response is too large for this node's TEE to decrypt", e);
       }
       throw new PeerException(
           Fault.UNTRUSTED,

@@ -195,7 +195,7 @@ public final class PeerHealthMonitor {
         if (probed != null) {
           awaited.put(peer.wallet(), probed);
         }
-        LOG.log(Level.WARNING, "no peer is probed now: the server has no thread for it");
+        LOG.log(Level.WARNING, "peers are not probed at this tick: the server has no free thread");
         return;
       }
     }

@@ -68,7 +68,7 @@ public record PeerStatus(
   public static PeerStatus of(JsonNode json) {
     JsonNode node = json.path("node");
     if (!node.isObject()) {
-      throw new IllegalArgumentException("a status has an object 'node'");
+      throw new IllegalArgumentException("a status must have an object 'node'");
     }
     SecretState secret = state(node.path("master_secret").path("state").asText());
     boolean initialized = node.path("master_secret_initialized").asBoolean(false);

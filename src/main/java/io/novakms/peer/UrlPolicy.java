@@ -134,7 +134,7 @@ public final class UrlPolicy {
 
   private static String path(URI uri) {
     String path = uri.normalize().getRawPath();
-    require(!(path + "/").contains("/../"), "its path leads above its root");
+    require(!(path + "/").contains("/../"), "its path must not leave the root with '..'");
     int end = path.length();
     while (end > 0 && path.charAt(end - 1) == '/') {
       end--;

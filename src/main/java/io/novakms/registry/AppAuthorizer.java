@@ -229,7 +229,7 @@ public final class AppAuthorizer {
   }
 
   private static KmsException crowded() {
-    return unavailable("too many others are being looked up", null);
+    return unavailable("too many other wallets are being looked up", null);
   }
 
   private static KmsException unavailable(String why, Throwable cause) {

@@ -82,9 +82,9 @@ final class HashConfirmation {
       return Optional.empty();
     }
     return Optional.of(
-        "the hash is on the chain, and counts "
+        "the hash is on the chain, and will be accepted "
             + PinnedReads.DEPTH
-            + " blocks later; the newest is "
+            + " blocks later; the newest block is "
             + head.number());
   }
 
@@ -100,7 +100,7 @@ final class HashConfirmation {
     }
     LOG.log(
         Level.WARNING,
-        "the chain made no block for {0} s: the hash counts without further ones",
+        "the chain made no block for {0} s: the hash is accepted without further blocks",
         Long.toString(STANDSTILL.toSeconds()));
     return true;
   }

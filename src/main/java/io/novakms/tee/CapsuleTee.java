@@ -220,7 +220,7 @@ public final class CapsuleTee implements Tee {
   private SignedTransaction checked(UnsignedTransaction transaction, byte[] raw) {
     WalletSignature signature = Eip1559.signatureOf(transaction, raw);
     if (!eip191.recover(Eip1559.signingHash(transaction), signature).equals(wallet())) {
-      throw new IllegalArgumentException("signed with another key than this wallet's");
+      throw new IllegalArgumentException("the signature is not from this node's wallet");
     }
     return Eip1559.signed(transaction, signature);
   }

@@ -69,7 +69,7 @@ final class Eip1559 {
   }
 
   private static IllegalArgumentException anotherTransaction() {
-    return new IllegalArgumentException("another transaction than was asked for");
+    return new IllegalArgumentException("the signed transaction differs from the requested one");
   }
 
   private static byte[] unsigned(UnsignedTransaction transaction) {

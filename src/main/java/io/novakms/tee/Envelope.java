@@ -77,8 +77,8 @@ public record Envelope(TeePublicKey sender, EncryptedPayload sealed, String fiel
     } catch (IllegalArgumentException e) {
       throw new KmsException(
           KmsException.Kind.BAD_REQUEST,
-          "the body is not an envelope: sender_tee_pubkey, nonce and encrypted_data are needed, in"
-              + " hex",
+          "the body is not an envelope: it must have sender_tee_pubkey, nonce and"
+              + " encrypted_data, in hex",
           e);
     }
   }

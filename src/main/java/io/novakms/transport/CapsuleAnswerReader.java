@@ -49,7 +49,7 @@ final class CapsuleAnswerReader {
     }
     int status = (int) number(first.substring(9, 12), 10);
     if (status < 200) {
-      throw unreadable("its status, which announces another one");
+      throw unreadable("its status, which is informational (1xx)");
     }
     Head head = head();
     isReusable = first.charAt(7) == '1' && !head.closes() && head.hasEnd();
@@ -98,7 +98,7 @@ final class CapsuleAnswerReader {
         closes |= !value.equalsIgnoreCase("keep-alive");
       }
       if (length < 0 || ++headers > MAX_HEADERS) {
-        throw unreadable("how long it is");
+        throw unreadable("its length");
       }
     }
     return new Head(length, isChunked, closes);
@@ -155,7 +155,7 @@ final class CapsuleAnswerReader {
       String part = new String(buffer, from, next - from, StandardCharsets.ISO_8859_1);
       line = line.isEmpty() ? part : line + part;
       if (line.length() > MAX_LINE_BYTES) {
-        throw unreadable("a line of such a length");
+        throw unreadable("a line that is too long");
       }
       if (next < filled) {
         next++;
@@ -186,6 +186,6 @@ final class CapsuleAnswerReader {
   }
 
   private static IOException unreadable(String what) {
-    return new IOException("the response is not valid HTTP/1.1: see " + what);
+    return new IOException("the response is not valid HTTP/1.1; the fault is in " + what);
   }
 }

@@ -149,7 +149,9 @@ final class HostLookup {
         .map(
             why ->
                 PeerException.notAllowed(
-                    "its host leads to " + why + ", which KMS_ALLOW_PRIVATE_PEERS does not allow"));
+                    "its host resolves to "
+                        + why
+                        + ", which KMS_ALLOW_PRIVATE_PEERS does not allow"));
   }
 
   private static UnknownHostException refused(PeerException why) {

@@ -79,7 +79,7 @@ final class HttpFailures {
     return failure instanceof InterruptedIOException
         ? new PeerException(Fault.TIMED_OUT, "it gave no complete answer in time", failure)
         : new PeerException(
-            Fault.UNREACHABLE, "it can't be connected to, or it closed the connection", failure);
+            Fault.UNREACHABLE, "it is unreachable, or it closed the connection", failure);
   }
 
   /** What this node found out by itself, or that it takes on no more work. */

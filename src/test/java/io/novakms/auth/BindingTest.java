@@ -95,9 +95,9 @@ class BindingTest {
       value = {
         "[];BAD_REQUEST;'bound' has to be an object",
         "null;BAD_REQUEST;'bound' has to be an object",
-        "{'method':1};BAD_REQUEST;'bound' has 'method' as a string",
-        "{'route':null};BAD_REQUEST;'bound' has 'route' as a string",
-        "{'request':{}};BAD_REQUEST;'bound' has 'request' as a string",
+        "{'method':1};BAD_REQUEST;'bound' must have 'method' as a string",
+        "{'route':null};BAD_REQUEST;'bound' must have 'route' as a string",
+        "{'request':{}};BAD_REQUEST;'bound' must have 'request' as a string",
         "{'at_ms':'1700000000000'};BAD_REQUEST;'bound' must have at_ms in whole milliseconds",
         "{'at_ms':1.5};BAD_REQUEST;'bound' must have at_ms in whole milliseconds",
         "{'at_ms':9223372036854775808};BAD_REQUEST;'bound' must have at_ms in whole milliseconds",

@@ -42,7 +42,7 @@ class CredentialsTest {
         UnaryOperator<String> headers = name -> name.equals(missing) ? nothing : "there";
 
         assertRefusedAs(KmsException.Kind.UNAUTHORIZED, () -> Credentials.read(kind, headers))
-            .hasMessage("the header " + missing + " is missing: sign a nonce of GET /nonce");
+            .hasMessage("the header " + missing + " is missing: sign a nonce from GET /nonce");
       }
     }
   }

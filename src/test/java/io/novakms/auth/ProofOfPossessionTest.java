@@ -202,7 +202,7 @@ class ProofOfPossessionTest {
   @Test
   void nonceOfAnotherLengthIsRefused() {
     assertRefused(ofAlice("AAECAwQFBgcICQoLDA0ODxAR"))
-        .hasMessage("x-app-nonce must be a nonce of GET /nonce as sent");
+        .hasMessage("x-app-nonce must be a nonce from GET /nonce, unchanged");
   }
 
   @Test

@@ -287,7 +287,7 @@ class AppAuthorizerTest {
                 assertThat(call)
                     .failsWithin(PATIENCE)
                     .withThrowableThat()
-                    .withMessageContaining("too many others"));
+                    .withMessageContaining("too many other wallets"));
     calls.removeAll(refused);
     assertThat(calls).allSatisfy(call -> assertThat(call).succeedsWithin(PATIENCE));
     assertThat(readings).hasValue(1);

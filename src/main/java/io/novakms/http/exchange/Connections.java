@@ -52,7 +52,10 @@ final class Connections {
         connection.close();
       }
     } catch (ReflectiveOperationException | IOException | RuntimeException e) {
-      LOG.log(Level.WARNING, "a connection could not be ended: is this another server?", e);
+      LOG.log(
+          Level.WARNING,
+          "a connection could not be closed; this server version may be unsupported",
+          e);
     }
   }
 
@@ -67,7 +70,10 @@ final class Connections {
         MOST_QUEUED.call(follow(server, PAYARA), bytes);
       }
     } catch (ReflectiveOperationException | RuntimeException e) {
-      LOG.log(Level.WARNING, "a connection could not be limited: is this another server?", e);
+      LOG.log(
+          Level.WARNING,
+          "a connection could not be limited; this server version may be unsupported",
+          e);
     }
   }
 
@@ -83,7 +89,11 @@ final class Connections {
         PayaraDispatch.whenReturned(request, task);
         return;
       } catch (ReflectiveOperationException e) {
-        LOG.log(Level.WARNING, "an answer could not wait its turn: is this another server?", e);
+        LOG.log(
+            Level.WARNING,
+            "a pipelined response could not be deferred; this server version may be"
+                + " unsupported",
+            e);
       }
     }
     task.run();
@@ -99,7 +109,11 @@ final class Connections {
       try {
         return PayaraBody.of(request);
       } catch (ReflectiveOperationException e) {
-        LOG.log(Level.WARNING, "a body could not be kept apart: is this another server?", e);
+        LOG.log(
+            Level.WARNING,
+            "a request body could not be detached from its connection; this server"
+                + " version may be unsupported",
+            e);
       }
     }
     return request.getInputStream();

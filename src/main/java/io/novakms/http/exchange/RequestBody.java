@@ -165,7 +165,7 @@ final class RequestBody {
    */
   int read(int position, byte[] to, int offset, int count) throws IOException {
     if (cutOff) {
-      throw new EOFException("the body ended before its length");
+      throw new EOFException("the body is shorter than its Content-Length");
     }
     if (bytes.refusal().isPresent()) {
       throw bytes.refusal().get();

@@ -72,9 +72,8 @@ public class OwnRequests implements WarmUp.Practice {
         return;
       }
     } catch (IOException | RuntimeException e) {
-      LOG.log(
-          Level.INFO, "a request of this node to itself failed: it sends no more of them for now");
-      LOG.log(Level.DEBUG, "the request failed so", e);
+      LOG.log(Level.INFO, "a warm-up request failed, so the warm-up ends early");
+      LOG.log(Level.DEBUG, "the cause of the failed warm-up request", e);
     }
     entry = Optional.empty();
     whenOver.run();
@@ -89,7 +88,9 @@ public class OwnRequests implements WarmUp.Practice {
     }
     Optional<URI> url = listener.get();
     if (url.isEmpty()) {
-      LOG.log(Level.INFO, "the server takes no plain HTTP: this node opens without a warm-up");
+      LOG.log(
+          Level.INFO,
+          "the server has no plain HTTP listener, so this node opens without a warm-up");
       return true;
     }
     OwnClient client = new OwnClient(node, entry.orElseThrow(), url.get());

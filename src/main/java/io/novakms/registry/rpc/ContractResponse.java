@@ -25,7 +25,7 @@ final class ContractResponse {
   /** Why {@code answer}, null where there is none, does not count; empty where it does. */
   static Optional<String> doubt(RpcResponse answer) {
     if (answer == null) {
-      return Optional.of("it came up while the chain was being read");
+      return Optional.of("it appeared while the chain was being read");
     }
     if (answer instanceof RpcResponse.Unknown unknown) {
       return Optional.of(unknown.why());
@@ -33,7 +33,7 @@ final class ContractResponse {
     if (answer instanceof Failure failure) {
       return failure.isRevert()
           ? Optional.empty()
-          : Optional.of("the chain's node gave " + failure.describe());
+          : Optional.of("the provider returned " + failure.describe());
     }
     return doubt(((Result) answer).value());
   }

@@ -73,7 +73,10 @@ public final class HeadGuard {
     long now = ticker.nanos();
     doubtingSince = OptionalLong.of(doubtingSince.orElse(now));
     if (now - doubtingSince.getAsLong() >= PATIENCE.toNanos()) {
-      LOG.log(Level.WARNING, "{0}, and stays so: it is taken to be reset", doubt.get());
+      LOG.log(
+          Level.WARNING,
+          "{0}, and this persists: the node assumes that the chain was reset",
+          doubt.get());
       highest = head;
       doubtingSince = OptionalLong.empty();
       return Optional.empty();
@@ -94,7 +97,7 @@ public final class HeadGuard {
             JsonRpc.NAME
                 + " shows two blocks of height "
                 + head.number()
-                + ": there are two forks, of which the next blocks decide")
+                + ": there are two forks, and the next blocks will decide between them")
         : Optional.empty();
   }
 

@@ -63,7 +63,7 @@ public final class Provider implements ChainSource {
       before = found.requests();
       found = ask(pin, reads, deep, false, patience);
       if (!knowsHeightsOnly(found.answers())) {
-        LOG.log(Level.INFO, "{0} knows blocks by their height only", name());
+        LOG.log(Level.INFO, "{0} can look up blocks only by height, not by hash", name());
         pinsByHash = false;
       }
     }
@@ -73,7 +73,8 @@ public final class Provider implements ChainSource {
           name()
               + " shows two blocks of height "
               + pin.number()
-              + ": the chain was reorganised while it was being read, or nodes on two forks answer",
+              + ": the chain was reorganised while it was being read, or the provider's"
+              + " servers are on different forks",
           null);
     }
     return new Round(there, found.answers(), deep(deep, found.beside()), before + found.requests());

@@ -96,7 +96,7 @@ public final class ProviderPoll {
       Provider provider, Function<Provider, T> question, AwaitableQueue<Reply<T>> inbox) {
     Permits free = permits.get(provider);
     if (!free.tryAcquire(Duration.ZERO)) {
-      inbox.add(failed(provider, provider.name() + " has too many questions to answer already"));
+      inbox.add(failed(provider, provider.name() + " has too many requests in progress"));
       return;
     }
     try {
@@ -121,7 +121,7 @@ public final class ProviderPoll {
       return new Reply<>(provider.name(), Optional.empty(), Optional.of(e));
     } catch (RuntimeException e) {
       // The outermost entry of this task: no caller would see the exception.
-      LOG.log(Level.ERROR, "a fault of this node while it asked " + provider.name(), e);
+      LOG.log(Level.ERROR, "internal error during a request to " + provider.name(), e);
       return failed(provider, "internal error; see this node's log");
     }
   }

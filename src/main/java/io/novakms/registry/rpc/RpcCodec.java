@@ -58,7 +58,7 @@ final class RpcCodec {
           failure(batch.path("error")).describe()
               + " to a batch of "
               + count
-              + " calls (CHAIN_MAX_BATCH_CALLS sets how many it may be)");
+              + " calls (CHAIN_MAX_BATCH_CALLS limits the size of a batch)");
     }
     if (batch == null || !batch.isArray()) {
       throw new MalformedException("something that is not a JSON-RPC batch response");

@@ -110,7 +110,8 @@ public sealed interface RpcResponse {
     /** For messages: what is safe to repeat. */
     public String describe() {
       if (isPruned()) {
-        return "no state of that block: over 127 CHAIN_CONFIRMATIONS need an archive node";
+        return "no state for that block: a CHAIN_CONFIRMATIONS above 127 requires an archive"
+            + " node";
       }
       return code == 0 ? "no answer" : "JSON-RPC error " + code;
     }

@@ -85,8 +85,8 @@ class ConnectionsTest {
       assertThat(log.lines())
           .satisfiesExactly(
               first -> assertThat(first).contains("could not be limited"),
-              second -> assertThat(second).contains("could not wait"),
-              third -> assertThat(third).contains("could not be ended"));
+              second -> assertThat(second).contains("could not be deferred"),
+              third -> assertThat(third).contains("could not be closed"));
     }
   }
 }

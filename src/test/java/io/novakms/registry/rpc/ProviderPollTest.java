@@ -86,8 +86,7 @@ class ProviderPollTest {
 
     List<Reply<String>> replies = poll.ask(this::nameUnlessItHangs, some -> false);
 
-    assertThat(failures(replies))
-        .containsExactly(hanging + " has too many questions to answer already");
+    assertThat(failures(replies)).containsExactly(hanging + " has too many requests in progress");
   }
 
   @Test
