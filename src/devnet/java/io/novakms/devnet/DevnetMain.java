@@ -114,7 +114,7 @@ public final class DevnetMain {
       String text = TypedText.unquoted(properties.getProperty(name, Integer.toString(otherwise)));
       if (!text.matches("[1-9][0-9]{0,5}") || Integer.parseInt(text) > most) {
         throw new DevnetException(
-            name + " is a whole number from 1 to " + most + ", not '" + text + "'");
+            name + " must be a whole number from 1 to " + most + ", not '" + text + "'");
       }
       return Integer.parseInt(text);
     }
@@ -288,11 +288,11 @@ public final class DevnetMain {
         new Scene(new DevnetStage(stage), SPREADING, settings.timeout(), this::say).play();
         new SecretScene(stage, SPREADING, this::say).play();
       }
-      say("the scene went as it should");
+      say("the scene succeeded");
       return true;
     } catch (SceneException e) {
       awaitEndIfInterrupted();
-      say("the scene did not go as it should: " + e.getMessage());
+      say("the scene failed: " + e.getMessage());
       return false;
     } finally {
       out.println();

@@ -86,12 +86,13 @@ final class Namespaces {
       return own;
     }
     throw new DevnetException(
-        "no world like an enclave's can be made here: "
+        "an enclave can't be emulated on this machine: "
             + refusedToo.get()
-            + "; it takes Linux with util-linux and iproute2, and root, or a kernel that lets"
-            + " ordinary users have namespaces (sysctl user.max_user_namespaces,"
-            + " kernel.unprivileged_userns_clone, kernel.apparmor_restrict_unprivileged_userns);"
-            + " in a container, one that may mount");
+            + "; that requires Linux with util-linux and iproute2, and root, or a kernel"
+            + " that lets ordinary users have namespaces (sysctl user.max_user_namespaces,"
+            + " kernel.unprivileged_userns_clone,"
+            + " kernel.apparmor_restrict_unprivileged_userns); in a container, one that may"
+            + " mount");
   }
 
   /**

@@ -41,7 +41,7 @@ final class CrossChecks {
   }
 
   private void enclave() {
-    String outside = "nothing in an enclave: unset it, or set IN_ENCLAVE to `false`";
+    String outside = "no value in an enclave: unset it, or set IN_ENCLAVE to `false`";
     for (Setting<?> setting :
         List.of(Settings.PRIVATE_KEY, Settings.KEYSTORE, Settings.KEYSTORE_PASSWORD)) {
       if (isSet(setting)) {
@@ -52,8 +52,8 @@ final class CrossChecks {
     if (isSet(Settings.SEED) && !values.find(Settings.ALLOW_SEED).orElse(true)) {
       add(
           Settings.SEED,
-          "nothing in an enclave: unset it, or set KMS_ALLOW_SEED to `true` if the secret may be"
-              + " known outside");
+          "no value in an enclave: unset it, or set KMS_ALLOW_SEED to `true` if the"
+              + " secret may be known outside");
     }
     refuse(
         Settings.INSTANCE_URL,
@@ -113,7 +113,7 @@ final class CrossChecks {
     String number = "the number of KMS_CUSTODIANS, " + custodians + " now";
     if (custodians == 0) {
       if (isSet(threshold)) {
-        add(threshold, "nothing without KMS_CUSTODIANS that are right");
+        add(threshold, "no value, unless KMS_CUSTODIANS is set and valid");
       }
     } else if (values.find(threshold).isEmpty()) {
       add(threshold, "a whole number from 2 to " + number);
@@ -134,8 +134,8 @@ final class CrossChecks {
       refuse(
           Settings.PEER_ATTESTATION,
           required,
-          "only `observe` without KMS_PEER_SIGNER or KMS_CUSTODIANS: no node of a further image could"
-              + " ever get the master secret");
+          "only `observe` without KMS_PEER_SIGNER or KMS_CUSTODIANS: no node with a"
+              + " later image could ever get the master secret");
     }
   }
 

@@ -48,11 +48,12 @@ public record HttpProxy(String host, int port, Optional<SensitiveText> authoriza
     if (!parts.matches()) {
       throw new InvalidValueException(
           OTHER_SCHEME.matcher(text).lookingAt()
-              ? "it does not begin with http://, by which the proxy itself is reached"
+              ? "it does not begin with http://; the proxy itself must be reached over plain"
+                  + " HTTP"
               : "it must be a host and a port, with nothing after them");
     }
     int port = parts.group("port") == null ? HTTP : Integer.parseInt(parts.group("port"));
-    require(port > 0 && port <= MAX_PORT, "its port is not one of 1 to " + MAX_PORT);
+    require(port > 0 && port <= MAX_PORT, "its port must be from 1 to " + MAX_PORT);
     return new HttpProxy(
         parts.group("host").toLowerCase(Locale.ROOT),
         port,

@@ -228,10 +228,10 @@ public record KmsConfig(
       custodians = List.copyOf(custodians);
       Checks.that(
           custodians.isEmpty() ? threshold == 0 : isGroup(custodians),
-          "custodians are " + LEAST + " to " + MOST + ", with names and keys that differ");
+          "custodians must number " + LEAST + " to " + MOST + ", with names and keys that differ");
       Checks.that(
           custodians.isEmpty() || threshold >= LEAST && threshold <= custodians.size(),
-          "the threshold is " + LEAST + " to the number of custodians");
+          "the threshold must be from " + LEAST + " to the number of custodians");
     }
 
     /** Whether there are custodians. */

@@ -174,8 +174,9 @@ public final class KmsConfigLoader {
     return isComplete || !metrics.enabled() || metrics.token().isPresent()
         ? Optional.empty()
         : Optional.of(
-            "/prometheus does not answer loopback, which KMS_METRICS_ALLOW names: in an enclave"
-                + " every client comes from there. Set KMS_METRICS_TOKEN to read the metrics");
+            "/prometheus ignores the loopback addresses in KMS_METRICS_ALLOW, because"
+                + " every client of an enclave comes from loopback. Set KMS_METRICS_TOKEN to"
+                + " read the metrics");
   }
 
   private static boolean isChosen(SettingValues values, Setting<?> setting) {

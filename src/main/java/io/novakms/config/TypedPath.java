@@ -38,9 +38,7 @@ public final class TypedPath {
     if ((odd || !meant.equals(text)) && Files.exists(Path.of(text))) {
       return Path.of(text);
     }
-    require(
-        !needsShell,
-        "no shell reads it, so `~`, `$NAME` and `%NAME%` stand for nothing; write the whole path");
+    require(!needsShell, "`~`, `$NAME` and `%NAME%` are not expanded; write the whole path");
     require(!isOfWindows, "it is a Windows path, but this machine does not run Windows");
     require(!odd, "it is a URL, or has a quote, a comma or a semicolon at one end");
     return Path.of(meant);

@@ -127,7 +127,7 @@ public final class TypedUrl {
         AUTHORITY.matcher(authority).matches(),
         "its host is missing, or has characters that are not allowed");
     int port = port(url);
-    require(port == -1 || port > 0 && port <= MAX_PORT, "its port is not one of 1 to " + MAX_PORT);
+    require(port == -1 || port > 0 && port <= MAX_PORT, "its port must be from 1 to " + MAX_PORT);
     return url;
   }
 

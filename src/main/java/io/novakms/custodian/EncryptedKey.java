@@ -68,7 +68,7 @@ final class EncryptedKey {
     boolean isPbkdf2 =
         how.getKeyDerivationFunc().getAlgorithm().equals(PKCSObjectIdentifiers.id_PBKDF2);
     if (length == null || !isPbkdf2) {
-      throw new NoSuchAlgorithmException("another cipher, or another way to its key");
+      throw new NoSuchAlgorithmException("unsupported cipher or key derivation");
     }
     byte[] key =
         derive(

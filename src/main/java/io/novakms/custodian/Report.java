@@ -60,8 +60,8 @@ final class Report {
 
   private static String hash(CustodyFile file, Registry registry) {
     return registry.hasHashOf(file.cluster())
-        ? " (as the chain has it)"
-        : " (NOT what the chain has)";
+        ? " (matches the chain)"
+        : " (does NOT match the chain)";
   }
 
   private static String signer(CustodyFile file, Registry registry) {

@@ -129,8 +129,7 @@ final class ShareDelivery {
     try {
       return ShareVerdict.parse(key.open(from, envelope));
     } catch (KmsException e) {
-      throw new ToolException(
-          "the share was sent, and what came back is not the answer of that node");
+      throw new ToolException("the share was sent, but the response is not from that node");
     }
   }
 

@@ -62,8 +62,8 @@ public final class KeystoreFile {
     Map<String, byte[]> keys = file.load();
     if (!keys.containsKey(WALLET) && !keys.containsKey(ENVELOPE)) {
       throw file.refused(
-          "it is a file of other keys, such as that of TLS; KMS_KEYSTORE_FILE has to name the one"
-              + " that this node made",
+          "it holds other keys, such as a TLS key; KMS_KEYSTORE_FILE must name the file"
+              + " that this node created",
           null);
     }
     try {
@@ -94,8 +94,9 @@ public final class KeystoreFile {
       if (Files.exists(secrets)) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "A node with other keys served here, for {0} is there: this one is another wallet, and has"
-                + " to be registered. To be the former one, stop, and put a copy of its keys into {1}.",
+            "{0} exists, so a node with other keys served here before. This node has a"
+                + " new wallet, which must be registered. To keep the former wallet, stop the"
+                + " node and restore its key store as {1}.",
             secrets,
             file.path());
       }

@@ -107,8 +107,8 @@ final class Pkcs12 {
         Map<String, byte[]> keys = open(file, other.toCharArray());
         LOG.log(
             System.Logger.Level.WARNING,
-            "KMS_KEYSTORE_PASSWORD opens {0} only with other quotes or blanks around it, without the"
-                + " comment behind it, or with one dollar for two: correct the setting.",
+            "KMS_KEYSTORE_PASSWORD opens {0} only after its quotes, surrounding blanks,"
+                + " trailing comment or doubled dollar signs are changed: correct the setting.",
             path);
         return Optional.of(keys);
       } catch (GeneralSecurityException | IOException e) {
@@ -151,8 +151,8 @@ final class Pkcs12 {
   TeeException unreadable(Exception why) {
     return refused(
         KeyStores.isOfPassword(why)
-            ? "KMS_KEYSTORE_PASSWORD is wrong, or the file was altered, or is another one, such as"
-                + " that of TLS"
+            ? "KMS_KEYSTORE_PASSWORD is wrong, or the file was altered, or it is a"
+                + " different key store, such as the one for TLS"
             : "the file is damaged; " + remedy,
         why);
   }

@@ -126,7 +126,7 @@ public final class SealedSecretFile implements SealedSecrets {
     MasterSecret secret = MasterSecret.of(bytes);
     if (!name.endsWith(name(secret.hash()))) {
       secret.destroy();
-      throw new IllegalArgumentException("another secret than its name says");
+      throw new IllegalArgumentException("the secret does not match the hash in its name");
     }
     return secret;
   }

@@ -77,7 +77,7 @@ class CrossChecksTest {
     assertOneFault("from 2 to the number", THRESHOLD, "", "KMS_CUSTODIANS", TWO);
     assertOneFault(
         "at most the number of KMS_CUSTODIANS, 2 now", THRESHOLD, "3", "KMS_CUSTODIANS", TWO);
-    assertOneFault("nothing without KMS_CUSTODIANS", THRESHOLD, "2");
+    assertOneFault("no value, unless KMS_CUSTODIANS", THRESHOLD, "2");
     assertThat(load("KMS_CUSTODIANS", TWO, THRESHOLD, "2").secret().custody().isOn()).isTrue();
     assertThat(load().secret().custody()).isEqualTo(KmsConfig.Custody.NONE);
   }

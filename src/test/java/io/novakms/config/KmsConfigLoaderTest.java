@@ -380,7 +380,7 @@ class KmsConfigLoaderTest {
     LoadedConfig byDefault = loaded();
     assertThat(byDefault.config().metrics().allowed()).isEmpty();
     assertThat(byDefault.warnings()).isEmpty();
-    assertThat(byDefault.effective()).anyMatch(line -> line.startsWith("/prometheus does not"));
+    assertThat(byDefault.effective()).anyMatch(line -> line.startsWith("/prometheus ignores"));
 
     LoadedConfig chosen = loaded("KMS_METRICS_ALLOW", "127.0.0.1,10.0.0.0/8");
     assertThat(chosen.config().metrics().allowed())

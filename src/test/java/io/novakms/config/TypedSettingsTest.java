@@ -50,7 +50,7 @@ class TypedSettingsTest {
       value = {
         "localhost:8545 | it does not begin with http:// or https://",
         "https://a.example.org/k,b.example.org | entry 2 of 2 is wrong: it does not begin with",
-        "https://a.example.org/k, https://b.example.org:99999 | entry 2 of 2 is wrong: its port is",
+        "https://a.example.org/k, https://b.example.org:99999 | entry 2 of 2 is wrong: its port must be",
         "https://u:p@a.example.org/k | there is user info before its host",
         "https://a.example.org/\"k | there is a quote in it",
         "https://a.example.org/k k | there is a blank in it",
@@ -256,7 +256,7 @@ class TypedSettingsTest {
   @ValueSource(
       strings = {"~/nova-kms", "~", "~kms/data", "$HOME/nova-kms", "%ProgramData%\\nova-kms"})
   void pathThatNeedsAShellIsRefused(String typed) {
-    assertFault("KMS_DATA_DIR", typed, "no shell reads it");
+    assertFault("KMS_DATA_DIR", typed, "are not expanded");
   }
 
   @ParameterizedTest

@@ -202,7 +202,7 @@ class CustodianToolTest extends ServedNode {
         .doesNotContain("registry vouches");
 
     assertThat(run(0, "look", file.toString(), "--rpc", rpc.url().toString()))
-        .contains("(as the chain has it)", "(a node that the registry vouches for)");
+        .contains("(matches the chain)", "(a node that the registry vouches for)");
 
     registry.list();
     assertThat(run(0, "look", file.toString(), "--rpc", rpc.url().toString()))

@@ -147,8 +147,8 @@ class KeystoreFileTest {
     new Pkcs12(file, PASSWORD, "").write(others);
     byte[] before = Files.readAllBytes(file);
 
-    assertRefused(PASSWORD, "a file of other keys, such as that of TLS");
-    assertRefused("changeit", "is another one, such as that of TLS");
+    assertRefused(PASSWORD, "holds other keys, such as a TLS key");
+    assertRefused("changeit", "a different key store, such as the one for TLS");
     assertThat(file).hasBinaryContent(before);
   }
 
@@ -158,13 +158,13 @@ class KeystoreFileTest {
     Files.delete(file);
     try (LogLines log = new LogLines("io.novakms.tee")) {
       keystore(PASSWORD).loadOrCreate();
-      assertThat(log.lines()).noneMatch(line -> line.contains("another wallet"));
+      assertThat(log.lines()).noneMatch(line -> line.contains("a new wallet"));
 
       Files.delete(file);
       Files.createFile(SealedSecretFile.beside(file));
       keystore(PASSWORD).loadOrCreate();
       assertThat(log.lines())
-          .anyMatch(line -> line.contains("another wallet") && line.contains(file.toString()));
+          .anyMatch(line -> line.contains("a new wallet") && line.contains(file.toString()));
     }
   }
 

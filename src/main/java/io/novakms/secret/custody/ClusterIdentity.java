@@ -70,7 +70,7 @@ public record ClusterIdentity(
   private static BigInteger whole(JsonNode json, String field) {
     JsonNode number = json.path(field);
     if (!number.isIntegralNumber()) {
-      throw new IllegalArgumentException(field + " is a whole number");
+      throw new IllegalArgumentException(field + " must be a whole number");
     }
     return number.bigIntegerValue();
   }

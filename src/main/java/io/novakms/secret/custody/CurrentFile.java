@@ -42,7 +42,7 @@ final class CurrentFile {
       file = made;
       LOG.log(
           Level.INFO,
-          "made custody file {0}: {1} of {2} shares make the master secret {3}",
+          "made custody file {0}: {1} of {2} shares restore the master secret {3}",
           made.digest(),
           made.threshold(),
           made.entries().size(),

@@ -234,8 +234,8 @@ public final class Custody implements SecretListener {
       if (!offer.file().cluster().secretHash().equals(hash)) {
         throw bad(
             CustodyFileReader.BAD_FILE,
-            "the custody file belongs to another master secret than the one whose hash is "
-                + "on the chain; after a rotation, use the file that the rotation created");
+            "the custody file belongs to another master secret, not to the one whose hash"
+                + " is on the chain; after a rotation, use the file that the rotation created");
       }
       taken = true;
       return count(giver, offer, entry, hash);
