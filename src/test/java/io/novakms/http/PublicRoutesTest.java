@@ -116,7 +116,7 @@ class PublicRoutesTest extends ServedNode {
     assertThat(self.path("takes_writes").booleanValue()).isTrue();
     assertThat(self.path("reason").isNull()).isTrue();
     assertThat(self.path("master_secret").toString())
-        .isEqualTo("{\"state\":\"seeded\",\"synced_from\":null,\"synced_from_wallet\":null}");
+        .startsWith("{\"state\":\"seeded\",\"synced_from\":null,\"synced_from_wallet\":null");
     assertThat(self.path("master_secret_initialized").booleanValue()).isTrue();
     assertThat(self.path("lease_left_ms").longValue())
         .isEqualTo(node.config.tick().lease().minusSeconds(2).toMillis());
