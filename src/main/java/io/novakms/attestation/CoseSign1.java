@@ -39,7 +39,7 @@ record CoseSign1(byte[] payload, byte[] signature) {
       return new CoseSign1(payload, signature);
     }
     throw new AttestationException(
-        "this is not an attestation document: it must be COSE_Sign1 with the" + " algorithm ES384");
+        "this is not an attestation document: it must be COSE_Sign1 with the algorithm ES384");
   }
 
   /** Whether {@code key} signed it. */
