@@ -4438,6 +4438,10 @@ components:
       type: object
       required: [ids_since_ms, memory_since_ms, held_since_ms]
       properties:
+        earlier_mark:
+          description: The record's mark, if it was sealed before a rotation
+          type: integer
+          format: int64
         claimed_ms:
           description: The earliest ballot that was promised to the write's id
           type: integer
