@@ -1,5 +1,9 @@
 package io.novakms.simulation;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import io.novakms.secret.rotation.Proposal;
+import io.novakms.secret.rotation.Candidate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.dev.capsule.EnclaveImage;
@@ -57,6 +61,37 @@ class NextImageTest {
     Machine second = start(next);
     nodes.becomes(second::isOpen);
     assertThat(second.node().secret().status().syncedFrom()).contains(node.wallet());
+  }
+
+  @Test
+  void candidateOfARotationMovesOnlyBetweenNodesThatAllowEachOthersImage() {
+    Map<String, String> former = custodians.asSettings();
+    Machine old = serving(former);
+    Machine same = start(former);
+    nodes.becomes(same::isOpen);
+    assertThat(prepare(old)).succeedsWithin(Duration.ZERO);
+    nodes.within(old.process(), () -> old.node().rotations().abort());
+
+    Map<String, String> next = new HashMap<>(former);
+    next.put("KMS_PEER_MEASUREMENTS", NEXT);
+    Machine other = start(next);
+    nodes.becomes(() -> other.isClosedFor(Reason.SECRET_REFUSED));
+    nodes.recover(other, old.node().custody().requireFile(), custodians, 1, 2);
+    nodes.becomes(other::isOpen);
+
+    assertThat(prepare(old))
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withMessageContaining(other.wallet() + " and this node do not allow each other's images");
+    assertThat(Rotator.candidate(other)).isEmpty();
+    assertThat(Rotator.candidate(same).filter(Candidate::isActive)).isEmpty();
+  }
+
+  private CompletableFuture<Proposal> prepare(Machine node) {
+    CompletableFuture<Proposal> call =
+        nodes.begin(node.process(), Duration.ZERO, () -> node.node().rotations().prepare());
+    nodes.becomes(call::isDone);
+    return call;
   }
 
   /** A node that has the secret, and demands proofs. */

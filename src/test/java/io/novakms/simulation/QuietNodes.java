@@ -1,5 +1,21 @@
 package io.novakms.simulation;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+import io.novakms.crypto.SyncMac;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.RepeatableCrypto;
+import io.novakms.crypto.Eip191;
+import io.novakms.tee.Envelopes;
+import io.novakms.tee.ReplayGuard;
+import io.novakms.peer.PeerClient;
+import io.novakms.peer.PeerProof;
+import io.novakms.peer.PeerClocks;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerHttp;
+import io.novakms.peer.PeerException;
+import io.novakms.peer.Failures;
+import io.novakms.testing.Members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
@@ -130,6 +146,32 @@ final class QuietNodes implements AutoCloseable {
       ShareOffer offer = custodians.offer(number, Purpose.RECOVER, file, machine.clock().instant());
       within(machine.process(), () -> machine.node().custody().give(key, offer));
     }
+  }
+
+  /** Sends {@code POST /sync} with the keys of {@code from}, and returns the HTTP status. */
+  int syncStatus(Machine from, Machine to, ObjectNode body, Optional<SyncMac> mac) {
+    CryptoProviders crypto = RepeatableCrypto.of(chance.secure());
+    SimulatedTee tee = new SimulatedTee(from.keys(), crypto);
+    Duration time = Duration.ofSeconds(10);
+    PeerClient client =
+        new PeerClient(
+            network.open(from.name(), world),
+            new PeerProof(tee, new Eip191(crypto), from.clock()),
+            new Envelopes(tee, new ReplayGuard(crypto, 1 << 12)),
+            new PeerClient.Limits(time, 1 << 20, time),
+            world,
+            from.clock(),
+            new PeerClocks(from.clock(), from.clock()));
+    Peer peer = Members.peer(to.wallet(), to.keys().envelopeKeys().publicKey(), to.url());
+    CompletableFuture<Integer> status =
+        within(world, () -> client.sync(peer, body, mac, time))
+            .handle(
+                (answer, failure) ->
+                    failure == null
+                        ? PeerHttp.Head.OK
+                        : ((PeerException) Failures.cause(failure)).status().orElse(0));
+    becomes(status::isDone);
+    return status.join();
   }
 
   /** Lets {@code time} pass. */

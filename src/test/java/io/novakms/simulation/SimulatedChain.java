@@ -59,6 +59,7 @@ final class SimulatedChain {
   private final Map<String, Mined> receipts = new HashMap<>();
   private final Set<Wallet> members = new LinkedHashSet<>();
   private final Map<Wallet, Structs.InstanceFields> instances = new HashMap<>();
+  private final Set<Wallet> withoutEther = new HashSet<>();
   private BigInteger kmsVersion = BigInteger.ONE;
   private long forkBase;
   private long forkUntil;
@@ -101,6 +102,24 @@ final class SimulatedChain {
     kmsVersion = kmsVersion.add(BigInteger.ONE);
     String version = Structs.version(kmsVersion.intValue(), VersionStatus.ENROLLED.ordinal());
     set(next(), apps.getVersion(KMS, kmsVersion), version);
+  }
+
+  /** Deprecates the version on which instances of the KMS are registered now. */
+  void deprecateVersion() {
+    String version = Structs.version(kmsVersion.intValue(), VersionStatus.DEPRECATED.ordinal());
+    set(next(), apps.getVersion(KMS, kmsVersion), version);
+  }
+
+  /** Takes {@code zkVerified} from an instance, which stays active but is not a member. */
+  void unverify(Wallet wallet) {
+    Structs.InstanceFields fields = instances.get(wallet);
+    fields.zkVerified = false;
+    set(next(), apps.getInstanceByWallet(wallet), fields.encoded());
+  }
+
+  /** Sets the balance of {@code wallet} to zero. */
+  void spendAll(Wallet wallet) {
+    withoutEther.add(wallet);
   }
 
   /** Registers another URL for an instance of the KMS. */
@@ -217,7 +236,11 @@ final class SimulatedChain {
       case "eth_getBlockByNumber" -> RpcDouble.result(block(number(params.path(0), view), view));
       case "eth_call" -> call(params, view);
       case "eth_estimateGas" -> canSet(head) ? RpcDouble.result("0xc350") : refusal();
-      case "eth_getBalance" -> RpcDouble.result("0xde0b6b3a7640000");
+      case "eth_getBalance" ->
+          RpcDouble.result(
+              withoutEther.contains(Wallet.parse(params.path(0).asText()))
+                  ? "0x0"
+                  : "0xde0b6b3a7640000");
       case "eth_maxPriorityFeePerGas" -> RpcDouble.result("0x3b9aca00");
       case "eth_getTransactionCount" ->
           quantity(nonce(Wallet.parse(params.path(0).asText()), params.path(1), head));

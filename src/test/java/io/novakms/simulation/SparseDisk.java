@@ -45,6 +45,21 @@ final class SparseDisk implements Disk {
     long durableLength;
   }
 
+  /** Replaces all files with copies of those on {@code other}, as someone with access could. */
+  void overwriteWith(SparseDisk other) {
+    names.clear();
+    other.names.forEach(
+        (name, original) -> {
+          File copy = new File();
+          original.seen.forEach((page, bytes) -> copy.seen.put(page, bytes.clone()));
+          original.seen.forEach((page, bytes) -> copy.durable.put(page, bytes.clone()));
+          copy.length = original.length;
+          copy.durableLength = original.length;
+          names.put(name, copy);
+        });
+    durableNames = new TreeMap<>(names);
+  }
+
   /** Has no room for new files, and maybe to overwrite any, or has it again. */
   void setFull(boolean isFull) {
     full = isFull;
