@@ -136,7 +136,7 @@ public final class Handovers {
       try {
         executor.execute(this::learnOwnImage);
       } catch (RejectedExecutionException e) {
-        LOG.log(Level.DEBUG, "no thread asks the TEE what runs here; a later tick does");
+        LOG.log(Level.DEBUG, "the server has no thread to request this node's attestation; a later tick" + " will try again");
       }
     }
   }

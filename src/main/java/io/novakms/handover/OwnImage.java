@@ -73,7 +73,7 @@ final class OwnImage {
     } catch (TeeException e) {
       failed(e.getMessage());
     } catch (AttestationException e) {
-      failed("its document proves nothing: " + e.getMessage());
+      failed("its attestation document is invalid: " + e.getMessage());
     }
     return Optional.empty();
   }
@@ -88,9 +88,7 @@ final class OwnImage {
       if (policy.signer().isPresent() && !policy.signer().equals(own.signer())) {
         LOG.log(
             problems,
-            "this image is not signed with the certificate of its KMS_PEER_SIGNER: a node"
-                + " whose image is signed takes the secret from here only if it names this one in"
-                + " KMS_PEER_MEASUREMENTS");
+            "this image is not signed with the certificate of its KMS_PEER_SIGNER: a node" + " with a signed image accepts the secret from this node only if its" + " KMS_PEER_MEASUREMENTS lists this image");
       }
     }
     problem = "";
@@ -99,7 +97,7 @@ final class OwnImage {
   private void failed(String why) {
     if (!why.equals(problem)) {
       problem = why;
-      LOG.log(problems, "this node can''t prove to others what it runs: {0}", why);
+      LOG.log(problems, "this node can''t prove to others which image it runs: {0}", why);
     }
   }
 }

@@ -69,7 +69,7 @@ final class GateStatus {
           ? closed
           : new Unavailable(
               closed.reason(),
-              closed.detail() + "; besides, an operator drained this node",
+              closed.detail() + "; an operator has also drained this node",
               closed.since());
     }
     return new Unavailable(

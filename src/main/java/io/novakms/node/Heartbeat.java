@@ -170,7 +170,7 @@ public final class Heartbeat {
   private void giveUp() {
     LOG.log(
         Level.WARNING,
-        "tick {0} hangs for {1} s and is given up",
+        "tick {0} has hung for {1} s and is abandoned",
         running.number,
         settings.timeout().toSeconds());
     Gate.Control control = gate.takeControl();

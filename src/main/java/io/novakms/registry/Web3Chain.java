@@ -174,7 +174,7 @@ public final class Web3Chain
   @Override
   public Submission submit(SecretHash hash) {
     if (!submitting.tryAcquire(patience)) {
-      throw new ChainException("an earlier tick still follows the transaction", null);
+      throw new ChainException("an earlier tick is still waiting for the transaction", null);
     }
     try {
       return submitter.submit(hash);

@@ -18,8 +18,7 @@ import java.util.function.Predicate;
  */
 public final class MasterSecretReconciler {
   private static final String WAYS =
-      "; a node of this image gets the secret from members that allow it (KMS_PEER_SIGNER,"
-          + " KMS_PEER_MEASUREMENTS) and that it allows, or from custodians, while members serve, too";
+      "; this node and a member must allow each other's image (KMS_PEER_SIGNER," + " KMS_PEER_MEASUREMENTS); otherwise custodians can give this node their" + " shares, even while other members serve";
 
   private final MasterSecretHolder holder;
   private final SecretBootstrap bootstrap;

@@ -82,7 +82,7 @@ public final class SecretBootstrap {
     }
     if (holder.secret().isEmpty()) {
       if (!mayGenerate) {
-        return waiting("no secret here, and KMS_BOOTSTRAP is not 'generate'");
+        return waiting("this node has no master secret, and KMS_BOOTSTRAP is not 'generate'");
       }
       if (peers.allowsNone(0)) {
         return MasterSecretReconciler.notAllowed(peers);
@@ -118,8 +118,7 @@ public final class SecretBootstrap {
         secret ->
             LOG.log(
                 Level.WARNING,
-                "the chain shows no hash: this node offers that of the master secret that it served"
-                    + " with before, {0}, and makes no other",
+                "the chain shows no hash: this node offers the hash of the master secret that" + " it served before, {0}, and does not generate a new one",
                 secret.hash()));
     return latest;
   }

@@ -780,7 +780,7 @@ public final class NodeGraph implements AutoCloseable {
       }
     } catch (ExecutionException | TimeoutException e) {
       LOG.log(
-          Level.WARNING, "stopped before the journal was sealed: it is read like after a crash");
+          Level.WARNING, "the node stopped before its journal was closed; the next start reads it as" + " after a crash");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -791,7 +791,7 @@ public final class NodeGraph implements AutoCloseable {
     try {
       part.run();
     } catch (RuntimeException | LinkageError e) {
-      LOG.log(Level.WARNING, "a part of the node did not end well", e);
+      LOG.log(Level.WARNING, "a part of the node did not stop cleanly", e);
     }
   }
 }

@@ -290,7 +290,7 @@ class SubmissionTest {
     assertPending();
     ticker.advance(RESUBMIT_AFTER);
 
-    assertThat(chain.submit(HASH).detail()).contains("offers the most that this node pays");
+    assertThat(chain.submit(HASH).detail()).contains("offers this node's maximum fee");
     assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsOnly(gwei(2_000));
   }
 

@@ -131,7 +131,7 @@ public final class HashSubmitter {
     if (gapLasts(probe)) {
       LOG.log(
           Level.WARNING,
-          "nonce {0} waits in vain: the chain took an earlier transaction of the wallet back",
+          "the transaction with nonce {0} cannot be mined: the chain rolled back an" + " earlier transaction of this wallet",
           pending.nonce().toString());
       pending = null;
       gapSince = OptionalLong.empty();
@@ -195,7 +195,7 @@ public final class HashSubmitter {
         }
         case FAILED -> {
           pending = null;
-          String reason = probe.refusal().orElse("it ran out of gas, or its cause is gone by now");
+          String reason = probe.refusal().orElse("it ran out of gas, or the reason for its failure no longer applies");
           return Optional.of(new Submission(State.REVERTED, transaction.hash(), reason));
         }
         case UNKNOWN -> unreported = true;
@@ -206,7 +206,7 @@ public final class HashSubmitter {
     }
     if (nonceUsed && unreported && age().compareTo(resubmitAfter) < 0) {
       return Optional.of(
-          waiting("a transaction is mined, and the chain's node does not say what it did"));
+          waiting("a transaction was mined, but the provider does not report its result"));
     }
     if (nonceUsed) {
       // Something else of this wallet was mined in its place.
@@ -253,7 +253,7 @@ public final class HashSubmitter {
   private Submission follow(TransactionProbe probe, SecretHash hash) {
     Optional<String> refusal = probe.refusal();
     if (refusal.isPresent()) {
-      return waiting("it waits to be mined, but would be refused by now: " + refusal.get());
+      return waiting("it is waiting to be mined, but the contract would now refuse it: " + refusal.get());
     }
     Duration age = age();
     Optional<SentTransaction> newest = pending.newest();
@@ -276,7 +276,7 @@ public final class HashSubmitter {
     Fees market = probe.market();
     Fees fees = pending.outbid().map(market::orAbove).orElse(market);
     if (pending.outbid().isPresent() && !fees.replaces(pending.outbid().get())) {
-      return waiting("the transaction waits to be mined, and offers the most that this node pays");
+      return waiting("the transaction waits to be mined, and already offers this node's maximum fee");
     }
     LOG.log(
         Level.INFO,
@@ -317,10 +317,10 @@ public final class HashSubmitter {
     }
     if (sent.outcome() == SubmitOutcome.UNDERPRICED) {
       pending = (sent.mayBeThere() ? attempt : before).mustOutbid(transaction.fees());
-      return waiting("the chain's node asks for higher fees; the next tick offers them");
+      return waiting("the provider requires higher fees; the next tick offers them");
     }
     if (sent.outcome() == SubmitOutcome.UNKNOWN) {
-      return waiting("the chain's node does not say whether it took the transaction");
+      return waiting("the provider did not say whether it accepted the transaction");
     }
     if (sent.outcome() == SubmitOutcome.REFUSED && !before.sent().isEmpty()) {
       // In words that are not known. As one with this nonce waits, more has to be offered anyway.
@@ -345,7 +345,7 @@ public final class HashSubmitter {
     return new Submission(
         State.UNPAYABLE,
         newestHash(),
-        "the wallet " + tee.wallet() + " can't pay for the transaction, send it some: " + detail);
+        "the wallet " + tee.wallet() + " can't pay for the transaction and needs more ether: " + detail);
   }
 
   private String newestHash() {
