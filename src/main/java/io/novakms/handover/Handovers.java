@@ -136,7 +136,10 @@ public final class Handovers {
       try {
         executor.execute(this::learnOwnImage);
       } catch (RejectedExecutionException e) {
-        LOG.log(Level.DEBUG, "the server has no thread to request this node's attestation; a later tick" + " will try again");
+        LOG.log(
+            Level.DEBUG,
+            "the server has no thread to request this node's attestation; a later tick"
+                + " will try again");
       }
     }
   }

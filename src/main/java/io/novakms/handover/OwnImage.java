@@ -88,7 +88,9 @@ final class OwnImage {
       if (policy.signer().isPresent() && !policy.signer().equals(own.signer())) {
         LOG.log(
             problems,
-            "this image is not signed with the certificate of its KMS_PEER_SIGNER: a node" + " with a signed image accepts the secret from this node only if its" + " KMS_PEER_MEASUREMENTS lists this image");
+            "this image is not signed with the certificate of its KMS_PEER_SIGNER: a node"
+                + " with a signed image accepts the secret from this node only if its"
+                + " KMS_PEER_MEASUREMENTS lists this image");
       }
     }
     problem = "";

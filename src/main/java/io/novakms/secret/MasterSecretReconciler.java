@@ -18,7 +18,9 @@ import java.util.function.Predicate;
  */
 public final class MasterSecretReconciler {
   private static final String WAYS =
-      "; this node and a member must allow each other's image (KMS_PEER_SIGNER," + " KMS_PEER_MEASUREMENTS); otherwise custodians can give this node their" + " shares, even while other members serve";
+      "; this node and a member must allow each other's image (KMS_PEER_SIGNER,"
+          + " KMS_PEER_MEASUREMENTS); otherwise custodians can give this node their"
+          + " shares, even while other members serve";
 
   private final MasterSecretHolder holder;
   private final SecretBootstrap bootstrap;

@@ -8,8 +8,11 @@ import java.util.Optional;
 
 /** The part of a rotation that takes place in the tick's check of the master secret. */
 public interface PendingRotation {
-  /** Returns the hash to offer while {@code chain} shows none: a candidate's, or {@code own}. */
-  SecretHash offerInsteadOf(SecretHash own, ChainSnapshot chain);
+  /**
+   * Returns the hash to offer while {@code chain} shows none: a candidate's, or {@code own}. Empty
+   * if the node should read the chain again before it decides.
+   */
+  Optional<SecretHash> offerInsteadOf(SecretHash own, ChainSnapshot chain);
 
   /** Returns the candidate with this hash, even if its rotation was cancelled. */
   Optional<MasterSecret> find(SecretHash onChain);

@@ -32,6 +32,9 @@ public final class SecretBootstrap {
   /** How long the node waits for another one that holds a secret before it warns. */
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  private static final String UNDECIDED =
+      "a rotation is prepared, and the provider has not yet returned every recipient's record";
+
   /** Finds out whether another node holds a secret, so that this one must not make its own. */
   @FunctionalInterface
   public interface Search {
@@ -76,7 +79,8 @@ public final class SecretBootstrap {
   }
 
   /** Takes the next step; {@code offer} returns the hash to submit, given this node's secret. */
-  SecretCheck.NotYet advance(Member self, PeerSet peers, Function<MasterSecret, SecretHash> offer) {
+  SecretCheck.NotYet advance(
+      Member self, PeerSet peers, Function<MasterSecret, Optional<SecretHash>> offer) {
     if (self.versionStatus() != VersionStatus.ENROLLED) {
       return waiting("this node's version is deprecated, so another node has to set the hash");
     }
@@ -108,7 +112,10 @@ public final class SecretBootstrap {
       awaited = null;
       holder.propose(this::former, () -> MasterSecret.of(tee.random(MasterSecret.BYTES)));
     }
-    return submit(offer.apply(holder.secret().orElseThrow()));
+    return offer
+        .apply(holder.secret().orElseThrow())
+        .map(this::submit)
+        .orElseGet(() -> new SecretCheck.NotYet(Reason.AWAITING_CHAIN, UNDECIDED));
   }
 
   /** A secret that served is better than a new one: apps have keys of it, and journals are its. */
@@ -118,7 +125,8 @@ public final class SecretBootstrap {
         secret ->
             LOG.log(
                 Level.WARNING,
-                "the chain shows no hash: this node offers the hash of the master secret that" + " it served before, {0}, and does not generate a new one",
+                "the chain shows no hash: this node offers the hash of the master secret that"
+                    + " it served before, {0}, and does not generate a new one",
                 secret.hash()));
     return latest;
   }

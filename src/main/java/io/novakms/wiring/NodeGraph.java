@@ -780,7 +780,9 @@ public final class NodeGraph implements AutoCloseable {
       }
     } catch (ExecutionException | TimeoutException e) {
       LOG.log(
-          Level.WARNING, "the node stopped before its journal was closed; the next start reads it as" + " after a crash");
+          Level.WARNING,
+          "the node stopped before its journal was closed; the next start reads it as"
+              + " after a crash");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -3,7 +3,6 @@ package io.novakms.secret;
 import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.crypto.MasterSecret;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -71,7 +70,7 @@ class SecretBootstrapTest {
   private Reason advance() {
     PeerSet peers =
         ListedPeers.of(Members.snapshot(1, Optional.empty(), SELF, member(2), member(3)));
-    return bootstrap.advance(SELF, peers, MasterSecret::hash).reason();
+    return bootstrap.advance(SELF, peers, own -> Optional.of(own.hash())).reason();
   }
 
   private Optional<Peer> search(PeerSet peers) throws InterruptedException {

@@ -1,9 +1,5 @@
 package io.novakms.simulation;
 
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import io.novakms.secret.rotation.Proposal;
-import io.novakms.secret.rotation.Candidate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.dev.capsule.EnclaveImage;
@@ -11,9 +7,13 @@ import io.novakms.model.Reason;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.rotation.Candidate;
+import io.novakms.secret.rotation.Proposal;
 import io.novakms.testing.TestCustodians;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

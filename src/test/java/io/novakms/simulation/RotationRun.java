@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 
 /**
  * Seeded histories of rotations, in which nodes crash and are cut off during every step. The
- * operator is careless: two prepare at once, members join and leave in between, and the owner resets
- * the hash without a check. All nodes must end up with one secret that continues the old one, {@link
- * MembershipProbe} checks the data, and a last rotation without faults must succeed.
+ * operator is careless: two prepare at once, members join and leave in between, and the owner
+ * resets the hash without a check. All nodes must end up with one secret that continues the old
+ * one, {@link MembershipProbe} checks the data, and a last rotation without faults must succeed.
  */
 final class RotationRun {
   private static final int ATTEMPTS = 2;

@@ -17,8 +17,8 @@ public final class NoRotation implements PendingRotation {
   }
 
   @Override
-  public SecretHash offerInsteadOf(SecretHash own, ChainSnapshot chain) {
-    return own;
+  public Optional<SecretHash> offerInsteadOf(SecretHash own, ChainSnapshot chain) {
+    return Optional.of(own);
   }
 
   @Override

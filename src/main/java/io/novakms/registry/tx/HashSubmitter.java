@@ -131,7 +131,8 @@ public final class HashSubmitter {
     if (gapLasts(probe)) {
       LOG.log(
           Level.WARNING,
-          "the transaction with nonce {0} cannot be mined: the chain rolled back an" + " earlier transaction of this wallet",
+          "the transaction with nonce {0} cannot be mined: the chain rolled back an"
+              + " earlier transaction of this wallet",
           pending.nonce().toString());
       pending = null;
       gapSince = OptionalLong.empty();
@@ -195,7 +196,10 @@ public final class HashSubmitter {
         }
         case FAILED -> {
           pending = null;
-          String reason = probe.refusal().orElse("it ran out of gas, or the reason for its failure no longer applies");
+          String reason =
+              probe
+                  .refusal()
+                  .orElse("it ran out of gas, or the reason for its failure no longer applies");
           return Optional.of(new Submission(State.REVERTED, transaction.hash(), reason));
         }
         case UNKNOWN -> unreported = true;
@@ -253,7 +257,8 @@ public final class HashSubmitter {
   private Submission follow(TransactionProbe probe, SecretHash hash) {
     Optional<String> refusal = probe.refusal();
     if (refusal.isPresent()) {
-      return waiting("it is waiting to be mined, but the contract would now refuse it: " + refusal.get());
+      return waiting(
+          "it is waiting to be mined, but the contract would now refuse it: " + refusal.get());
     }
     Duration age = age();
     Optional<SentTransaction> newest = pending.newest();
@@ -276,7 +281,8 @@ public final class HashSubmitter {
     Fees market = probe.market();
     Fees fees = pending.outbid().map(market::orAbove).orElse(market);
     if (pending.outbid().isPresent() && !fees.replaces(pending.outbid().get())) {
-      return waiting("the transaction waits to be mined, and already offers this node's maximum fee");
+      return waiting(
+          "the transaction waits to be mined, and already offers this node's maximum fee");
     }
     LOG.log(
         Level.INFO,
@@ -345,7 +351,10 @@ public final class HashSubmitter {
     return new Submission(
         State.UNPAYABLE,
         newestHash(),
-        "the wallet " + tee.wallet() + " can't pay for the transaction and needs more ether: " + detail);
+        "the wallet "
+            + tee.wallet()
+            + " can't pay for the transaction and needs more ether: "
+            + detail);
   }
 
   private String newestHash() {

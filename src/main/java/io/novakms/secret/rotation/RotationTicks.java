@@ -15,6 +15,7 @@ import io.novakms.secret.SecretCheck;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,9 @@ public final class RotationTicks implements PendingRotation {
   /** How long ticks follow each other without a pause once the new generation has been verified. */
   static final Duration AFTER_COMMIT = Duration.ofSeconds(10);
 
+  /** How long a prepared node waits for the recipients' records before it offers the old hash. */
+  static final Duration FOR_RECORDS = Duration.ofSeconds(30);
+
   private static final Duration FOR_A_TICK = Duration.ofSeconds(20);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -48,6 +52,7 @@ public final class RotationTicks implements PendingRotation {
   private volatile ChainView latest;
   private volatile VerifiedSecret verified;
   private volatile long hurriesUntil;
+  private volatile Long unsureSince;
 
   /** Creates the tracker; {@code tickNow} starts a tick unless one is running. */
   public RotationTicks(
@@ -65,22 +70,36 @@ public final class RotationTicks implements PendingRotation {
   }
 
   @Override
-  public SecretHash offerInsteadOf(SecretHash own, ChainSnapshot chain) {
+  public Optional<SecretHash> offerInsteadOf(SecretHash own, ChainSnapshot chain) {
     candidates.synchronize();
-    return candidates
-        .active()
-        .filter(one -> one.base().equals(own))
-        .map(KeptCandidate::facts)
-        .filter(facts -> facts.state() == CandidateState.PREPARED)
-        .filter(facts -> facts.recipients().stream().allMatch(one -> isKnownMember(one, chain)))
-        .map(Candidate::hash)
-        .orElse(own);
+    Optional<Candidate> prepared =
+        candidates
+            .active()
+            .filter(one -> one.base().equals(own))
+            .map(KeptCandidate::facts)
+            .filter(facts -> facts.state() == CandidateState.PREPARED)
+            .filter(facts -> facts.recipients().stream().allMatch(one -> mayBeMember(one, chain)));
+    if (prepared.isEmpty()) {
+      return Optional.of(own);
+    }
+    if (prepared.get().recipients().stream().allMatch(one -> isKnown(one, chain))) {
+      unsureSince = null;
+      return Optional.of(prepared.get().hash());
+    }
+    // The old hash is harmless, but the rotation would have to be committed again.
+    long now = ticker.nanos();
+    long since = Objects.requireNonNullElse(unsureSince, now);
+    unsureSince = since;
+    return now - since < FOR_RECORDS.toNanos() ? Optional.empty() : Optional.of(own);
   }
 
-  /** A record from an earlier block does not count: offering the old hash instead is harmless. */
-  private static boolean isKnownMember(Wallet wallet, ChainSnapshot chain) {
-    return chain.member(wallet).filter(Member::isEligible).isPresent()
-        && chain.age(wallet).isZero();
+  private static boolean mayBeMember(Wallet wallet, ChainSnapshot chain) {
+    return chain.member(wallet).map(Member::isEligible).orElse(chain.unknown().containsKey(wallet));
+  }
+
+  /** A record that was carried over from an earlier block does not count. */
+  private static boolean isKnown(Wallet wallet, ChainSnapshot chain) {
+    return chain.member(wallet).isPresent() && chain.age(wallet).isZero();
   }
 
   @Override
@@ -94,6 +113,7 @@ public final class RotationTicks implements PendingRotation {
     candidates.synchronize();
     ChainView view = new ChainView(self.get(), chain, peers, check);
     if (check instanceof SecretCheck.Verified now) {
+      unsureSince = null;
       noteGeneration(now.secret());
       candidates.settle(now.secret().secret(), isKept);
     }
