@@ -18,6 +18,7 @@ group_eval_order:
   - nova-kms-store
   - nova-kms-attestation
   - nova-kms-custody
+  - nova-kms-rotation
   - nova-kms-journal
   - nova-kms-libraries
 
@@ -167,7 +168,7 @@ tests:
               description: >-
                 docs/troubleshooting.md explains each reason. The node's console and /status show
                 the details. Do not restart a node only because it is closed.
-              runbook: docs/operate.md#is-it-well
+              runbook: docs/operate.md#check-a-nodes-health
     promql_expr_test:
       - expr: ALERTS{alertname="KmsNodeClosed",alertstate="firing"}
         eval_time: 3m
@@ -805,6 +806,82 @@ tests:
         eval_time: 20m
         exp_samples:
           - labels: 'ALERTS{alertname="KmsCustodyFileMissing",alertstate="firing",severity="warning",cluster="new",instance="e"}'
+            value: 1
+
+  - interval: 1m
+    name: rotations that are not finished
+    input_series:
+      - series: 'nova_kms_rotation_state{cluster="forgotten",instance="a",state="prepared"}'
+        values: '1x70'
+      - series: 'nova_kms_rotation_state{cluster="interrupted",instance="a",state="held"}'
+        values: '1x70'
+      - series: 'nova_kms_rotation_state{cluster="committed",instance="a",state="prepared"}'
+        values: '1x30 0x40'
+      - series: 'nova_kms_rotation_state{cluster="aborted",instance="a",state="cancelled"}'
+        values: '1x70'
+      - series: 'nova_kms_journal_rewrite_state{cluster="c",instance="stuck",state="rewriting"}'
+        values: '1x70'
+      - series: 'nova_kms_journal_rewrite_state{cluster="c",instance="quick",state="rewriting"}'
+        values: '1x10 0x60'
+      - series: 'nova_kms_journal_rewrite_state{cluster="c",instance="quick",state="complete"}'
+        values: '0x10 1x60'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsRotationNotCommitted",alertstate="firing"}
+        eval_time: 59m
+        exp_samples: []
+      - expr: ALERTS{alertname="KmsRotationNotCommitted",alertstate="firing"}
+        eval_time: 65m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsRotationNotCommitted",alertstate="firing",severity="warning",cluster="forgotten"}'
+            value: 1
+          - labels: 'ALERTS{alertname="KmsRotationNotCommitted",alertstate="firing",severity="warning",cluster="interrupted"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsJournalNotRewritten",alertstate="firing"}
+        eval_time: 29m
+        exp_samples: []
+      - expr: ALERTS{alertname="KmsJournalNotRewritten",alertstate="firing"}
+        eval_time: 35m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsJournalNotRewritten",alertstate="firing",severity="warning",cluster="c",instance="stuck"}'
+            value: 1
+
+  - interval: 4m
+    name: custody files after a rotation
+    input_series:
+      - series: 'nova_kms_secret_generation{cluster="outdated",instance="a"}'
+        values: '2x370'
+      - series: 'nova_kms_custody_custodians{cluster="outdated",instance="a"}'
+        values: '3x370'
+      - series: 'nova_kms_custody_rehearsal_generation{cluster="outdated",instance="a"}'
+        values: '1x370'
+      - series: 'nova_kms_secret_generation{cluster="never",instance="a"}'
+        values: '1x370'
+      - series: 'nova_kms_custody_custodians{cluster="never",instance="a"}'
+        values: '3x370'
+      - series: 'nova_kms_secret_generation{cluster="restarted",instance="a"}'
+        values: '1x370'
+      - series: 'nova_kms_custody_custodians{cluster="restarted",instance="a"}'
+        values: '3x370'
+      - series: 'nova_kms_custody_rehearsal_generation{cluster="restarted",instance="a"}'
+        values: '0x10 1x10'
+      - series: 'nova_kms_secret_generation{cluster="unrotated",instance="a"}'
+        values: '0x370'
+      - series: 'nova_kms_custody_custodians{cluster="unrotated",instance="a"}'
+        values: '3x370'
+      - series: 'nova_kms_secret_generation{cluster="off",instance="a"}'
+        values: '1x370'
+      - series: 'nova_kms_custody_custodians{cluster="off",instance="a"}'
+        values: '0x370'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsCustodyFileOutdated",alertstate="firing"}
+        eval_time: 23h
+        exp_samples: []
+      - expr: ALERTS{alertname="KmsCustodyFileOutdated",alertstate="firing"}
+        eval_time: 24h10m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsCustodyFileOutdated",alertstate="firing",severity="warning",cluster="outdated"}'
+            value: 1
+          - labels: 'ALERTS{alertname="KmsCustodyFileOutdated",alertstate="firing",severity="warning",cluster="never"}'
             value: 1
 
   - interval: 15s

@@ -106,7 +106,7 @@ groups:
           description: >-
             docs/troubleshooting.md explains each reason. The node's console and /status show the
             details. Do not restart a node only because it is closed.
-          runbook: docs/operate.md#is-it-well
+          runbook: docs/operate.md#check-a-nodes-health
 
       - alert: KmsNodeLeftDrained
         expr: nova_kms_gate_state{state="drained"} == 1
@@ -130,7 +130,7 @@ groups:
           description: >-
             The log category io.novakms.gate has the reason for each change. Usually the chain or
             the TEE responds too slowly for the lease.
-          runbook: docs/operate.md#is-it-well
+          runbook: docs/operate.md#check-a-nodes-health
 
       - alert: KmsNodeRestarting
         expr: changes(process_start_time_seconds{job="nova-kms"}[1h]) > 2
@@ -170,7 +170,7 @@ groups:
           description: >-
             The chain, the TEE or a peer does not respond. The console and the log category
             io.novakms.node show which step fails.
-          runbook: docs/operate.md#is-it-well
+          runbook: docs/operate.md#check-a-nodes-health
 
       - alert: KmsTicksHang
         expr: increase(nova_kms_ticks_broken_total[10m]) > 0
@@ -183,7 +183,7 @@ groups:
           description: >-
             The log category io.novakms.node has the details. Check the memory, garbage collection,
             threads and file systems of the machine.
-          runbook: docs/operate.md#is-it-well
+          runbook: docs/operate.md#check-a-nodes-health
 
       - alert: KmsNoTicks
         expr: >-
@@ -198,7 +198,7 @@ groups:
           description: >-
             The node is closed and will not recover by itself. Take a thread dump for a bug report,
             and restart the node. The liveness probe also fails.
-          runbook: docs/operate.md#is-it-well
+          runbook: docs/operate.md#check-a-nodes-health
 
   - name: nova-kms-chain
     rules:
@@ -614,7 +614,7 @@ groups:
             Either a node with an image that is not allowed was started, or an attacker is trying to
             get the secret. The audit events attestation.request and attestation.answer name the
             node, its image and the reason.
-          runbook: docs/upgrade.md#where-images-have-to-prove-themselves
+          runbook: docs/upgrade.md#upgrade-with-required-attestation
 
       - alert: KmsImageNotProven
         expr: >-
@@ -630,7 +630,7 @@ groups:
             The node keeps serving, but it can't give the master secret to another node, or get it
             back after a restart. node.attestation.problem in /status gives the reason. An enclave
             in debug mode can never prove its image.
-          runbook: docs/secure.md#the-secret-only-to-the-same-program
+          runbook: docs/secure.md#attestation-between-nodes
 
   - name: nova-kms-custody
     rules:
@@ -671,6 +671,58 @@ groups:
             did not sign or the chain did not report its id. Files that were downloaded earlier
             remain valid.
           runbook: docs/custody.md#the-file
+
+      # Only a rehearsal or a recovery shows that custodians have a file for the newest generation.
+      - alert: KmsCustodyFileOutdated
+        expr: >-
+          (max by (cluster) (nova_kms_secret_generation) > 0
+          and on (cluster) max by (cluster) (nova_kms_custody_custodians) > 0)
+          unless on (cluster)
+          max by (cluster) (max_over_time(nova_kms_custody_rehearsal_generation[90d]))
+          >= max by (cluster) (nova_kms_secret_generation)
+        for: 24h
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The custodians of {{ $labels.cluster }} have not rehearsed generation {{ $value }} of
+            the master secret.
+          description: >-
+            Custody files from before a rotation can't recover the cluster. Give the custodians the
+            file that nova-kms rotate prepare saved, or the one from GET /custody, and have them
+            rehearse with it.
+          runbook: docs/rotate.md#after-the-commit
+
+  - name: nova-kms-rotation
+    rules:
+      - alert: KmsRotationNotCommitted
+        expr: sum by (cluster) (nova_kms_rotation_state{state=~"held|prepared"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            A rotation of {{ $labels.cluster }} was started over an hour ago, and is neither
+            committed nor aborted.
+          description: >-
+            Any reset of the hash puts a prepared rotation into effect. Run nova-kms rotate status,
+            and then commit or abort. If nobody started it, look for admin.rotate_prepare and
+            rotation.held in the audit log.
+          runbook: docs/rotate.md#if-a-step-fails
+
+      - alert: KmsJournalNotRewritten
+        expr: >-
+          sum by (cluster, instance) (nova_kms_journal_rewrite_state{state=~"rewriting|unread"}) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has not rewritten its journal after a rotation.'
+          description: >-
+            After a restart, the node would need the other members or an operator's consent to get
+            its data back. Check that its disk has space for a second copy of the data, and read its
+            log.
+          runbook: docs/rotate.md#a-journal-from-before-a-rotation
 
   - name: nova-kms-journal
     rules:

@@ -25,6 +25,9 @@ const FAULTS = {
 /** A longer list is cut by the node. */
 const MOST_SHOWN = 199;
 
+/** The picture names this many nodes by host. More are numbered, as rows of the table. */
+export const MAX_NAMED = 8;
+
 const rows = new Map();
 
 /** Whether a node says that it holds a master secret; null where it does not say. */
@@ -54,7 +57,7 @@ export function renderCluster(state) {
   text($('cluster-line'), state.chain.block === null ? 'The registry was not read yet' : `${total === 1 ? 'One node' : `${count(total)} nodes`}${rejected ? `, and ${some(rejected, 'rejected instance')}` : ''}`);
   show($('cut'), members.length < total);
   text($('cut'), members.length > MOST_SHOWN ? `${count(members.length)} of ${count(total)} are shown, those in trouble first.`
-    : `${some(total - members.length, 'more node')} can’t be asked: see below why.`);
+    : `${some(total - members.length, 'more node')} can’t be contacted; the reasons are below.`);
   renderReasons('rejected', state.cluster.rejected, rejected);
   renderReasons('unusable', state.cluster.unusable, state.cluster.total_unusable);
 }
@@ -106,6 +109,7 @@ function fill(row, member, i, members) {
   const [symbol, word] = STATES[member.state] ?? STATES.unknown;
   attr(row.line, 'data-state', member.state);
   text(row.number, String(i + 1));
+  show(row.number, members.length > MAX_NAMED);
   const target = member.self ? null : consoleOf(member.url);
   const shown = bounded(place(member.url)) || 'address unknown';
   show(row.link, target !== null);

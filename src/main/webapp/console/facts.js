@@ -19,6 +19,10 @@ const JOURNALS = {
   failed: 'its disk failed; restart this node',
 };
 
+const ROTATIONS = { held: 'is being prepared', prepared: 'is prepared', cancelled: 'was cancelled' };
+
+const REWRITES = { rewriting: 'rewriting the journal', unread: 'the older journal is not read' };
+
 /** What is signed for apps, with the field that counts it. */
 const SIGNED = [
   ['messages', 'message'],
@@ -35,7 +39,7 @@ const entries = new Map();
 
 /** Shows what only an answer changes. */
 export function renderFacts(state) {
-  const { chain, data_store: store, master_secret: secret, cluster, node } = state;
+  const { chain, data_store: store, master_secret: secret, cluster, node, journal } = state;
   text($('who'), place(node.url) || location.host);
   text($('chain-block'), chain.block === null ? 'Not read yet' : `Block ${count(chain.block)}`);
 
@@ -50,6 +54,7 @@ export function renderFacts(state) {
   text($('secret-more'), !node.is_operator ? 'this node is not registered'
     : secret.state === 'uninitialized' ? 'without it the gate stays closed'
     : state.gate.open ? 'its hash matches the chain' : 'not verified while closed');
+  text($('secret-generation'), generationLine(secret, journal));
 
   text($('cluster-open'), openLine(state));
   const behind = cluster.members.filter((member) => member.push?.lag > 0).length;
@@ -59,6 +64,14 @@ export function renderFacts(state) {
   text($('cluster-more'), `writes pushed at once, copies compared every ${span(cluster.push_interval_ms)}`);
   renderReplication(state);
   renderAbout(state);
+}
+
+/** Returns the secret's generation, and what remains to be done of a rotation. */
+function generationLine({ generation, rotation }, journal) {
+  if (generation === null) return '';
+  const next = ROTATIONS[rotation?.state];
+  return [`generation ${generation}`, next && `rotation to ${rotation.generation} ${next}`, REWRITES[journal.rewrite]]
+    .filter(Boolean).join('; ');
 }
 
 /** How many nodes are open, as far as that is known: of one that can't be asked it is not. */

@@ -35,7 +35,7 @@ export function renderGate(state, lost) {
 export function renderGateClock(state, now, lost, next) {
   if (lost) {
     text($('gate-lead'), state
-      ? `Last seen ${state.gate.open ? 'open' : 'closed'} at ${timeOfDay(new Date(state.seenAt))}; all below is from then.`
+      ? `Last seen ${state.gate.open ? 'open' : 'closed'} at ${timeOfDay(new Date(state.seenAt))}; everything below is from that time.`
       : 'This node has not answered yet.');
     text($('gate-lease'), [lost, next].filter(Boolean).join(' '));
     ring(0);
@@ -84,12 +84,12 @@ function renderReason(gate) {
   if (code === null) return;
   const known = REASONS[code];
   const means = gate.open
-    ? 'the latest tick could not verify this node; the gate closes when the lease ends, unless a tick can before'
-    : known?.means ?? 'a reason of another version';
+    ? 'the latest tick could not verify this node; the gate closes when the lease ends, unless a tick succeeds first'
+    : known?.means ?? 'a reason that this page does not know, from another release';
   text($('reason-code'), code);
   text($('reason-means'), sentence(means));
   text($('reason-do'), sentence(known?.todo ?? 'see the documentation of that version'));
-  text($('reason-seen'), sentence(bounded(gate.detail) || 'nothing more'));
+  text($('reason-seen'), sentence(bounded(gate.detail) || 'no further details'));
 }
 
 const sentence = (words) => words.charAt(0).toUpperCase() + words.slice(1);

@@ -1,7 +1,7 @@
 // The cluster as a picture: who sees whom, who holds the secret, who lags behind.
 
 import { $, attr, draw, make, text } from './dom.js';
-import { STATES, holdsSecret } from './cluster.js';
+import { MAX_NAMED, STATES, holdsSecret } from './cluster.js';
 import { count, hostOf, place, some } from './format.js';
 
 const WIDTH = 460;
@@ -36,7 +36,7 @@ function sightOf(members) {
 function layOut(n) {
   const height = n <= 3 ? LOW : HEIGHT;
   const size = n <= 6 ? 25 : n <= 12 ? 20 : n <= 24 ? 14 : n <= 60 ? 9 : 5;
-  const labelled = n <= 8;
+  const labelled = n <= MAX_NAMED;
   const radius = n === 1 ? 0 : n === 2 ? 80 : n === 3 ? 128 : labelled ? 136 : 186 - size / 2;
   const points = Array.from({ length: n }, (_, i) => {
     const angle = (2 * Math.PI * i) / n - Math.PI / 2;
@@ -117,9 +117,11 @@ function node(member, i, layout) {
   if (member.self) group.append(draw('circle', { class: 'halo', r: size + 5 }));
   if (member.state !== 'open') group.append(draw('path', { class: 'strike', d: strike(member.state, size) }));
   if (size >= 14) {
-    const number = draw('text', { class: 'digit' });
-    text(number, String(i + 1));
-    group.append(number);
+    if (!layout.labelled) {
+      const number = draw('text', { class: 'digit' });
+      text(number, String(i + 1));
+      group.append(number);
+    }
     group.append(draw('circle', { class: `badge ${holds ? 'held' : 'none'}`, cx: round(size * 0.74), cy: round(size * 0.74), r: round(size * 0.34) }));
     if (holds) group.append(draw('use', { class: 'badge-key', href: '#s-key', x: round(size * 0.74 - size * 0.26), y: round(size * 0.74 - size * 0.26), width: round(size * 0.52), height: round(size * 0.52) }));
   }

@@ -38,6 +38,10 @@ export const REASONS = {
     means: 'other members have the master secret, but they don\'t allow this node\'s image, or this node doesn\'t allow theirs',
     todo: 'start an image that is signed with the certificate of their KMS_PEER_SIGNER, and that has the same signer or names their image in KMS_PEER_MEASUREMENTS; or have the custodians give this node their shares while the others serve',
   },
+  secret_rolled_back: {
+    means: 'the chain shows the hash of an earlier generation of the master secret, or of a cancelled rotation; this node keeps its secret and data',
+    todo: 'remove the instance that set that hash, and have the owner reset the hash again; see \'If a step fails\' in docs/rotate.md',
+  },
   peers_not_allowed: {
     means: 'all other members have private addresses, and KMS_ALLOW_PRIVATE_PEERS is false',
     todo: 'if the network belongs to the cluster, set KMS_ALLOW_PRIVATE_PEERS=true on every node; otherwise register URLs with public addresses',
@@ -53,6 +57,10 @@ export const REASONS = {
   journal_unusable: {
     means: 'this node can\'t use the journal in KMS_DATA_DIR: it belongs to another user, lacks permissions, is read-only, is open in another process, is from a later release or is damaged, or its disk is full or failing',
     todo: 'do what the detail says; see \'A journal that can\'t be used\' in docs/recover.md',
+  },
+  journal_needs_consent: {
+    means: 'this node has only a journal from before a rotation, which could be forged, and too few members have caught up to give it the data',
+    todo: 'start the other members; if that does not help, see \'A journal from before a rotation\' in docs/rotate.md',
   },
   awaiting_copy: {
     means: 'this node generated the master secret, and no other member has a copy yet',

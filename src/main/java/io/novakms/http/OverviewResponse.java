@@ -15,25 +15,28 @@ public record OverviewResponse(
   public record AuthHeaders(List<String> app, List<String> peer) {}
 
   private static final Endpoint CONSOLE =
-      new Endpoint("GET", ConsoleResource.PATH + "/", "anyone", "a page for people");
+      new Endpoint("GET", ConsoleResource.PATH + "/", "anyone", "the console, for a browser");
 
   private static final List<Endpoint> ENDPOINTS =
       List.of(
           new Endpoint("GET", "/", "anyone", "this overview"),
-          new Endpoint("GET", "/health", "anyone", "200 where this node serves, else 503"),
-          new Endpoint("GET", "/status", "anyone", "what this node knows and does"),
+          new Endpoint("GET", "/health", "anyone", "200 if this node serves, else 503"),
+          new Endpoint("GET", "/status", "anyone", "this node's state"),
           new Endpoint("GET", "/nonce", "anyone", "a nonce to sign, good for one request"),
           new Endpoint("GET", "/nodes", "anyone", "the nodes of the cluster"),
-          new Endpoint("GET", "/identity?nonce=<nonce>", "anyone", "proves who the node is"),
-          new Endpoint("POST", "/.well-known/attestation", "anyone", "proves what runs here"),
+          new Endpoint("GET", "/identity?nonce=<nonce>", "anyone", "proof of this node's identity"),
+          new Endpoint(
+              "POST", "/.well-known/attestation", "anyone", "attestation of this node's image"),
           new Endpoint("GET", "/.well-known/cluster-key", "anyone", "the signer of key proofs"),
-          new Endpoint("POST", "/kms/derive", "app", "a key of the app's own"),
+          new Endpoint("POST", "/kms/derive", "app", "derives a key for the app"),
           new Endpoint("POST", "/kms/public-key", "app", "a signing key's address"),
-          new Endpoint("POST", "/kms/sign", "app", "a signature by a key that never leaves"),
+          new Endpoint(
+              "POST", "/kms/sign", "app", "signs with a key that never leaves the cluster"),
           new Endpoint("GET", "/kms/data", "app", "the keys of the app's values"),
           new Endpoint("GET", "/kms/data?prefix=&after=&limit=", "app", "one page of the keys"),
-          new Endpoint("GET", "/kms/data?key=<key>", "app", "a value; any key"),
-          new Endpoint("GET", "/kms/data/<key>", "app", "a value; most keys"),
+          new Endpoint("GET", "/kms/data?key=<key>", "app", "reads a value; works for every key"),
+          new Endpoint(
+              "GET", "/kms/data/<key>", "app", "reads a value; use ?key= for unusual keys"),
           new Endpoint("PUT", "/kms/data", "app", "writes a value"),
           new Endpoint("DELETE", "/kms/data", "app", "deletes a value"),
           new Endpoint("POST", "/kms/batch", "app", "up to 100 operations in one request"),
@@ -43,9 +46,9 @@ public record OverviewResponse(
           new Endpoint("POST", "/apps/<app>/public-key", "app admin", "a signing key's address"),
           new Endpoint("POST", "/admin/<operation>", "operator", "drain, backup, restore and more"),
           new Endpoint("POST", "/sync", "peer", "replication between nodes"),
-          new Endpoint("GET", "/custody", "anyone", "the custody file, where there is one"),
+          new Endpoint("GET", "/custody", "anyone", "the custody file, if custodians are set"),
           new Endpoint("POST", "/custody/shares", "custodian", "takes a share of the secret"),
-          new Endpoint("GET", "/prometheus", "operator", "metrics, where they are on"),
+          new Endpoint("GET", "/prometheus", "operator", "metrics, if they are enabled"),
           new Endpoint("GET", "/openapi.json", "anyone", "this interface in OpenAPI 3.1"),
           CONSOLE);
 

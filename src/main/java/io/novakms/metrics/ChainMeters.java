@@ -19,7 +19,7 @@ final class ChainMeters implements ChainListener {
     this.timers =
         meters.timers(
             "chain.request.duration",
-            "How long HTTP requests to the chain's node took, by how they ended",
+            "Duration of HTTP requests to the chain's providers, by result",
             Outcome.class);
   }
 
@@ -34,7 +34,7 @@ final class ChainMeters implements ChainListener {
     Counts<Outcome> counts = new Counts<>(List.of(Outcome.values()));
     meters.counters(
         "chain.provider.requests",
-        "HTTP requests to each provider of the chain, by how they ended",
+        "HTTP requests to each provider of the chain, by result",
         "result",
         counts,
         Meters::word,

@@ -10,8 +10,8 @@ public final class ExchangeMeters {
 
   ExchangeMeters(Meters meters) {
     String help =
-        "Requests whose body did not arrive in its time, whose answer was not taken in its time, or"
-            + " for which there was no memory";
+        "Requests that were cut off because the client sent or read too slowly, or"
+            + " refused for lack of memory, by cause";
     meters.counters("exchanges.failed", help, "cause", causes, Function.identity());
   }
 

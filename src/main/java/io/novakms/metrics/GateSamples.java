@@ -36,17 +36,17 @@ final class GateSamples {
             each -> each.equals(state) ? 1 : 0)
         .counters(
             "gate_changes",
-            "How often the gate came into a state",
+            "How often the gate entered each state",
             STATES,
             GateSamples::labels,
             each -> each.map(gate.closings()::of).orElseGet(gate::openings))
         .gauge(
             "gate_since_timestamp_seconds",
-            "Since when the gate is open, or closed for the reason it is, in Unix seconds",
+            "When the gate entered its current state, in Unix seconds",
             Meters.seconds(now.since()))
         .gauge(
             "gate_lease_left_seconds",
-            "When an open gate closes by itself unless a tick renews it; 0 where it is closed",
+            "When an open gate closes by itself unless a tick renews it; 0 if it is closed",
             now.leaseLeft().toMillis() / 1000.0)
         .gauge(
             "gate_lease_seconds",

@@ -21,7 +21,7 @@ final class InfoCollector implements MultiCollector {
                     "version", BuildVersion.VERSION, "java", System.getProperty("java.version"))),
             info(
                 "nova_kms_crypto",
-                "The libraries that do the arithmetic",
+                "The cryptographic libraries in use",
                 Labels.of("provider", crypto.providerName(), "secp256k1", crypto.secp256k1Name())));
   }
 

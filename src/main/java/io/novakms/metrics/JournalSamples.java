@@ -20,33 +20,39 @@ final class JournalSamples {
             List.of(State.values()),
             state -> Labels.of("state", Meters.word(state)),
             state -> state == now.state() ? 1 : 0)
-        .gauge("journal_bytes", "Bytes of its files", value(now, JournalStatus::bytes))
+        .gauge(
+            "journal_bytes",
+            "Size of the journal's files in bytes",
+            value(now, JournalStatus::bytes))
         .gauge("journal_segments", "Its files", value(now, JournalStatus::segments))
         .gauge(
             "journal_queued_records",
-            "Records that wait to be on the disk",
+            "Records that are waiting to be written to the journal",
             value(now, JournalStatus::queuedRecords))
         .gauge(
             "journal_queued_bytes",
-            "Bytes that wait to be on the disk",
+            "Bytes that are waiting to be written to the journal",
             value(now, JournalStatus::queuedBytes))
         .gauge(
             "journal_sync_timestamp_seconds",
-            "When records last came to the disk, in Unix seconds; no number where none did since"
-                + " it was opened",
+            "When the journal was last synced to disk, in Unix seconds; NaN if nothing"
+                + " was written since it was opened",
             Meters.seconds(now.journal().flatMap(JournalStatus::lastSync)))
         .gauge(
             "journal_written_records",
-            "Records that came to the disk since it was opened, copies of cleaning included",
+            "Records written since the journal was opened, including those copied by compaction",
             value(now, JournalStatus::writtenRecords))
-        .gauge("journal_syncs", "How many syncs that took", value(now, JournalStatus::syncs))
+        .gauge(
+            "journal_syncs",
+            "Disk syncs since the journal was opened",
+            value(now, JournalStatus::syncs))
         .gauge(
             "journal_loaded_records",
-            "Records that were read when it was opened",
+            "Records that were read when the journal was opened",
             value(now, JournalStatus::loadedRecords))
         .gauge(
             "journal_torn_bytes",
-            "Bytes of an unfinished write that were cut then",
+            "Bytes of an unfinished write that were cut off when the journal was opened",
             value(now, JournalStatus::tornBytes));
   }
 

@@ -16,10 +16,13 @@ final class LookupMeters implements LookupListener {
     this.ended =
         meters.timers(
             "lookup.duration",
-            "How long reads of what is not here took until other members had reported what they hold",
+            "How long reads of keys that this node lacks waited for the other members",
             Result.class);
-    meters.counter("lookup.requests", "Requests to other members for such reads", requests::sum);
-    meters.counter("lookup.keys", "Keys in those requests", keys::sum);
+    meters.counter(
+        "lookup.requests",
+        "Lookup requests sent to other members for keys that this node lacks",
+        requests::sum);
+    meters.counter("lookup.keys", "Keys in lookup requests sent to other members", keys::sum);
   }
 
   @Override

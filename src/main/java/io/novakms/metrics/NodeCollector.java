@@ -18,11 +18,12 @@ record NodeCollector(NodeObserver observer, Gate gate, KmsConfig config) impleme
     GateSamples.add(now.gate(), gate, config.tick().lease(), samples);
     StoreSamples.add(now.store(), config.store().maxAppBytes(), samples);
     JournalSamples.add(now.journal(), samples);
+    RotationSamples.add(now, samples);
     PeerSamples.add(now.cluster(), samples);
     MembershipSamples.add(now, samples);
     samples.gauge(
         "create_only_unprotected_by",
-        "Members for whose sake values of KMS_CREATE_ONLY_KEYS can be replaced",
+        "Members without conditional writes, which leave KMS_CREATE_ONLY_KEYS unprotected",
         now.replication().unprotectedBy().size());
     addChain(now.members(), samples);
     return samples.snapshots();
@@ -37,7 +38,7 @@ record NodeCollector(NodeObserver observer, Gate gate, KmsConfig config) impleme
             members.block().map(block -> (double) block.number()).orElse(Double.NaN))
         .gauge(
             "chain_head_timestamp_seconds",
-            "When that block was made, by its maker's clock, in Unix seconds",
+            "The timestamp of the block that was last read, in Unix seconds",
             Meters.seconds(members.block().map(ChainBlock::timestamp)))
         .gauge(
             "chain_read_timestamp_seconds",

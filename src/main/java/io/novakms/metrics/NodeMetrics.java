@@ -73,7 +73,9 @@ public final class NodeMetrics implements AutoCloseable {
     this.requests = new RequestMeters(meters, ticker);
     registry.getPrometheusRegistry().register(new InfoCollector(crypto));
     String name = "crypto.native";
-    String help = "1 where the arithmetic is done by native code, else 0: several times slower";
+    String help =
+        "1 if the cryptography runs in native code; 0 if it runs in Java, which is"
+            + " several times slower";
     meters.flag(name, help, crypto::isProviderNative, "part", "p384_and_aes");
     meters.flag(name, help, crypto::isSecp256k1Native, "part", "secp256k1");
   }
@@ -98,7 +100,8 @@ public final class NodeMetrics implements AutoCloseable {
     meters.gauge("lookups.waiting", "Reads that wait for other members", reads::waiting);
     meters.flag(
         "vouching",
-        "Whether this node has caught up, so that what it does not have was not written",
+        "1 if this node has caught up, and so counts toward the majority that"
+            + " confirms a missing key, else 0",
         () -> catchUp.status().isCaughtUp());
     meters.gauge(
         "vouching.awaited.members",
@@ -122,20 +125,19 @@ public final class NodeMetrics implements AutoCloseable {
   public NodeMetrics watch(ConditionalWrites claims) {
     meters.counter(
         "conditional.conflicts",
-        "Writes of apps that started from another value than there was",
+        "Writes of apps that were refused because their condition did not hold",
         () -> claims.counts().conflicts());
     meters.counter(
         "conditional.undecided",
-        "Conditional writes and strong reads that were not decided in time",
+        "Conditional writes and consistent reads that were not decided in time",
         () -> claims.counts().undecided());
     meters.counter(
         "claim.rounds",
-        "Questions to all members, of claims and of proposals",
+        "Prepare and accept rounds of conditional writes and consistent reads",
         () -> claims.counts().rounds());
     meters.gauge(
         "claims.keys", "Keys that this node keeps claims for", () -> claims.counts().keys());
-    meters.gauge(
-        "claims.bytes", "Bytes that those claims take in memory", () -> claims.counts().bytes());
+    meters.gauge("claims.bytes", "Bytes of memory that claims take", () -> claims.counts().bytes());
     return this;
   }
 
@@ -187,8 +189,8 @@ public final class NodeMetrics implements AutoCloseable {
   public NodeMetrics watch(ClockSkewMonitor clocks) {
     meters.gauge(
         "clock.offset.seconds",
-        "How far this node's clock is ahead of its peers', else of the chain's blocks; 0 where"
-            + " neither tells",
+        "How far this node's clock is ahead of its peers' clocks or, without peers,"
+            + " of the chain's blocks; 0 if both are unknown",
         clocks::offsetSeconds);
     return this;
   }
@@ -197,7 +199,7 @@ public final class NodeMetrics implements AutoCloseable {
   public NodeMetrics watch(NonceStore nonces, RateLimits limits) {
     meters.gauge("nonces", "Nonces that are handed out and not used yet", nonces::size);
     String name = "rate.limited";
-    String help = "Requests that were one too many of one client";
+    String help = "Requests that exceeded a client's rate limit";
     meters.counter(name, help, limits::refusedRequests, "limit", "requests");
     meters.counter(name, help, () -> limits.nonces().refused(), "limit", "nonces");
     meters.counter(name, help, () -> limits.looks().refused(), "limit", "public");
@@ -235,7 +237,7 @@ public final class NodeMetrics implements AutoCloseable {
 
   private void watchCache(String cache, Supplier<CacheCounts> counts) {
     String name = "cache.requests";
-    String help = "How often a cache was asked, by whether it had the answer";
+    String help = "Cache lookups, by hit or miss";
     meters.counter(name, help, () -> counts.get().hits(), "cache", cache, "result", "hit");
     meters.counter(name, help, () -> counts.get().misses(), "cache", cache, "result", "miss");
   }
@@ -256,20 +258,26 @@ public final class NodeMetrics implements AutoCloseable {
 
   /** Watches custody of the master secret. */
   public NodeMetrics watch(Custody custody) {
-    meters.gauge("custody.custodians", "Custodians that are set", custody::custodians);
+    meters.gauge(
+        "custody.custodians", "The number of custodians in KMS_CUSTODIANS", custody::custodians);
     meters.gauge(
         "custody.file.timestamp.seconds",
-        "When the custody file was made, in Unix seconds; no number where there is none",
+        "When the custody file was made, in Unix seconds; NaN if there is none",
         () -> Meters.seconds(custody.file().map(CustodyFile::createdAt)));
     meters.gauge(
         "custody.rehearsal.timestamp.seconds",
-        "When shares last made the secret of this node in a rehearsal, in Unix seconds; no number"
-            + " where they never did since it runs",
+        "When a rehearsal of the custodians last succeeded at this node, in Unix"
+            + " seconds; NaN if none has since its start",
         () -> Meters.seconds(custody.rehearsedAt()));
+    meters.gauge(
+        "custody.rehearsal.generation",
+        "The generation that shares last produced in a rehearsal or recovery at this process; NaN"
+            + " if there was none",
+        () -> custody.rehearsedGeneration().stream().asDoubleStream().findAny().orElse(Double.NaN));
     for (Purpose purpose : Purpose.values()) {
       meters.gauge(
           "custody.shares",
-          "Shares of one custody file that are kept now, by what they were given for",
+          "Shares of one custody file that this node currently holds, by purpose",
           () -> custody.shares(purpose),
           "purpose",
           purpose.word());
@@ -291,7 +299,7 @@ public final class NodeMetrics implements AutoCloseable {
     for (Judged judged : handovers.judged().keys()) {
       meters.counter(
           "attestations",
-          "Proofs of what other nodes run, of those that ask for the secret and that give it",
+          "Attestations checked, of nodes that request or supply the master secret",
           () -> handovers.judged().of(judged),
           "side",
           judged.side().word(),
@@ -304,7 +312,7 @@ public final class NodeMetrics implements AutoCloseable {
         () -> handovers.snapshot().policy().required());
     meters.flag(
         "attestation.image.known",
-        "Whether the TEE has proven what this node runs",
+        "Whether the TEE has attested this node's image",
         () -> handovers.snapshot().image().isPresent());
     return this;
   }
@@ -321,11 +329,7 @@ public final class NodeMetrics implements AutoCloseable {
     meters.counters(name, help, "type", service.served(), word, "result", "answered");
     meters.counters(name, help, "type", service.refused(), word, "result", "refused");
     meters.counters(
-        "merge.records",
-        "Records that peers sent, by what became of them",
-        "outcome",
-        outcomes,
-        word);
+        "merge.records", "Records that peers sent, by outcome", "outcome", outcomes, word);
     return this;
   }
 
@@ -337,7 +341,7 @@ public final class NodeMetrics implements AutoCloseable {
         received::repaired);
     meters.gauge(
         "repair.differing.peers",
-        "Peers that held something else than this node when they were last compared",
+        "Peers whose data differed from this node's at the last comparison",
         repair::differingPeers);
     meters.gauge(
         "repair.failing.peers",
@@ -345,7 +349,7 @@ public final class NodeMetrics implements AutoCloseable {
         repair::failingPeers);
     meters.gauge(
         "repair.refused.records",
-        "Records that others hold, and that break a limit of this node; looked at again later",
+        "Records of other members that exceed a limit of this node, and will be tried again",
         refused::lacking);
     return this;
   }

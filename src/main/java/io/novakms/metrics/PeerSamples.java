@@ -40,31 +40,31 @@ final class PeerSamples {
             PeerProgress::lag)
         .gauges(
             "peer_push_failing",
-            "1 where the last push to a peer failed, else 0",
+            "1 if the last push to a peer failed, else 0",
             pushes,
             PeerSamples::labels,
             push -> push.failure().isPresent() ? 1 : 0)
         .gauges(
             "peer_push_success_timestamp_seconds",
-            "When a peer last acknowledged a push, in Unix seconds; 0 where it never did",
+            "When a peer last acknowledged a push, in Unix seconds; 0 if it never did",
             pushes,
             PeerSamples::labels,
             push -> push.lastSuccess().map(Meters::seconds).orElse(0.0))
         .counters(
             "peer_records_sent",
-            "Records that a peer acknowledged, each time counted",
+            "Records that a peer acknowledged, including repetitions",
             pushes,
             PeerSamples::labels,
             PeerProgress::recordsSent)
         .counters(
             "peer_records_rejected",
-            "Of those, records that it refused one by one",
+            "Records that a peer rejected within a push that it acknowledged",
             pushes,
             PeerSamples::labels,
             PeerProgress::recordsRejected)
         .counters(
             "peer_records_skipped",
-            "Records that a peer would not take even alone, each time counted",
+            "Records that a peer refused even in a push of their own, including repetitions",
             pushes,
             PeerSamples::labels,
             PeerProgress::recordsSkipped);

@@ -16,7 +16,7 @@ public final class RefusalMeters {
       counts.put(kind, refusals);
       meters.counters(
           "refusals",
-          "Callers that were not let in, by the check that they did not pass",
+          "Refused requests, by the check that failed",
           "reason",
           refusals,
           Meters::word,

@@ -82,7 +82,7 @@ public final class RequestMeters {
   private Timer timer(Kind kind) {
     return meters.timer(
         "http.request.duration",
-        "How long requests took to handle, from when their body was here to when their answer was made",
+        "Time from the arrival of a request's body until its response was ready",
         "method",
         kind.method(),
         "route",

@@ -20,21 +20,20 @@ final class TickMeters implements TickListener {
   private volatile Instant lastEnd = Instant.EPOCH;
 
   TickMeters(Meters meters) {
-    this.ticks =
-        meters.timers("tick.duration", "How long ticks took, by how they ended", Outcome.class);
+    this.ticks = meters.timers("tick.duration", "Duration of ticks, by result", Outcome.class);
     for (Step step : Step.values()) {
       steps.put(
           step,
           meters.timers(
               "tick.step.duration",
-              "How long the steps of ticks took, by how they ended",
+              "Duration of the steps of ticks, by result",
               Outcome.class,
               "step",
               step.code()));
     }
     meters.counter(
         "ticks.broken",
-        "Ticks that came to no end: they hung and were given up, or met a fault",
+        "Ticks that were abandoned because they hung, or that ended with an internal error",
         broken::sum);
     meters.gauge(
         "tick.last.timestamp.seconds",

@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.journal.JournalStatus;
 import io.novakms.journal.NodeJournal;
+import io.novakms.journal.RewriteState;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -10,10 +11,13 @@ import java.util.Optional;
  *
  * @param state whether it takes records
  * @param journal the rest; empty where it is off, or not open
+ * @param rewrite whether it has been rewritten under the newest generation; empty if it is off
  */
-public record JournalSnapshot(State state, Optional<JournalStatus> journal) {
+public record JournalSnapshot(
+    State state, Optional<JournalStatus> journal, Optional<RewriteState> rewrite) {
   /** No journal is kept. */
-  public static final JournalSnapshot NONE = new JournalSnapshot(State.OFF, Optional.empty());
+  public static final JournalSnapshot NONE =
+      new JournalSnapshot(State.OFF, Optional.empty(), Optional.empty());
 
   /** Whether a journal takes records. */
   public enum State {
@@ -31,10 +35,11 @@ public record JournalSnapshot(State state, Optional<JournalStatus> journal) {
     FAILED
   }
 
-  /** Checks that both are there. */
+  /** Checks that all parts are there. */
   public JournalSnapshot {
     Objects.requireNonNull(state, "state");
     Objects.requireNonNull(journal, "journal");
+    Objects.requireNonNull(rewrite, "rewrite");
   }
 
   /** Whether records can be stored: also where no journal is kept. */
@@ -56,6 +61,6 @@ public record JournalSnapshot(State state, Optional<JournalStatus> journal) {
                       case CLOSED -> State.NOT_OPEN;
                     })
             .orElse(State.NOT_OPEN);
-    return new JournalSnapshot(state, status);
+    return new JournalSnapshot(state, status, Optional.of(journal.rewriteState()));
   }
 }

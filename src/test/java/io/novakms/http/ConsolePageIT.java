@@ -106,6 +106,24 @@ class ConsolePageIT {
   }
 
   @Test
+  void masterSecretShowsItsGenerationAndWhatRemainsOfARotation() {
+    console.rotation = "prepared";
+    console.rewrite = "rewriting";
+
+    visit("Open");
+
+    assertThat(browser.text("#secret-generation"))
+        .isEqualTo("generation 1; rotation to 2 is prepared; rewriting the journal");
+  }
+
+  @Test
+  void changesOfAppSecretsAreCounted() {
+    visit("Open");
+
+    assertThat(browser.text("#about")).contains("3 set, 1 deleted");
+  }
+
+  @Test
   void whatWasSignedIsCountedByKind() {
     visit("Open");
 

@@ -72,6 +72,8 @@ final class ScriptedConsole implements AutoCloseable {
   volatile String reason;
   volatile String detail;
   volatile String journalProblem;
+  volatile String rotation;
+  volatile String rewrite = "complete";
   volatile int nodes = 3;
   volatile boolean lastNodeIsUnreachable;
   volatile String host = "localhost";
@@ -154,7 +156,17 @@ final class ScriptedConsole implements AutoCloseable {
         .withObject("/journal")
         .put("state", journalProblem == null ? "open" : "full")
         .put("problem", journalProblem)
+        .put("rewrite", rewrite)
         .put("last_sync", now.minusSeconds(3).toString());
+    ObjectNode secret = state.withObject("/master_secret").put("generation", 1).putNull("rotation");
+    if (rotation != null) {
+      secret
+          .putObject("rotation")
+          .put("state", rotation)
+          .put("generation", 2)
+          .put("hash", "0x" + "ab".repeat(32))
+          .put("since", now.toString());
+    }
     state.set("replication", replication());
     state.withObject("/cluster").put("total", nodes);
     IntStream.range(0, nodes).forEach(i -> state.withArray("/cluster/members").add(member(i, now)));

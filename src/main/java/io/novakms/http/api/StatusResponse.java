@@ -18,6 +18,7 @@ import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.secret.SecretStatus;
+import io.novakms.secret.rotation.Candidate;
 import io.novakms.tee.TeeIdentity;
 import java.net.URI;
 import java.util.Comparator;
@@ -51,8 +52,9 @@ public final class StatusResponse {
         .with("reason_detail", gate.closed().map(Unavailable::detail))
         .with("since", gate.since())
         .with("lease_left_ms", gate.isOpen() ? gate.leaseLeft() : null)
-        .with("master_secret", secret(now.secret()))
+        .with("master_secret", secret(now))
         .with("master_secret_initialized", now.secret().isInitialized())
+        .with("journal_rewrite", now.journal().rewrite())
         .with("attestation", attestation(now.handover()))
         .with("version", BuildVersion.VERSION)
         .with("boot_epoch", now.bootEpoch())
@@ -62,12 +64,23 @@ public final class StatusResponse {
         .with("protocol", ProtocolExtensions.NAMES);
   }
 
-  /** Where the master secret came from. */
-  public static Facts secret(SecretStatus secret) {
+  /** Returns where the master secret came from, its generation, and any rotation under way. */
+  public static Facts secret(NodeSnapshot now) {
+    SecretStatus secret = now.secret();
     return new Facts()
         .with("state", secret.origin().word())
         .with("synced_from", secret.syncedFromUrl().map(URI::toString))
-        .with("synced_from_wallet", secret.syncedFrom());
+        .with("synced_from_wallet", secret.syncedFrom())
+        .with("generation", now.generation())
+        .with("rotation", now.rotation().candidate().map(StatusResponse::rotation));
+  }
+
+  private static Facts rotation(Candidate candidate) {
+    return new Facts()
+        .with("state", candidate.state())
+        .with("generation", candidate.generation())
+        .with("hash", candidate.hash().toString())
+        .with("since", candidate.since());
   }
 
   /** What a node runs and allows. */

@@ -41,7 +41,7 @@ final class ConsoleResponse {
         .with("now", now.takenAt())
         .with("node", node(now, config.inEnclave()))
         .with("gate", gate(now.gate(), config.tick().lease()))
-        .with("master_secret", StatusResponse.secret(now.secret()))
+        .with("master_secret", StatusResponse.secret(now))
         .with("ticks", ticks(now, config.tick().interval()))
         .with("chain", StatusResponse.chain(now))
         .with("data_store", store(now.store(), config.store().maxAppBytes()))
@@ -112,6 +112,7 @@ final class ConsoleResponse {
     Optional<JournalStatus> journal = now.journal();
     return new Facts()
         .with("state", now.state())
+        .with("rewrite", now.rewrite())
         .with("problem", journal.flatMap(JournalStatus::problem).map(DisplayText::text))
         .with("bytes", journal.map(JournalStatus::bytes))
         .with("queued_records", journal.map(JournalStatus::queuedRecords))
