@@ -27,6 +27,18 @@ public enum AdminOperation {
   BACKUP("backup", "backup", null),
   /** Merges a backup from the node's disk. */
   RESTORE("restore", "restore", "file"),
+  /** Merges a backup from the node's disk that may be from before a rotation. */
+  RESTORE_OLDER("restore_older", "restoreOlderGeneration", "file"),
+  /** Consents to reading a journal from before a rotation. */
+  READ_OLDER_JOURNAL("read_older_journal", "readOlderJournal", null),
+  /** Checks the conditions of a rotation at every member. */
+  ROTATE_CHECK("rotate_check", "checkRotation", null),
+  /** Gives a new generation to every member, and returns its custody file. */
+  ROTATE_PREPARE("rotate_prepare", "prepareRotation", null),
+  /** Tells every member that the rotation is prepared. */
+  ROTATE_CONFIRM("rotate_confirm", "confirmRotation", "hash"),
+  /** Cancels a rotation. */
+  ROTATE_ABORT("rotate_abort", "abortRotation", null),
   /** Returns a chunk of a backup. JMX does not offer it. */
   DOWNLOAD("download", null, null),
   /** Takes a chunk of a backup. JMX does not offer it. */

@@ -11,6 +11,7 @@ import static io.novakms.admin.NodeFields.RESTORE;
 import static io.novakms.admin.NodeFields.STORE;
 import static io.novakms.admin.NodeFields.TICK;
 import static io.novakms.admin.Shown.BOOLEAN;
+import static io.novakms.admin.Shown.INTEGER;
 import static io.novakms.admin.Shown.LONG;
 import static io.novakms.admin.Shown.SECONDS;
 import static io.novakms.admin.Shown.STRING;
@@ -54,6 +55,7 @@ final class NodeBean {
     OpenBean<NodeSnapshot> bean = new OpenBean<>("A node of the Nova KMS", observer::snapshot);
     addAttributes(bean, observer, config, custody);
     addOperations(bean, operations);
+    addRotation(bean, operations.rotation(), custody);
     return bean;
   }
 
@@ -61,17 +63,16 @@ final class NodeBean {
       OpenBean<NodeSnapshot> bean, NodeObserver observer, KmsConfig config, Custody custody) {
     bean.attribute("Serving", "Whether this node serves apps: whether its gate is open")
         .is(BOOLEAN.of(now -> now.gate().isOpen()));
-    bean.attribute("Reason", "Why the gate is closed, as a code; null where it is open")
+    bean.attribute("Reason", "Why the gate is closed, as a code; null if it is open")
         .is(STRING.maybe(now -> now.gate().closed().map(closed -> closed.reason().code())));
-    bean.attribute(
-            "ReasonDetail",
-            "What exactly was seen, where the gate is closed; null where it is open")
+    bean.attribute("ReasonDetail", "The details of why the gate is closed; null if it is open")
         .is(STRING.maybe(now -> now.gate().closed().map(Unavailable::detail)));
     bean.attribute("Since", "Since when the gate is open, or closed for this reason")
         .is(TIME.of(now -> now.gate().since()));
     bean.attribute(
             "LeaseLeftSeconds",
-            "In how many seconds an open gate closes unless a tick renews it; null where closed")
+            "In how many seconds an open gate closes unless a tick renews it; null if it"
+                + " is closed")
         .is(
             SECONDS.maybe(
                 now ->
@@ -80,7 +81,7 @@ final class NodeBean {
                         .map(GateSnapshot::leaseLeft)));
     bean.attribute(
             "Drained",
-            "Whether an operator drained this node, be there another reason to be closed or not")
+            "Whether an operator drained this node, even if it is also closed for another reason")
         .is(BOOLEAN.of(now -> now.gate().isDrained()));
     bean.attribute("Wallet", "The wallet of this node; null until its TEE reported it")
         .is(WALLET.maybe(now -> now.identity().map(TeeIdentity::wallet)));
@@ -96,7 +97,7 @@ final class NodeBean {
         .is(STRING.of(now -> now.secret().origin().word()));
     bean.attribute(
             "SecretSyncedFrom",
-            "The wallet of the node that gave the master secret; null where none did")
+            "The wallet of the node that gave the master secret; null if none did")
         .is(WALLET.maybe(now -> now.secret().syncedFrom()));
     bean.attribute(
             "Measurement",
@@ -106,27 +107,27 @@ final class NodeBean {
             "AttestationRequired",
             "Whether the master secret goes only to nodes that prove that they run an allowed image")
         .is(BOOLEAN.of(now -> config.secret().attestation().required()));
-    bean.attribute(
-            "CustodyFile", "The custody file, which is public; null where there is none (yet)")
+    bean.attribute("CustodyFile", "The custody file, which is public; null if there is none yet")
         .is(
             STRING.maybe(
                 now ->
                     custody.file().map(file -> new String(file.bytes(), StandardCharsets.UTF_8))));
     bean.attribute("ChainBlock", "The height of the block that the membership was last read at")
         .is(LONG.maybe(now -> now.members().block().map(ChainBlock::number)));
-    bean.attribute("ChainBlockTime", "When that block was made, by its maker's clock")
+    bean.attribute("ChainBlockTime", "The timestamp of that block")
         .is(TIME.maybe(now -> now.members().block().map(ChainBlock::timestamp)));
     bean.attribute("ChainReadAgeSeconds", "How many seconds ago the chain was last read")
         .is(SECONDS.maybe(NodeSnapshot::chainAge));
-    bean.attribute("HeartAlive", "Whether ticks still come to an end; false: restart the process")
+    bean.attribute(
+            "HeartAlive", "Whether ticks are still completing. If false, restart the process")
         .is(BOOLEAN.of(NodeSnapshot::isAlive));
-    bean.attribute("LastTick", "The latest tick that came to an end")
-        .is(TICK.maybe(NodeSnapshot::lastTick));
-    bean.attribute("Ticks", "The latest ticks that came to an end, oldest first")
+    bean.attribute("LastTick", "The latest completed tick").is(TICK.maybe(NodeSnapshot::lastTick));
+    bean.attribute("Ticks", "The latest completed ticks, oldest first")
         .is(all(TICK).of(NodeSnapshot::ticks));
     bean.attribute(
             "Peers",
-            "The other nodes: how they were last reached, and how far the pushes to them came")
+            "The other nodes: the result of the latest request to each, and the progress"
+                + " of pushes")
         .is(all(PEER).of(OtherNode::all));
     bean.attribute(
             "RejectedInstances",
@@ -134,19 +135,17 @@ final class NodeBean {
         .is(all(STRING).of(now -> rejected(now.members())));
     bean.attribute(
             "Vouching",
-            "Whether this node has caught up, so that what it does not have was not written; 404 needs a majority")
+            "Whether this node has caught up, and so counts toward the majority that a 404 needs")
         .is(BOOLEAN.of(now -> now.replication().catchUp().isCaughtUp()));
     bean.attribute(
             "AwaitedMembers", "The wallets of the members that this node waits for to catch up")
         .is(all(WALLET).of(now -> now.replication().catchUp().waitingFor()));
-    bean.attribute(
-            "LostMembers",
-            "The wallets of the members of which an operator declared that what they held is lost")
+    bean.attribute("LostMembers", "The wallets of the members that an operator has declared lost")
         .is(all(WALLET).of(now -> now.replication().catchUp().lost()));
     bean.attribute(
             "Replication",
-            "Writes and reads that wait for other nodes, those that failed for want of them, nodes that"
-                + " differ from this one, and repaired records")
+            "Writes and reads that wait for other nodes, those that failed because too"
+                + " few responded, nodes that differ from this one, and repaired records")
         .is(REPLICATION.of(NodeSnapshot::replication));
     bean.attribute("Store", "What this node stores").is(STORE.of(NodeSnapshot::store));
     bean.attribute(
@@ -159,7 +158,7 @@ final class NodeBean {
   private static void addOperations(OpenBean<?> bean, NodeOperations node) {
     bean.operation(
         "tickNow",
-        "Starts a tick at once; false where one is running already",
+        "Starts a tick at once; returns false if one is already running",
         BOOLEAN,
         none -> node.tickNow());
     bean.operation(
@@ -170,15 +169,15 @@ final class NodeBean {
         none -> node.pushNow());
     bean.operation(
         "pullSnapshot",
-        "Asks one other node for everything it has, for up to 60 seconds, and merges it; where that"
-            + " is not enough, call it again and it goes on",
+        "Asks one other node for everything it has, for up to 60 seconds, and merges"
+            + " it; if that is not enough, call it again to continue",
         PULL,
         wallet -> node.pullSnapshot((String) wallet),
         text("wallet", "The wallet of the other node: 0x and 40 hex digits"));
     bean.operation(
         "backup",
-        "Writes everything that this node stores to a sealed file in KMS_DATA_DIR, for up to 5"
-            + " minutes, and says which",
+        "Writes everything that this node stores to a sealed file in KMS_DATA_DIR,"
+            + " for up to 5 minutes, and returns its name",
         BACKUP,
         none -> node.backup());
     bean.operation(
@@ -186,16 +185,33 @@ final class NodeBean {
         "Merges a backup and pushes it to the other members, for up to 5 minutes each. Newer records"
             + " are kept, and a damaged backup is refused as a whole",
         RESTORE,
-        file -> node.restore((String) file),
+        file -> node.restore((String) file, false),
         text("file", "The name of the file in KMS_DATA_DIR"));
     bean.operation(
+        "restoreOlderGeneration",
+        "Restores a backup even if it is from before a rotation. Anyone who has that generation of"
+            + " the master secret can forge one",
+        RESTORE,
+        file -> node.restore((String) file, true),
+        text("file", "The name of the file in KMS_DATA_DIR"));
+    bean.operation(
+        "readOlderJournal",
+        "Consents to reading a journal from before a rotation, which anyone who has that generation"
+            + " of the master secret can forge. Returns whether it could start a tick at once",
+        BOOLEAN,
+        none -> node.readOlderJournal());
+    bean.operation(
         "declareLost",
-        "Says that what other members held, and no member that answers holds, is lost: this node then"
-            + " waits for them no more to catch up, or to open. Counts until it restarts. Answers"
-            + " for which members it still waits",
+        "Declares members lost, so that this node stops waiting for them before it"
+            + " opens or counts as caught up. Values that only they held are given up."
+            + " Applies until the node restarts. Returns the members that it still waits"
+            + " for",
         all(WALLET),
         wallets -> node.declareLost((String) wallets),
-        text("wallets", "The wallets of the members, with commas; or 'awaited': all it waits for"));
+        text(
+            "wallets",
+            "The wallets of the members, separated by commas, or 'awaited' for all that"
+                + " this node waits for"));
     bean.operation(
         "drain",
         "Closes the gate for apps until resume or a restart, waits until their requests have ended,"
@@ -203,12 +219,47 @@ final class NodeBean {
         DELIVERY,
         seconds -> node.drain((Integer) seconds),
         new OpenMBeanParameterInfoSupport(
-            "seconds", "How long that may take: 0 to 300", SimpleType.INTEGER));
+            "seconds", "The time limit in seconds, from 0 to 300", SimpleType.INTEGER));
     bean.operation(
         "resume",
-        "Undoes drain, and starts a tick; true where the gate is open now",
+        "Undoes drain, and starts a tick; returns true if the gate is open now",
         BOOLEAN,
         none -> node.resume());
+  }
+
+  private static void addRotation(
+      OpenBean<NodeSnapshot> bean, RotationOperations rotation, Custody custody) {
+    bean.attribute("Generation", "The newest generation of the master secret; null without one")
+        .is(INTEGER.maybe(NodeSnapshot::generation));
+    bean.attribute("SecretHash", "The hash of the master secret that this node last verified")
+        .is(RotationOperations.HASH.maybe(now -> now.rotation().hash()));
+    bean.attribute("Rotation", "The rotation that is held, prepared or cancelled here; else null")
+        .is(RotationOperations.CANDIDATE.maybe(now -> now.rotation().candidate()));
+    bean.attribute("Custodians", "The number of custodians", INTEGER, custody::custodians);
+    bean.operation(
+        "checkRotation",
+        "Asks every member, and lists the unmet conditions for preparing (problems) and for"
+            + " resetting the hash (commitProblems). Changes nothing",
+        RotationOperations.CHECK,
+        none -> rotation.check());
+    bean.operation(
+        "prepareRotation",
+        "Creates the next generation and gives it to every member. Save the custody file in the"
+            + " result, and then call confirmRotation at this node",
+        RotationOperations.PROPOSAL,
+        none -> rotation.prepare());
+    bean.operation(
+        "confirmRotation",
+        "Tells every member that the rotation is prepared. It takes effect when the registry's owner"
+            + " calls resetMasterSecretHash()",
+        RotationOperations.HASH,
+        hash -> rotation.confirm((String) hash),
+        text("hash", "The hash that prepareRotation returned"));
+    bean.operation(
+        "abortRotation",
+        "Cancels the rotation at every member, and lists the members that were not told",
+        all(STRING),
+        none -> rotation.abort());
   }
 
   private static OpenMBeanParameterInfoSupport text(String name, String description) {

@@ -75,6 +75,7 @@ final class NodeFields {
   static final Shown<JournalSnapshot> JOURNAL =
       new Fields<JournalSnapshot>()
           .with("state", WORD.of(JournalSnapshot::state))
+          .with("rewrite", WORD.maybe(JournalSnapshot::rewrite))
           .with("problem", STRING.maybe(now -> now.journal().flatMap(JournalStatus::problem)))
           .with("bytes", LONG.maybe(now -> now.journal().map(JournalStatus::bytes)))
           .with("segments", INTEGER.maybe(now -> now.journal().map(JournalStatus::segments)))

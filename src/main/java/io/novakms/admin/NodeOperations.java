@@ -2,9 +2,10 @@ package io.novakms.admin;
 
 import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.audit.AuditEvent.Target;
-import io.novakms.audit.AuditLog;
 import io.novakms.config.TypedAddress;
 import io.novakms.journal.Backups;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.node.DrainResult;
 import io.novakms.node.Gate;
@@ -13,6 +14,7 @@ import io.novakms.node.GateState.Serving;
 import io.novakms.node.Maintenance;
 import io.novakms.quorum.CatchUp;
 import io.novakms.sync.snapshot.PullReport;
+import io.novakms.wiring.NodeGraph;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -32,29 +34,25 @@ public class NodeOperations {
   private static final Duration BACKUP = Duration.ofMinutes(5);
   private static final Duration PULL = Duration.ofSeconds(60);
 
+  private final NodeGraph node;
   private final Maintenance maintenance;
   private final Gate gate;
   private final Backups backups;
   private final CatchUp catchUp;
   private final OperationRunner runner;
 
-  /** Operations that {@code maintenance}, {@code backups} and {@code catchUp} carry out. */
+  /** Creates the operations of {@code node}. */
   @Inject
-  public NodeOperations(
-      Maintenance maintenance, Gate gate, Backups backups, CatchUp catchUp, AuditLog audit) {
-    this(maintenance, gate, backups, catchUp, new JmxRunner(audit));
+  public NodeOperations(NodeGraph node) {
+    this(node, node.backups(), new JmxRunner(node.audit()));
   }
 
-  private NodeOperations(
-      Maintenance maintenance,
-      Gate gate,
-      Backups backups,
-      CatchUp catchUp,
-      OperationRunner runner) {
-    this.maintenance = maintenance;
-    this.gate = gate;
+  NodeOperations(NodeGraph node, Backups backups, OperationRunner runner) {
+    this.node = node;
+    this.maintenance = node.maintenance();
+    this.gate = node.gate();
     this.backups = backups;
-    this.catchUp = catchUp;
+    this.catchUp = node.catchUp();
     this.runner = runner;
   }
 
@@ -63,7 +61,12 @@ public class NodeOperations {
 
   /** Returns the same operations, run and reported by {@code other}. */
   NodeOperations runBy(OperationRunner other) {
-    return new NodeOperations(maintenance, gate, backups, catchUp, other);
+    return new NodeOperations(node, backups, other);
+  }
+
+  /** Returns the operations that rotate the master secret. */
+  RotationOperations rotation() {
+    return new RotationOperations(node.rotations(), runner);
   }
 
   /** Pushes restored records, so that they do not depend on this node alone. */
@@ -117,18 +120,34 @@ public class NodeOperations {
         written -> written.file() + ": " + written.records() + " records");
   }
 
-  Restoration restore(String file) {
+  Restoration restore(String file, boolean allowsOlder) {
     return runner.run(
-        AdminOperation.RESTORE.event(),
+        (allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE).event(),
         null,
         () -> {
           Backups.Restored totals;
           try (GatePermit permit = gate.enterAsPeer()) {
-            totals = backups.restore(permit.secret().secret(), String.valueOf(file), BACKUP);
+            totals =
+                backups.restore(
+                    permit.secret().secret(), String.valueOf(file), allowsOlder, BACKUP);
           }
           return pushed(totals);
         },
         done -> done.totals().records() + " records, " + done.totals().changed() + " changed");
+  }
+
+  boolean readOlderJournal() {
+    return runner.run(
+        AdminOperation.READ_OLDER_JOURNAL.event(),
+        null,
+        () -> {
+          node.journal()
+              .orElseThrow(
+                  () -> new KmsException(Kind.CONFLICT, "this node has no journal (KMS_DATA_DIR)"))
+              .readOlderJournal();
+          return maintenance.tickNow();
+        },
+        started -> "the journal of an older generation may be read");
   }
 
   Collection<Wallet> declareLost(String wallets) {

@@ -35,7 +35,10 @@ final class Registration implements AutoCloseable {
       }
       server.registerMBean(node, NAME);
     } catch (JMException | RuntimeException e) {
-      LOG.log(Level.WARNING, NAME + " is not to be had: this node can't be steered by JMX", e);
+      LOG.log(
+          Level.WARNING,
+          NAME + " could not be registered, so this node can't be controlled over JMX",
+          e);
     }
     return new Registration(server, node);
   }
@@ -48,7 +51,7 @@ final class Registration implements AutoCloseable {
         server.unregisterMBean(NAME);
       }
     } catch (JMException | RuntimeException e) {
-      LOG.log(Level.WARNING, NAME + " could not be taken away", e);
+      LOG.log(Level.WARNING, NAME + " could not be unregistered", e);
     }
   }
 

@@ -7,6 +7,7 @@ import io.novakms.cli.keys.KeyCommand;
 import io.novakms.cli.keys.PolicyCommand;
 import io.novakms.cli.node.ClusterCommand;
 import io.novakms.cli.node.NodeCommand;
+import io.novakms.cli.node.RotateCommand;
 import io.novakms.cli.secret.SecretCommand;
 import io.novakms.cli.setup.InitAppCommand;
 import io.novakms.cli.setup.InitCommand;
@@ -39,6 +40,7 @@ import picocli.CommandLine.ScopeType;
       SecretCommand.class,
       NodeCommand.class,
       ClusterCommand.class,
+      RotateCommand.class,
       CompletionCommand.class,
     },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})

@@ -15,8 +15,7 @@ final class AdminNode {
 
   /** As above, with other {@code backups} than the node's own. */
   static Registration register(MBeanServer server, TestNode node, Backups backups) {
-    NodeOperations operations =
-        new NodeOperations(node.maintenance, node.heart.gate(), backups, node.catchUp, node.audit);
+    NodeOperations operations = new NodeOperations(node.graph, backups, new JmxRunner(node.audit));
     return Registration.of(
         server, NodeBean.of(node.observer, operations, node.config, node.custody));
   }

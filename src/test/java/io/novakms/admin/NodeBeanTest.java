@@ -292,7 +292,13 @@ class NodeBeanTest {
             "restore",
             "declareLost",
             "drain",
-            "resume");
+            "resume",
+            "restoreOlderGeneration",
+            "readOlderJournal",
+            "checkRotation",
+            "prepareRotation",
+            "confirmRotation",
+            "abortRotation");
     assertThat(info.getOperations())
         .allMatch(operation -> operation.getDescriptor().getFieldValue("openType") != null)
         .allMatch(operation -> operation.getImpact() == MBeanOperationInfo.ACTION);

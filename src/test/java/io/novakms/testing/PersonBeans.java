@@ -39,10 +39,8 @@ public record PersonBeans(NodeGraph node) {
 
   /** Returns the operations that JMX offers, too. */
   public RemoteAdmin admin() {
-    NodeOperations operations =
-        new NodeOperations(
-            node.maintenance(), node.gate(), node.backups(), node.catchUp(), node.audit());
-    return new RemoteAdmin(node.observer(), operations, node.config(), node.custody());
+    return new RemoteAdmin(
+        node.observer(), new NodeOperations(node), node.config(), node.custody());
   }
 
   /** Returns the handlers of backups in chunks. */

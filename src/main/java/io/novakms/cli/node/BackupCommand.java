@@ -5,14 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
-import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,36 +36,16 @@ final class BackupCommand extends NodeSubcommand {
         node.call(AdminOperation.STATUS, Output.object()).path("vouching").asBoolean();
     output().progress("Making the backup.");
     output()
-        .result(target == null ? node.call(AdminOperation.BACKUP, Output.object()) : save(node));
+        .result(
+            target == null
+                ? node.call(AdminOperation.BACKUP, Output.object())
+                : NewFile.save(target, file -> download(node, file)));
     if (!isCaughtUp) {
       output()
           .progress(
               "The node has not caught up, so this backup may lack values. Keep the former one.");
     }
     return okIf(isCaughtUp);
-  }
-
-  /** The file gets its name only when it is complete, so a failure leaves no partial backup. */
-  private ObjectNode save(NodeAccess node) {
-    if (Files.exists(target)) {
-      throw new ToolException(target + " already exists. Name a new file");
-    }
-    try {
-      Path partial = Files.createTempFile(target.toAbsolutePath().getParent(), "backup", ".part");
-      partial.toFile().deleteOnExit();
-      try (FileChannel file = FileChannel.open(partial, StandardOpenOption.WRITE)) {
-        ObjectNode result = download(node, Channels.newOutputStream(file));
-        file.force(true);
-        Files.move(partial, target);
-        return result;
-      } finally {
-        Files.deleteIfExists(partial);
-      }
-    } catch (IOException e) {
-      throw new ToolException(
-          target
-              + " cannot be written. Check that its directory exists, is writable and has space");
-    }
   }
 
   private ObjectNode download(NodeAccess node, OutputStream file) throws IOException {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
     footer = "  nova-kms cluster status --settings cluster.env")
 final class ClusterStatusCommand extends Subcommand {
   private static final List<String> COLUMNS =
-      List.of("wallet", "url", "state", "version", "values", "caught_up");
+      List.of("wallet", "url", "state", "version", "generation", "values", "caught_up");
 
   @Mixin private ClusterOptions cluster;
 
@@ -55,8 +55,14 @@ final class ClusterStatusCommand extends Subcommand {
             .put("state", member.state())
             .put("problem", member.problem().isEmpty() ? null : member.problem());
     json.set("version", status.path("node").get("version"));
+    json.put("generation", RotationView.generationOf(member).orElse(null));
+    json.set("rotation", RotationView.rotationOf(member));
     json.set("values", status.path("data_store").get("total_keys"));
     return json.set("caught_up", status.path("node").get("vouches"));
+  }
+
+  private static boolean isPrepared(JsonNode member) {
+    return member.at("/rotation/state").asText().equals("prepared");
   }
 
   private void print(JsonNode json) {
@@ -73,6 +79,9 @@ final class ClusterStatusCommand extends Subcommand {
       if (member.hasNonNull("problem")) {
         output().line(member.path("url").asText() + ": " + member.path("problem").asText());
       }
+    }
+    if (members.valueStream().anyMatch(ClusterStatusCommand::isPrepared)) {
+      output().line("A rotation is prepared. See 'nova-kms rotate status'.");
     }
     for (JsonNode record : json.path("records_to_remove")) {
       String wallet = record.path("wallet").asText();

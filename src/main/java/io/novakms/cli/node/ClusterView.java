@@ -22,7 +22,11 @@ import java.util.stream.Collectors;
 record ClusterView(List<MemberReport> members) {
   /** Reads the registry, and asks all members at once. */
   static ClusterView read(ClusterNodes nodes) {
-    ChainSnapshot registry = nodes.read();
+    return of(nodes.read(), nodes);
+  }
+
+  /** Asks all members of {@code registry} at once. */
+  static ClusterView of(ChainSnapshot registry, ClusterNodes nodes) {
     List<CompletableFuture<MemberReport>> asked =
         registry.members().stream()
             .filter(Member::isEligible)

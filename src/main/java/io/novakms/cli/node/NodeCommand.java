@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
       NodeCommand.Tick.class,
       NodeCommand.Lost.class,
       BackupCommand.class,
-      RestoreCommand.class
+      RestoreCommand.class,
+      NodeCommand.ReadOlderJournal.class
     },
     footer = {
       "  nova-kms node status --dir node-1",
@@ -136,6 +137,23 @@ public final class NodeCommand {
               : "The node still waits for " + StatusCommand.joined(awaited) + ".";
       output().result(Output.object().set("awaited_members", awaited), () -> output().line(text));
       return okIf(awaited.isEmpty());
+    }
+  }
+
+  @Command(
+      name = "read-older-journal",
+      description =
+          "Let a node that is closed with journal_needs_consent read the journal that it wrote"
+              + " before a rotation. Anyone who has an older generation of the master secret can"
+              + " forge such a journal, so do this only if they can't have written to the disk.",
+      footer = "  nova-kms node read-older-journal --dir node-1")
+  static final class ReadOlderJournal extends NodeSubcommand {
+    @Override
+    ExitCode run(NodeAccess node) {
+      node.call(AdminOperation.READ_OLDER_JOURNAL, Output.object());
+      String text = "The node now reads its older journal. 'nova-kms node status' shows progress.";
+      output().result(Output.object().put("consented", true), () -> output().line(text));
+      return ExitCode.OK;
     }
   }
 }

@@ -39,6 +39,13 @@ final class RestoreCommand extends NodeSubcommand {
       description = "Send this file. Needs --node, and no disk at the node.")
   private Path source;
 
+  @Option(
+      names = "--older-generation",
+      description =
+          "Accept a backup from before a rotation. Anyone who has that generation of the master"
+              + " secret can forge one, so be sure where the file comes from.")
+  private boolean allowsOlder;
+
   @Override
   ExitCode run(NodeAccess node) {
     if ((name == null) == (source == null)) {
@@ -47,7 +54,9 @@ final class RestoreCommand extends NodeSubcommand {
     output().progress("Checking the backup.");
     JsonNode restored =
         source == null
-            ? node.call(AdminOperation.RESTORE, Output.object().put("file", name))
+            ? node.call(
+                allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE,
+                Output.object().put("file", name))
             : upload(node);
     // Release 1.0.0 restores without pushing.
     JsonNode delivery =
@@ -81,7 +90,7 @@ final class RestoreCommand extends NodeSubcommand {
   }
 
   private ObjectNode send(NodeAccess node, boolean merges) throws IOException {
-    ObjectNode request = Output.object().put("merge", merges);
+    ObjectNode request = Output.object().put("merge", merges).put("older_generation", allowsOlder);
     try (InputStream file = Files.newInputStream(source)) {
       for (long offset = 0; ; offset += BackupTransfers.CHUNK_BYTES) {
         byte[] bytes = file.readNBytes(BackupTransfers.CHUNK_BYTES);

@@ -31,6 +31,7 @@ final class StatusCommand extends NodeSubcommand {
           List.of("url", "{url}"),
           List.of("version", "{version}"),
           List.of("secret", "{secret_state}"),
+          List.of("generation", "{generation}"),
           List.of("chain", "block {chain_block}, read {chain_read_age_seconds} s ago"),
           List.of("store", "{store/keys} values of {store/namespaces} apps, {store/bytes} bytes"),
           List.of("caught up", "{vouching}"),
@@ -55,6 +56,13 @@ final class StatusCommand extends NodeSubcommand {
     LINES.forEach(line -> rows.add(List.of(line.get(0), fill(line.get(1), status))));
     if (status.path("journal").hasNonNull("problem")) {
       rows.add(List.of("", fill("{journal/problem}", status)));
+    }
+    if (List.of("rewriting", "unread").contains(status.at("/journal/rewrite").asText())) {
+      rows.add(List.of("older journal", fill("{journal/rewrite}", status)));
+    }
+    if (status.hasNonNull("rotation")) {
+      String text = "{state} since {since}: generation {generation}, hash {hash}";
+      rows.add(List.of("rotation", fill(text, status.path("rotation"))));
     }
     if (!status.path("awaited_members").isEmpty()) {
       rows.add(List.of("waits for", joined(status.path("awaited_members"))));

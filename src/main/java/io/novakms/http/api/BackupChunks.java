@@ -47,7 +47,7 @@ public class BackupChunks {
           transfers.download(
               secret, named.orElseGet(() -> transfers.beginDownload(secret)), offset);
     }
-    audit(request, named, chunk.isLast(), chunk.file() + ": " + chunk.records() + " records");
+    audit(request, named, chunk.isLast(), chunk.file() + ": " + chunk.records() + " records", "");
     return JsonNodeFactory.instance
         .objectNode()
         .put("transfer", chunk.transfer())
@@ -64,16 +64,17 @@ public class BackupChunks {
     byte[] bytes = fields.bytes("data", BackupTransfers.CHUNK_BYTES, "the size of a chunk");
     boolean merges = fields.flag("merge");
     boolean isLast = fields.flag("last");
+    boolean allowsOlder = fields.flag("older_generation");
     String transfer;
     Backups.Restored totals;
     try (GatePermit permit = gate.enterAsPeer()) {
       MasterSecret secret = permit.secret().secret();
-      transfer = named.orElseGet(() -> transfers.beginUpload(secret));
+      transfer = named.orElseGet(() -> transfers.beginUpload(secret, allowsOlder));
       totals = transfers.upload(secret, transfer, offset, bytes, merges, isLast);
     }
     String summary =
         totals.records() + " records, " + (merges ? totals.changed() + " changed" : "checked only");
-    audit(request, named, isLast, summary);
+    audit(request, named, isLast, summary, allowsOlder ? "; older generations allowed" : "");
     ObjectNode response =
         merges && isLast
             ? admin.pushRestored(totals)
@@ -82,9 +83,13 @@ public class BackupChunks {
   }
 
   private static void audit(
-      OperatorRequest request, Optional<String> transfer, boolean isLast, String summary) {
+      OperatorRequest request,
+      Optional<String> transfer,
+      boolean isLast,
+      String summary,
+      String note) {
     if (isLast || transfer.isEmpty()) {
-      request.audit().detail(isLast ? summary : "started");
+      request.audit().detail((isLast ? summary : "started") + note);
     } else {
       request.audit().onlyFailures();
     }

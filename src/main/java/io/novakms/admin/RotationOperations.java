@@ -1,0 +1,107 @@
+package io.novakms.admin;
+
+import static io.novakms.admin.Shown.INTEGER;
+import static io.novakms.admin.Shown.STRING;
+import static io.novakms.admin.Shown.TIME;
+import static io.novakms.admin.Shown.WALLET;
+import static io.novakms.admin.Shown.WORD;
+import static io.novakms.admin.Shown.all;
+
+import io.novakms.admin.OperationRunner.UnfitArgument;
+import io.novakms.config.TypedText;
+import io.novakms.model.SecretHash;
+import io.novakms.secret.rotation.Candidate;
+import io.novakms.secret.rotation.Proposal;
+import io.novakms.secret.rotation.RotationCheck;
+import io.novakms.secret.rotation.Rotations;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+
+/** The operations of the {@link NodeBean} that rotate the master secret, and their results. */
+record RotationOperations(Rotations rotations, OperationRunner runner) {
+  static final Shown<SecretHash> HASH = STRING.of(SecretHash::toString);
+
+  static final Shown<Candidate> CANDIDATE =
+      new Fields<Candidate>()
+          .with("state", WORD.of(Candidate::state))
+          .with("generation", INTEGER.of(Candidate::generation))
+          .with("hash", HASH.of(Candidate::hash))
+          .with("recipients", all(WALLET).of(Candidate::recipients))
+          .with("since", TIME.of(Candidate::since))
+          .as("RotationData");
+
+  static final Shown<Proposal> PROPOSAL =
+      new Fields<Proposal>()
+          .with("rotation", CANDIDATE.of(Proposal::candidate))
+          .with(
+              "custodyFile",
+              STRING.maybe(
+                  proposal ->
+                      proposal
+                          .custodyFile()
+                          .map(file -> new String(file.bytes(), StandardCharsets.UTF_8))))
+          .as("ProposalData");
+
+  static final Shown<RotationCheck> CHECK =
+      new Fields<RotationCheck>()
+          .with("generation", INTEGER.of(RotationCheck::generation))
+          .with("hash", HASH.of(RotationCheck::current))
+          .with("problems", all(STRING).of(RotationCheck::problems))
+          .with("commitProblems", all(STRING).of(RotationCheck::commitProblems))
+          .with("preparedHash", HASH.maybe(RotationCheck::prepared))
+          .as("RotationCheckData");
+
+  RotationCheck check() {
+    return runner.run(
+        AdminOperation.ROTATE_CHECK.event(),
+        null,
+        rotations::check,
+        check ->
+            check.commitProblems().isEmpty()
+                ? "ready to commit"
+                : check.problems().isEmpty()
+                    ? "ready to prepare"
+                    : String.join("; ", check.problems()));
+  }
+
+  Proposal prepare() {
+    return runner.run(
+        AdminOperation.ROTATE_PREPARE.event(),
+        null,
+        rotations::prepare,
+        proposal ->
+            "generation "
+                + proposal.candidate().generation()
+                + ", hash "
+                + proposal.candidate().hash()
+                + proposal.custodyFile().map(file -> ", custody file " + file.digest()).orElse(""));
+  }
+
+  SecretHash confirm(String hash) {
+    return runner.run(
+        AdminOperation.ROTATE_CONFIRM.event(),
+        null,
+        () -> {
+          SecretHash candidate = parse(hash);
+          rotations.confirm(candidate);
+          return candidate;
+        },
+        candidate -> "hash " + candidate);
+  }
+
+  Collection<String> abort() {
+    return runner.run(
+        AdminOperation.ROTATE_ABORT.event(),
+        null,
+        rotations::abort,
+        missed -> missed.isEmpty() ? "every member was told" : String.join("; ", missed));
+  }
+
+  private static SecretHash parse(String hash) {
+    try {
+      return new SecretHash(TypedText.unquoted(String.valueOf(hash)));
+    } catch (IllegalArgumentException e) {
+      throw new UnfitArgument("hash must be the new secret's hash: 0x and 64 hex digits");
+    }
+  }
+}
