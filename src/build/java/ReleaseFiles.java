@@ -40,7 +40,7 @@ import java.util.zip.ZipOutputStream;
 final class ReleaseFiles {
   /** What goes into the archive as it is. */
   private static final List<String> TAKEN =
-      List.of("LICENSE", "README.md", "docs", "server-config");
+      List.of("LICENSE", "README.md", "SECURITY.md", "docs", "server-config");
 
   private static final String WAR = "nova-kms.war";
   private static final String SBOM = "nova-kms.cdx.json";

@@ -33,7 +33,7 @@ class ReleaseIT {
 
   /** What the build reads; the rest is not the release's. */
   private static final List<String> SOURCES =
-      List.of("LICENSE", "README.md", "docs", "pom.xml", "server-config", "src");
+      List.of("LICENSE", "README.md", "SECURITY.md", "docs", "pom.xml", "server-config", "src");
 
   private static String name;
   private static Path made;
