@@ -34,7 +34,7 @@ case $(printf %s "${JAVA_QUICK_START:-}" | tr -d '[:space:]' | tr '[:upper:]' '[
   true) set -- -XX:TieredStopAtLevel=1 "$@" ;;
   false | '') ;;
   *)
-    echo "start.sh: JAVA_QUICK_START is true or false, and not '$JAVA_QUICK_START'" >&2
+    echo "start.sh: JAVA_QUICK_START must be true or false, not '$JAVA_QUICK_START'" >&2
     exit 1
     ;;
 esac

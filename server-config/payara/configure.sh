@@ -25,7 +25,7 @@ check_port HEALTH_PORT 8081
 check_key_store
 # Java's logging goes on without a file that it can't write.
 audit_directory=$(dirname "$(value AUDIT_LOG)")
-[ -w "$audit_directory" ] || fail "there is no $audit_directory that can be written into, for AUDIT_LOG"
+[ -w "$audit_directory" ] || fail "the directory of AUDIT_LOG, $audit_directory, must exist and be writable"
 is_stopped || fail "stop the domain first: asadmin stop-domain $domain"
 
 # As it was before the first run, to the byte.
@@ -85,5 +85,5 @@ cat "$work/output"
 # multimode continues after a refused command, and exits with the status of the last one.
 ! grep -q '^Command .* failed\.' "$work/output" || status=1
 asadmin stop-domain "$domain"
-[ "$status" = 0 ] || fail "the server refused a command, see above; restore.sh takes back the others"
+[ "$status" = 0 ] || fail "the server refused a command, see above; restore.sh undoes the earlier commands"
 echo "configured: $domain of $payara"

@@ -48,7 +48,7 @@ case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; e
 
 # It begins with java.options, and is complete when classes.jsa is there: what an interrupted
 # preparation left is made anew.
-[ ! -e "$home" ] || [ -f "$home/java.options" ] || fail "$home is in the way"
+[ ! -e "$home" ] || [ -f "$home/java.options" ] || fail "$home exists, but this script did not create it; move it away"
 rm -rf "$home"
 mkdir "$home"
 {
@@ -123,7 +123,7 @@ END
   cat "$work/log" >&2
   fail "the application did not start, see above"
 }
-[ -s "$home/classes.part" ] || fail "Java left no archive of classes: is there room in $home?"
+[ -s "$home/classes.part" ] || fail "Java left no archive of classes: is there enough disk space in $home?"
 # start-micro.sh notices by it that the jar has been replaced.
 wc -c < "$jar" > "$home/jar.size"
 # The server's user may be another one than who prepares it.

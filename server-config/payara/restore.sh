@@ -10,7 +10,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 open_domain "${1:-}" "${2:-}"
 
 if [ ! -d "$original" ]; then
-  echo "nothing to take back: $domain of $payara"
+  echo "nothing to restore: $domain of $payara"
   exit 0
 fi
 is_stopped || fail "stop the domain first: asadmin stop-domain $domain"
@@ -26,4 +26,4 @@ take_back domain.xml
 rm -rf "$original.done"
 mv "$original" "$original.done"
 rm -r "$original.done"
-echo "as it was: $domain of $payara"
+echo "restored: $domain of $payara"

@@ -6,7 +6,7 @@
 check_env_file() {
   [ -f "$env_file" ] && [ -r "$env_file" ] || fail "there is no file '$env_file' that can be read"
   ! grep -q "$(printf '\r')\$" "$env_file" ||
-    fail "$env_file has the line ends of Windows; take them away: sed -i 's/\\r\$//' $env_file"
+    fail "$env_file has Windows line endings; remove them with: sed -i 's/\\r\$//' $env_file"
 }
 
 # The value of one name, as a shell and systemd read it. A missing one is the second argument, where there is
@@ -21,14 +21,14 @@ value() {
       ;;
     \"\" | \'\') found= ;;
     \"* | \'*) fail "$1 begins with a quote, and does not end with it, in $env_file" ;;
-    *[[:blank:]]\#*) fail "$1 has a comment behind it, which systemd takes for a part of it; give that a line of its own, in $env_file" ;;
+    *[[:blank:]]\#*) fail "$1 is followed by a comment, which systemd would read as part of the value; move the comment to its own line in $env_file" ;;
   esac
   if [ -z "$found" ]; then
     ! grep -v '^[[:blank:]]*#' "$env_file" | grep -v "^$1=" |
       grep -iq "\(^\|[^A-Za-z0-9_]\)$1[[:blank:]]*=" ||
-      fail "$env_file has $1, but not as $1=VALUE: with nothing before it in its line, be it a blank, a byte order mark or export, and no blank before the ="
+      fail "$env_file has $1, but not as $1=VALUE: the line must not start with a blank, a byte order mark or export, and must have no blank before the ="
     found=${2:-}
-    [ -n "$found" ] || fail "$env_file doesn't say what $1 is"
+    [ -n "$found" ] || fail "$env_file does not set $1"
   fi
   printf '%s' "$found"
 }
@@ -74,7 +74,7 @@ check_key_store() {
   [ -f "$key_store" ] && [ -r "$key_store" ] || fail "there is no $key_store that can be read, for TLS_KEYSTORE"
   keytool=${JAVA_HOME:+$JAVA_HOME/bin/}keytool
   command -v "$keytool" > /dev/null || {
-    echo "$(basename "$0"): there is no $keytool, so nobody looked whether the key store is good" >&2
+    echo "$(basename "$0"): there is no $keytool, so the key store was not checked" >&2
     return 0
   }
   listed=$("$keytool" -J-Duser.language=en -J-Duser.country=US -list -storetype PKCS12 \

@@ -11,7 +11,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 open_server "${1:-}" "${2:-}"
 
 if [ ! -d "$original" ]; then
-  echo "nothing to take back: $config of $wildfly"
+  echo "nothing to restore: $config of $wildfly"
   exit 0
 fi
 is_stopped || fail "stop the server first: bin/jboss-cli.sh --connect :shutdown"
@@ -20,4 +20,4 @@ replace "$original/logging.properties" "$configuration/logging.properties"
 replace "$original/$config" "$configuration/$config"
 rm -r "$original"
 rm -f "$archive"
-echo "as it was: $config of $wildfly"
+echo "restored: $config of $wildfly"

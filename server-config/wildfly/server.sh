@@ -17,7 +17,7 @@ open_server() {
   [ -f "$configuration/$config" ] || fail "there is no configuration '$config' in $wildfly"
   [ -f "$wildfly/bin/standalone.conf" ] || fail "there is no bin/standalone.conf in $wildfly"
   [ ! -d "$original" ] || [ -f "$original/$config" ] ||
-    fail "another configuration than '$config' is set up in $wildfly"
+    fail "$wildfly is already set up with a configuration other than '$config'"
 }
 
 # Whether no process runs on this installation. Processes of others count where /proc shows them.

@@ -67,7 +67,7 @@ class EnclaveStartTest {
     assertThat(started(Map.of())).noneMatch(argument -> argument.contains("Tiered"));
     assertThat(started(Map.of("JAVA_QUICK_START", " True\r"))).contains("-XX:TieredStopAtLevel=1");
     assertThat(ended(1, Map.of("JAVA_QUICK_START", "fast")))
-        .containsExactly("start.sh: JAVA_QUICK_START is true or false, and not 'fast'");
+        .containsExactly("start.sh: JAVA_QUICK_START must be true or false, not 'fast'");
   }
 
   private List<String> started(Map<String, String> environment)

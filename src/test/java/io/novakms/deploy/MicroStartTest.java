@@ -255,11 +255,11 @@ class MicroStartTest {
   void onlyWhatAPreparationLeftIsReplacedByTheNext() throws Exception {
     Files.createFile(directory.resolve("micro.jar"));
     Path others = Files.createFile(Files.createDirectory(directory.resolve("micro")).resolve("x"));
-    assertThat(preparing()).contains("micro is in the way");
+    assertThat(preparing()).contains("micro exists, but this script did not create it");
     assertThat(others).exists();
 
     Files.createFile(directory.resolve("micro/java.options"));
-    assertThat(preparing()).doesNotContain("in the way");
+    assertThat(preparing()).doesNotContain("did not create it");
     assertThat(others).doesNotExist();
   }
 

@@ -118,12 +118,12 @@ class ServerEnvTest {
   @ValueSource(strings = {"payara", "wildfly"})
   void faultyFileIsRefusedByItsCause(String name) throws Exception {
     server = name;
-    assertRefused(environment().replace("\n", "\r\n"), "line ends of Windows", "sed -i 's/\\r$//'");
+    assertRefused(environment().replace("\n", "\r\n"), "Windows line endings", "sed -i 's/\\r$//'");
     assertRefused("\uFEFF" + environment(), "has HTTPS_ADDRESS, but not as", "byte order mark");
     assertRefused(environment().replace("HTTPS_PORT=", "HTTPS_PORT ="), "HTTPS_PORT", "no blank");
     assertRefused(
         environment().replace("JAVA_MAX", "export JAVA_MAX"), "JAVA_MAX_HEAP", "or export");
-    assertRefused(environment().replace("HTTPS_PORT=8443", ""), "doesn't say what HTTPS_PORT is");
+    assertRefused(environment().replace("HTTPS_PORT=8443", ""), "does not set HTTPS_PORT");
     assertRefused(environment().replace(PASSWORD, "\"a"), "TLS_KEYSTORE_PASSWORD begins with a");
     assertRefused(environment().replace(PASSWORD, "\"a$b\""), "put it into single ones");
   }

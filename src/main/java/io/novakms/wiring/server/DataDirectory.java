@@ -33,7 +33,7 @@ final class DataDirectory {
               + directory
               + " has to be a directory that the user of this process ("
               + who
-              + ") can write to, or one that it can make",
+              + ") can write to, or one that it can create",
           e);
     }
   }

@@ -81,7 +81,8 @@ public class LockWatchdog {
     Optional<String> waiting = locks.threadThatWaits(ticker.nanos());
     waiting.ifPresent(this::logWaiting);
     if (waiting.isPresent() && end.isPresent() && mayEnd.getAsBoolean()) {
-      LOG.log(Level.ERROR, "this node hands over what it has, and ends, to be started again");
+      LOG.log(
+          Level.ERROR, "this node hands over what it has and exits, so that it can be restarted");
       scheduler.start(end.get());
     } else {
       lookLater();
@@ -97,7 +98,7 @@ public class LockWatchdog {
               + "fixes that. {1}",
           thread,
           end.isPresent()
-              ? "This node ends by itself as soon as enough others serve"
+              ? "This node will exit as soon as enough other nodes serve"
               : "Restart this server while another node serves");
     }
   }

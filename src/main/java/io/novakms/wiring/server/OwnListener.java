@@ -39,7 +39,7 @@ public final class OwnListener {
     try {
       return new WildFlyBeans(ManagementFactory.getPlatformMBeanServer()).plainUrl();
     } catch (JMException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server does not tell how it is set up", e);
+      LOG.log(Level.DEBUG, "the node cannot read the server's configuration", e);
       return Optional.empty();
     }
   }

@@ -213,7 +213,7 @@ final class PayaraListening {
     try {
       atStop.run();
     } catch (RuntimeException e) {
-      LOG.log(Level.ERROR, "the node did not end well before the server", e);
+      LOG.log(Level.ERROR, "the node did not stop cleanly before the server", e);
     } finally {
       close();
       thread.setContextClassLoader(before);

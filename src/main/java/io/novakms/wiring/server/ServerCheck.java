@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * a server that is not known, or does not tell, it says nothing.
  */
 final class ServerCheck {
-  private static final String HTTP2 = "HTTP/2 is on, so that one connection can be hundreds of";
+  private static final String HTTP2 = "HTTP/2 is on, so one connection can carry hundreds of";
 
   private ServerCheck() {}
 
@@ -26,18 +26,21 @@ final class ServerCheck {
     String early = names(alwaysOn.stream().filter(PayaraListener::isForAll));
     if (!early.isEmpty()) {
       lacks.add(
-          "the server listens also while the node is not deployed, and then says 404 to every"
-              + " request, so that apps take their keys for lost ("
+          "the server also listens while the node is not deployed, and then returns 404"
+              + " to every request, so apps may conclude that their keys are lost ("
               + early
               + ")");
     }
     List<PayaraListener> forAll = listeners.stream().filter(PayaraListener::isForAll).toList();
     if (forAll.isEmpty()) {
-      lacks.add("no port is open for apps and peers, give it HTTPS_PORT or HTTP_PORT");
+      lacks.add("no port is open for apps and peers (set HTTPS_PORT or HTTP_PORT)");
     }
     String noBody = names(forAll.stream().filter(listener -> !listener.bodyOfDelete()));
     if (!noBody.isEmpty()) {
-      lacks.add("apps can't delete values, since a DELETE may have no body (" + noBody + ")");
+      lacks.add(
+          "apps can't delete values, because the server refuses a DELETE with a body ("
+              + noBody
+              + ")");
     }
     String http2 = names(forAll.stream().filter(PayaraListener::http2));
     if (!http2.isEmpty()) {

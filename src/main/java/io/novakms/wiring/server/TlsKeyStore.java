@@ -62,7 +62,8 @@ final class TlsKeyStore {
     } catch (NoSuchFileException e) {
       throw new TlsException("there is no key store " + path + "; put it there, or name another");
     } catch (AccessDeniedException e) {
-      throw new TlsException("the server's user may not read the key store " + path + "; let it");
+      throw new TlsException(
+          "the server's user may not read the key store " + path + "; give that user read access");
     } catch (IOException e) {
       throw new TlsException(path + " cannot be read; check that it is a file on a working disk");
     }
@@ -99,7 +100,9 @@ final class TlsKeyStore {
       throw new TlsException(
           KeyStores.isOfPassword(e)
               ? wrongPassword()
-              : path + " is not a PKCS#12 file, or damaged; make it anew from key and chain");
+              : path
+                  + " is not a PKCS#12 file, or damaged; create it again from the key and the"
+                  + " certificate chain");
     }
   }
 
@@ -111,7 +114,8 @@ final class TlsKeyStore {
       }
     }
     if (keys.isEmpty()) {
-      throw new TlsException(path + " holds no private key; make it anew from key and chain");
+      throw new TlsException(
+          path + " holds no private key; create it again from the key and the certificate chain");
     }
     // Servers tell upper case from lower case.
     if (alias.isPresent() && !keys.contains(alias.get())) {

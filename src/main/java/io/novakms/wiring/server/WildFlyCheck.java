@@ -64,7 +64,7 @@ final class WildFlyCheck implements NotificationListener {
       MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
       return BOOTING.equals(beans.getAttribute(new ObjectName(STATE), "ProcessState"));
     } catch (JMException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "the server does not tell whether it has started", e);
+      LOG.log(Level.DEBUG, "the node cannot find out whether the server has started", e);
       return false;
     }
   }

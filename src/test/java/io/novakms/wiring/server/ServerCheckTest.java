@@ -40,7 +40,7 @@ class ServerCheckTest {
         .hasValueSatisfying(
             warning ->
                 assertThat(warning)
-                    .contains("404", "keys for lost (https-listener)", "docs/deploy-payara.md")
+                    .contains("404", "keys are lost (https-listener)", "docs/deploy-payara.md")
                     .doesNotContain("HTTP/2", "probes", "delete"));
   }
 
