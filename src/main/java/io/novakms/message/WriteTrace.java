@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  * @param heldMs the latest time of a stored record with the write's mark; 0 if there was none
  * @param isHeldByAll whether every member that is described here has stored that record
  * @param heldSinceMs records up to this time may have been stored without being remembered
+ * @param earlierMark the mark of that record if it was sealed before a rotation; otherwise 0
  */
 public record WriteTrace(
     long claimedMs,
@@ -20,12 +21,13 @@ public record WriteTrace(
     long memorySinceMs,
     long heldMs,
     boolean isHeldByAll,
-    long heldSinceMs) {
+    long heldSinceMs,
+    long earlierMark) {
   /** The time of something that did not happen. */
   public static final long NEVER = Long.MAX_VALUE;
 
   /** The trace of a member that reports nothing, as nodes of release 1.0.0 do. */
-  public static final WriteTrace NONE = new WriteTrace(NEVER, 0, 0, 0, false, 0);
+  public static final WriteTrace NONE = new WriteTrace(NEVER, 0, 0, 0, false, 0, 0);
 
   private static final String FIELD = "trace";
   private static final String CLAIMED = "claimed_ms";
@@ -33,6 +35,7 @@ public record WriteTrace(
   private static final String MEMORY_SINCE = "memory_since_ms";
   private static final String HELD = "held_ms";
   private static final String HELD_SINCE = "held_since_ms";
+  private static final String EARLIER_MARK = "earlier_mark";
 
   /** Returns what the members of both traces know together. */
   public WriteTrace and(WriteTrace other) {
@@ -42,7 +45,8 @@ public record WriteTrace(
         Math.min(memorySinceMs, other.memorySinceMs),
         Math.max(heldMs, other.heldMs),
         isHeldByAll && other.isHeldByAll,
-        Math.max(heldSinceMs, other.heldSinceMs));
+        Math.max(heldSinceMs, other.heldSinceMs),
+ earlierMark != 0 ? earlierMark : other.earlierMark);
   }
 
   static WriteTrace of(JsonNode response) {
@@ -53,7 +57,8 @@ public record WriteTrace(
         json.path(MEMORY_SINCE).asLong(),
         json.path(HELD).asLong(),
         json.has(HELD),
-        json.path(HELD_SINCE).asLong());
+        json.path(HELD_SINCE).asLong(),
+ json.path(EARLIER_MARK).asLong());
   }
 
   void writeTo(ObjectNode response) {
@@ -67,6 +72,9 @@ public record WriteTrace(
     }
     if (isHeldByAll) {
       json.put(HELD, heldMs);
+    }
+    if (earlierMark != 0) {
+      json.put(EARLIER_MARK, earlierMark);
     }
   }
 }

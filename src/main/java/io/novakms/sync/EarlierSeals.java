@@ -2,6 +2,7 @@ package io.novakms.sync;
 
 import io.novakms.store.DataRecord;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The names that a write with {@code once} has under the earlier generations of the master secret.
@@ -21,5 +22,10 @@ public record EarlierSeals(List<String> versions, List<Long> marks) {
   public EarlierSeals {
     versions = List.copyOf(versions);
     marks = List.copyOf(marks);
+  }
+
+  /** Returns the version that the value had with {@code mark}; empty if that is not one of these. */
+  public Optional<String> versionOf(long mark) {
+    return Optional.of(marks.indexOf(mark)).filter(index -> index >= 0).map(versions::get);
   }
 }

@@ -74,11 +74,12 @@ sealed interface ChangeFunction {
 
   /** Ends a write whose plain attempt {@code record} was, or may have been, replaced. */
   private static Step replaced(
-      PlainAttempt plain, Found found, long timeMs, VectorClock clock, DataRecord record) {
+      PlainAttempt plain, Found found, long timeMs, VectorClock clock, DataRecord record, EarlierSeals earlier) {
     if (plain == PlainAttempt.UNKNOWN) {
       return new End(new Unknown());
     }
-    Effect effect = new Effect(found.trace().heldMs(), record.valueVersion());
+    String version = earlier.versionOf(found.trace().earlierMark()).orElse(record.valueVersion());
+    Effect effect = new Effect(found.trace().heldMs(), version);
     RecentWrites past = found.whole(timeMs).with(KeyHistory.claimed(record), effect, timeMs);
     return new Propose(found.at(timeMs, clock), past, new Written(effect));
   }
@@ -172,7 +173,7 @@ sealed interface ChangeFunction {
               .map(once -> earlier.ofPlainWrite(once.earliestMs(), false))
               .orElse(PlainAttempt.INEFFECTIVE);
       if (plain != PlainAttempt.INEFFECTIVE) {
-        return replaced(plain, found, timeMs, clock, record);
+        return replaced(plain, found, timeMs, clock, record, write.identity().earlier());
       }
       if (fits(live)) {
         Effect effect = new Effect(timeMs, record.valueVersion(), write.identity().fingerprint());
@@ -283,7 +284,7 @@ sealed interface ChangeFunction {
               : new EarlierAttempts(history, found.trace(), timeMs)
                   .ofPlainWrite(record.updatedAtMs(), true);
       if (plain != PlainAttempt.INEFFECTIVE) {
-        return replaced(plain, found, timeMs, clock, record);
+        return replaced(plain, found, timeMs, clock, record, earlier);
       }
       DataRecord later =
           new DataRecord(record.key(), record.ciphertext(), clock, timeMs, record.ttlMs());

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 
 /**
  * What a member remembers of writes beside promises and proposals: which ids claimed a key, which
@@ -114,22 +113,22 @@ final class WriteTraces {
       claimedMs = ids.firstClaimMs(recordKey, name.id());
       request.ballot().ifPresent(ballot -> ids.add(recordKey, name.id(), ballot.timeMs()));
     }
-    long heldMs =
-        Stream.concat(Stream.of(name.mark()), name.earlierMarks().stream())
-            .filter(mark -> mark != 0)
-            .mapToLong(mark -> heldMs(mark, record))
-            .max()
-            .orElse(0);
+    long earlierMark =
+        name.earlierMarks().stream().filter(mark -> heldMs(mark, record) > 0).findFirst().orElse(0L);
+    long heldMs = Math.max(heldMs(name.mark(), record), heldMs(earlierMark, record));
     return new WriteTrace(
         claimedMs,
         ids.sinceMs(recordKey),
         memorySinceMs(),
         heldMs,
         heldMs > 0,
-        Math.max(replaced.sinceMs(), startMs()));
+        Math.max(replaced.sinceMs(), startMs()), earlierMark);
   }
 
   private long heldMs(long mark, Optional<DataRecord> record) {
+    if (mark == 0) {
+ return 0;
+ }
     return record
         .filter(held -> held.mark() == mark)
         .map(DataRecord::updatedAtMs)
