@@ -104,11 +104,6 @@ public final class BackupTransfers {
         });
   }
 
-  /** Begins the upload of a backup of the newest generation, and returns its name. */
-  public String beginUpload(MasterSecret secret) {
-    return beginUpload(secret, false);
-  }
-
   /**
    * Begins an upload and returns its name.
    *

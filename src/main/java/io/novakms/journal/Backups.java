@@ -120,12 +120,6 @@ public final class Backups {
     return oneAtATime(time, awaited -> write(directory, secret, awaited));
   }
 
-  /** Merges a backup of the newest generation. */
-  public Restored restore(MasterSecret secret, String typed, Duration time)
-      throws InterruptedException {
-    return restore(secret, typed, false, time);
-  }
-
   /**
    * Merges a backup. It is read twice: nothing is merged before all of it was found to be whole.
    *
@@ -162,7 +156,7 @@ public final class Backups {
       throws IOException {
     String name = newName(secret);
     if (directory.list().contains(name)) {
-      throw new KmsException(Kind.UNAVAILABLE, name + " is there already: try again");
+      throw new KmsException(Kind.UNAVAILABLE, name + " already exists: try again");
     }
     deleteUnfinished(directory);
     try {
@@ -299,7 +293,7 @@ public final class Backups {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof KmsException known
           ? known
-          : new IllegalStateException("a fault of this node", e.getCause());
+          : new IllegalStateException("internal error; see this node's log", e.getCause());
     } finally {
       // Where it is still under way, nobody waits for it any more.
       done.cancel(false);
@@ -323,7 +317,7 @@ public final class Backups {
       done.completeExceptionally(
           new KmsException(
               Kind.UNAVAILABLE,
-              "the disk of KMS_DATA_DIR failed, or is full: look at it, and at this node's log",
+              "the disk of KMS_DATA_DIR failed, or is full: check the disk and this node's log",
               e));
     } catch (RuntimeException | LinkageError e) {
       underWay.set(false);

@@ -47,7 +47,7 @@ final class DiskFault {
     boolean isFull =
         failure.getMessage() != null && FULL.matcher(failure.getMessage()).find()
             || Files.getFileStore(directory).getUsableSpace() < bytes;
-    return isFull ? new DiskFullException("no room for " + bytes + " bytes", failure) : failure;
+    return isFull ? new DiskFullException("no space for " + bytes + " bytes", failure) : failure;
   }
 
   private static String words(Path directory, Path denied) {
@@ -59,7 +59,7 @@ final class DiskFault {
   /** Why a process of {@code user} may not use {@code what}, and what to do. */
   static String words(String what, String owner, String user) {
     return owner.equals(user)
-        ? "user %s, as whom this node runs, owns %s, but has no right to use it: chmod -R u+rwX"
+        ? ("this node runs as user %s, who owns %s but lacks permission to use it: chmod" + " -R u+rwX")
             .formatted(user, what)
         : "%s belongs to user %s, and this node runs as user %s: run it as %s, or chown -R %s all"
             .formatted(what, owner, user, owner, user);

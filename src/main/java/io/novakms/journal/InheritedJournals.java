@@ -119,7 +119,7 @@ final class InheritedJournals {
     if (!succession.isMember().test(wallet)) {
       throw failure;
     }
-    LOG.log(Level.INFO, "left the journal of member {0} alone: it was not to be read", wallet);
+    LOG.log(Level.INFO, "skipped the journal of member {0}, which could not be read", wallet);
   }
 
   private void deliver(SegmentFiles own, Consumer<Change> records) throws IOException {

@@ -93,7 +93,7 @@ final class JournalMaintenance {
         now.journal().filter(log::isOf).ifPresent(journal -> maintain(now, journal, held));
       }
     } catch (KmsException e) {
-      LOG.log(Level.DEBUG, "the store has another secret by now: {0}", e.getMessage());
+      LOG.log(Level.DEBUG, "the master secret has changed in the meantime: {0}", e.getMessage());
     } catch (RuntimeException e) {
       LOG.log(Level.ERROR, "the maintenance of the journal failed", e);
     } finally {

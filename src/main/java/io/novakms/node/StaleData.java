@@ -140,8 +140,7 @@ public final class StaleData {
       hasLeft = true;
       LOG.log(
           Level.WARNING,
-          "out of the registry since {0}: other members may forget deletions that this node never"
-              + " received; what it has is set aside",
+          "out of the registry since {0}: other members may forget deletions that this" + " node never received; its data is set aside",
           since());
       leave();
     }
@@ -171,28 +170,28 @@ public final class StaleData {
     String since = "out of the registry since " + since();
     PeerReports others = reported(members);
     if (members.isAlone() || parts.catchUp().isLost(members.wallets())) {
-      return keep(since + ", and keeps what it has: no other member has any data");
+      return keep(since + "; this node keeps its data, because no other member has any");
     }
     if (!others.areAsked()) {
-      return awaiting(since + ": this node asks the others first whether they have everything");
+      return awaiting(since + ": this node first asks whether the other members have caught up");
     }
     if (others.anyServesAll()) {
       return beginEmpty(secret, since);
     }
     return others.anyServes()
-        ? keep(since + ", and keeps what it has: no other member reports that it has everything")
-        : awaiting(since + ": this node takes the data of another member, and none serves yet");
+        ? keep(since + "; this node keeps its data, because no other member has caught up")
+        : awaiting(since + ": this node needs the data of another member, but none serves yet");
   }
 
   private Optional<NotReady> withOldJournal(VerifiedSecret secret, PeerSet members) {
-    String age = "the journal is of " + Instant.ofEpochMilli(last.usedMs());
+    String age = "the journal was last used at " + Instant.ofEpochMilli(last.usedMs());
     PeerReports others = reported(members);
     if (!others.areAsked()) {
-      return awaiting(age + ": this node asks the others first whether they have everything");
+      return awaiting(age + ": this node first asks whether the other members have caught up");
     }
     return areEnoughCaughtUp(others)
         ? beginEmpty(secret, age)
-        : keep(age + ", and is used, as too few others report that they have everything");
+        : keep(age + "; it is read anyway, because too few other members have caught up");
   }
 
   /**
@@ -203,7 +202,7 @@ public final class StaleData {
     String unread = "this node's journal was not rewritten after a rotation of the master secret";
     PeerReports others = reported(members);
     if (!others.areAsked()) {
-      return awaiting(unread + ": this node asks the others first whether they have everything");
+      return awaiting(unread + ": this node first asks whether the other members have caught up");
     }
     if (areEnoughCaughtUp(others)) {
       return Optional.empty();

@@ -14,7 +14,7 @@ public record BatchLimit(int records, long weight, ToLongFunction<DataRecord> we
   /** Checks that there is room for a record. */
   public BatchLimit {
     if (records < 1 || weight < 0 || weigher == null) {
-      throw new IllegalArgumentException("a batch has room for one record at least");
+      throw new IllegalArgumentException("a batch must allow at least one record");
     }
   }
 }

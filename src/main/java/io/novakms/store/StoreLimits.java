@@ -15,7 +15,7 @@ public record StoreLimits(long maxAppBytes, long maxStoreBytes, Duration tombsto
   /** Checks that no limit is negative. */
   public StoreLimits {
     if (maxAppBytes < 0 || maxStoreBytes < 0 || tombstoneRetention.isNegative()) {
-      throw new IllegalArgumentException("a limit of the store is 0 or more");
+      throw new IllegalArgumentException("a limit of the store must not be negative");
     }
   }
 

@@ -33,7 +33,7 @@ public final class ExpirySweeper {
       executor.execute(this::collect);
     } catch (RejectedExecutionException e) {
       underWay.set(false);
-      LOG.log(Level.WARNING, "expired records stay: the server has no thread to collect them");
+      LOG.log(Level.WARNING, "expired records were not removed at this tick: the server has no free thread");
     }
   }
 

@@ -39,7 +39,7 @@ class BackupTransfersTest {
     Files.write(directory.resolve("backup-1.backup"), source.download());
     Node target = new Node(Optional.of(readOnly(new FileDisk(directory))));
 
-    Restored restored = target.backups.restore(SECRET, "backup-1.backup", Duration.ofMinutes(1));
+    Restored restored = target.backups.restore(SECRET, "backup-1.backup", false, Duration.ofMinutes(1));
 
     assertThat(restored).isEqualTo(new Restored(3_000, 3_000));
     assertThat(target.store.get(Fixtures.APP, "key 7"))
@@ -81,7 +81,7 @@ class BackupTransfersTest {
   void uploadDoesNotCollectGarbageWithoutLimit() {
     Node node = new Node(Optional.empty());
     byte[] garbage = Arrays.copyOf(Arrays.copyOf(node.download(), SegmentHeader.BYTES), 9 << 20);
-    String transfer = node.transfers.beginUpload(SECRET);
+    String transfer = node.transfers.beginUpload(SECRET, false);
 
     assertThatThrownBy(() -> node.transfers.upload(SECRET, transfer, 0, garbage, true, false))
         .hasMessageContaining("damaged");
@@ -106,7 +106,7 @@ class BackupTransfersTest {
   void newTransferEndsTheFormerOne() {
     Node node = new Node(Optional.empty());
     String first = node.transfers.beginDownload(SECRET);
-    node.transfers.beginUpload(SECRET);
+    node.transfers.beginUpload(SECRET, false);
 
     assertThatThrownBy(() -> node.transfers.download(SECRET, first, 0))
         .hasMessageContaining("Start again");
@@ -164,7 +164,7 @@ class BackupTransfersTest {
 
     /** Sends every chunk twice, as a client does whose responses are lost. */
     Restored upload(byte[] file, int size, boolean merges) {
-      String transfer = transfers.beginUpload(SECRET);
+      String transfer = transfers.beginUpload(SECRET, false);
       for (int offset = 0; ; offset += size) {
         boolean isLast = offset + size > file.length;
         byte[] chunk = Arrays.copyOfRange(file, offset, Math.min(file.length, offset + size));

@@ -240,7 +240,7 @@ class BackupsTest {
     }
 
     Restored restore(String name) throws InterruptedException {
-      return backups.restore(secret, name, TIME);
+      return backups.restore(secret, name, false, TIME);
     }
 
     void put(String key, String value) {

@@ -130,7 +130,7 @@ class StaleDataTest {
     isAsked = false;
 
     assertThat(comeBack().orElseThrow().detail())
-        .contains("out of the registry", "asks the others");
+        .contains("out of the registry", "first asks whether the other members");
   }
 
   @Test
@@ -309,7 +309,7 @@ class StaleDataTest {
     isAsked = false;
 
     assertThat(missing().orElseThrow().detail())
-        .contains("the journal is of 2026-01-0", "asks the others first");
+        .contains("the journal was last used at 2026-01-0", "first asks whether the other members");
     assertThat(c.contents()).hasSize(2);
   }
 

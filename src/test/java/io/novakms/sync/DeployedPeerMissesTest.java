@@ -136,7 +136,7 @@ class DeployedPeerMissesTest {
     for (int i = 0; i < misses; i++) {
       assertThatThrownBy(() -> a.find("k"))
           .isInstanceOf(UndecidedException.class)
-          .hasMessageContaining("1 of the legacy members may hold more");
+          .hasMessageContaining("1 of the legacy members may hold values");
     }
 
     cluster.network.set(a, host, Weather.FINE);

@@ -81,7 +81,7 @@ final class ClaimFetch {
   private CompletableFuture<Void> copy(
       VerifiedSecret secret, Peer peer, Optional<RecordKey> after, int taken) {
     if (taken > 2 * ClaimMemory.MOST_KEYS) {
-      throw new NotAcknowledgedException("it keeps more claims than a member may");
+      throw new NotAcknowledgedException("it reports more claims than the limit allows");
     }
     ClaimPageRequest request = new ClaimPageRequest(incarnations.own(), after);
     return context
@@ -176,7 +176,7 @@ final class ClaimFetch {
       List<KeyClaim> claims = page.claims();
       taken += claims.size();
       if (taken > 2 * ClaimMemory.MOST_KEYS) {
-        throw new NotAcknowledgedException("it keeps more claims than a member may");
+        throw new NotAcknowledgedException("it reports more claims than the limit allows");
       }
       last = merge(secret, peer, page).or(() -> last);
       if (page.more() && !claims.isEmpty()) {

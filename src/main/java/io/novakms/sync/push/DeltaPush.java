@@ -250,7 +250,7 @@ public final class DeltaPush {
   synchronized String holders(PendingWrite write) {
     return write.needed() == 0
         ? "the members of the cluster are not known yet"
-        : write.holders() + " of the " + write.needed() + " members that have to hold it do";
+        : write.holders() + " of the " + write.needed() + " required members hold the write";
   }
 
   /** Ends the waiting of all writes: those that too few members hold are answered so. */

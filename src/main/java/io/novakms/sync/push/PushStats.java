@@ -32,7 +32,7 @@ final class PushStats {
   /** The peer acknowledged {@code records}. */
   void acknowledged(int records, DeltaResponse ack) {
     if (failure != null) {
-      LOG.log(Level.INFO, "peer {0} takes changes again", peer);
+      LOG.log(Level.INFO, "peer {0} accepts changes again", peer);
     }
     failure = null;
     lastSuccess = clock.instant();
@@ -54,7 +54,7 @@ final class PushStats {
     skipped++;
     LOG.log(
         Level.WARNING,
-        "peer {0} does not take a record: {1}; it will be offered again",
+        "peer {0} does not accept a record: {1}; it will be offered again",
         peer,
         why.detail());
   }
@@ -62,7 +62,7 @@ final class PushStats {
   /** The peer acknowledged nothing. Logs one line per row of failures of one kind. */
   void failed(PushFailure why) {
     if (failure == null || failure.kind() != why.kind()) {
-      LOG.log(Level.WARNING, "peer {0} does not take changes: {1}", peer, why.detail());
+      LOG.log(Level.WARNING, "peer {0} does not accept changes: {1}", peer, why.detail());
     }
     failure = why;
     lastFailure = clock.instant();

@@ -143,11 +143,11 @@ public final class SnapshotDownload {
       if (total.ofUnknownApps() > 0) {
         return new End(
             Outcome.FAILED,
-            "the registry did not say whether it has the apps of its records",
+            "the apps of its records could not be looked up in the registry",
             time);
       }
     }
-    return new End(Outcome.COMPLETE, "all of it came", time);
+    return new End(Outcome.COMPLETE, "the snapshot is complete", time);
   }
 
   /** What became of all records so far. */
@@ -255,7 +255,7 @@ public final class SnapshotDownload {
       }
       return merged;
     } catch (KmsException e) {
-      throw new NotAcknowledgedException("it gave records, and " + e.getMessage());
+      throw new NotAcknowledgedException("its records could not be stored: " + e.getMessage());
     }
   }
 }

@@ -160,13 +160,12 @@ public final class SnapshotPull {
     if (!peers.isAlone() && context.catchUp().isLost(peers.wallets())) {
       return open(
           Level.WARNING,
-          "opens without a snapshot: an operator said that what the other members held is lost");
+          "opens without a snapshot: an operator declared the other members lost");
     }
     if (reliesOnOthers) {
       return peers.isAlone()
           ? awaiting(
-              "this node set its data aside because others had everything, and the registry lists"
-                  + " no other member any more: bring it back (docs/replication.md, Stale data)")
+              "this node set its data aside because other members had caught up, and the" + " registry lists no other member any more: restore the data" + " (docs/replication.md, Stale data)")
           : Optional.of(sources.endOfAttempt(peers));
     }
     if (sources.noneServes(peers) && hasOwnSecret()) {
@@ -253,7 +252,7 @@ public final class SnapshotPull {
     if (done == SwitchOutcome.EMPTY && under != null) {
       LOG.log(
           Level.WARNING,
-          "the cluster has another master secret: the data of the one before is set aside");
+          "the cluster has another master secret: the data of the former secret is set aside");
     } else if (done == SwitchOutcome.RETURNED && under != null) {
       LOG.log(Level.WARNING, "the cluster has a former master secret again, with its data");
     }

@@ -51,7 +51,7 @@ class SnapshotOnDemandTest {
 
     PullReport again = pull();
 
-    assertThat(again).isEqualTo(new PullReport(true, "all of it came", 25, 0, 0));
+    assertThat(again).isEqualTo(new PullReport(true, "the snapshot is complete", 25, 0, 0));
   }
 
   @Test
@@ -74,7 +74,7 @@ class SnapshotOnDemandTest {
     PullReport report = pull();
 
     assertThat(report.complete()).isFalse();
-    assertThat(report.detail()).isNotBlank().doesNotContain("all of it");
+    assertThat(report.detail()).isNotBlank().doesNotContain("the snapshot is complete");
     assertThat(report.merged()).isZero();
   }
 

@@ -219,7 +219,7 @@ class SnapshotPullTest {
     c.up = false;
     assertThat(missing()).as("no other member serves").isPresent();
     cluster.members.removeAll(List.of(b, c));
-    assertThat(missing().orElseThrow()).contains("bring it back");
+    assertThat(missing().orElseThrow()).contains("restore the data");
     cluster.members.addAll(List.of(b, c));
     joining.know(cluster.peersOf(joining));
 
@@ -363,7 +363,7 @@ class SnapshotPullTest {
   @Test
   void snapshotOfAppsThatTheRegistryDidNotTellOfIsTakenOnceItDoes() {
     joining.registryAnswers = false;
-    assertThat(missing().orElseThrow()).contains("the registry did not say");
+    assertThat(missing().orElseThrow()).contains("could not be looked up in the registry");
 
     joining.registryAnswers = true;
 
@@ -398,7 +398,7 @@ class SnapshotPullTest {
           throw new KmsException(KmsException.Kind.UNAVAILABLE, "the disk failed");
         };
 
-    assertThat(missing().orElseThrow()).contains("it gave records, and the disk failed");
+    assertThat(missing().orElseThrow()).contains("its records could not be stored: the disk failed");
   }
 
   @Test
