@@ -59,7 +59,8 @@ final class DiskFault {
   /** Why a process of {@code user} may not use {@code what}, and what to do. */
   static String words(String what, String owner, String user) {
     return owner.equals(user)
-        ? ("this node runs as user %s, who owns %s but lacks permission to use it: chmod" + " -R u+rwX")
+        ? ("this node runs as user %s, who owns %s but lacks permission to use it: chmod"
+                + " -R u+rwX")
             .formatted(user, what)
         : "%s belongs to user %s, and this node runs as user %s: run it as %s, or chown -R %s all"
             .formatted(what, owner, user, owner, user);

@@ -46,7 +46,7 @@ public record WriteTrace(
         Math.max(heldMs, other.heldMs),
         isHeldByAll && other.isHeldByAll,
         Math.max(heldSinceMs, other.heldSinceMs),
- earlierMark != 0 ? earlierMark : other.earlierMark);
+        earlierMark != 0 ? earlierMark : other.earlierMark);
   }
 
   static WriteTrace of(JsonNode response) {
@@ -58,7 +58,7 @@ public record WriteTrace(
         json.path(HELD).asLong(),
         json.has(HELD),
         json.path(HELD_SINCE).asLong(),
- json.path(EARLIER_MARK).asLong());
+        json.path(EARLIER_MARK).asLong());
   }
 
   void writeTo(ObjectNode response) {

@@ -140,7 +140,8 @@ public final class StaleData {
       hasLeft = true;
       LOG.log(
           Level.WARNING,
-          "out of the registry since {0}: other members may forget deletions that this" + " node never received; its data is set aside",
+          "out of the registry since {0}: other members may forget deletions that this"
+              + " node never received; its data is set aside",
           since());
       leave();
     }

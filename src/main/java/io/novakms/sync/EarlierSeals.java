@@ -24,7 +24,9 @@ public record EarlierSeals(List<String> versions, List<Long> marks) {
     marks = List.copyOf(marks);
   }
 
-  /** Returns the version that the value had with {@code mark}; empty if that is not one of these. */
+  /**
+   * Returns the version that the value had with {@code mark}; empty if that is not one of these.
+   */
   public Optional<String> versionOf(long mark) {
     return Optional.of(marks.indexOf(mark)).filter(index -> index >= 0).map(versions::get);
   }

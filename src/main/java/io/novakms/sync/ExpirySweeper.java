@@ -33,7 +33,9 @@ public final class ExpirySweeper {
       executor.execute(this::collect);
     } catch (RejectedExecutionException e) {
       underWay.set(false);
-      LOG.log(Level.WARNING, "expired records were not removed at this tick: the server has no free thread");
+      LOG.log(
+          Level.WARNING,
+          "expired records were not removed at this tick: the server has no free thread");
     }
   }
 

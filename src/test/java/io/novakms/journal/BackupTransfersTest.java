@@ -39,7 +39,8 @@ class BackupTransfersTest {
     Files.write(directory.resolve("backup-1.backup"), source.download());
     Node target = new Node(Optional.of(readOnly(new FileDisk(directory))));
 
-    Restored restored = target.backups.restore(SECRET, "backup-1.backup", false, Duration.ofMinutes(1));
+    Restored restored =
+        target.backups.restore(SECRET, "backup-1.backup", false, Duration.ofMinutes(1));
 
     assertThat(restored).isEqualTo(new Restored(3_000, 3_000));
     assertThat(target.store.get(Fixtures.APP, "key 7"))

@@ -74,7 +74,12 @@ sealed interface ChangeFunction {
 
   /** Ends a write whose plain attempt {@code record} was, or may have been, replaced. */
   private static Step replaced(
-      PlainAttempt plain, Found found, long timeMs, VectorClock clock, DataRecord record, EarlierSeals earlier) {
+      PlainAttempt plain,
+      Found found,
+      long timeMs,
+      VectorClock clock,
+      DataRecord record,
+      EarlierSeals earlier) {
     if (plain == PlainAttempt.UNKNOWN) {
       return new End(new Unknown());
     }

@@ -114,7 +114,10 @@ final class WriteTraces {
       request.ballot().ifPresent(ballot -> ids.add(recordKey, name.id(), ballot.timeMs()));
     }
     long earlierMark =
-        name.earlierMarks().stream().filter(mark -> heldMs(mark, record) > 0).findFirst().orElse(0L);
+        name.earlierMarks().stream()
+            .filter(mark -> heldMs(mark, record) > 0)
+            .findFirst()
+            .orElse(0L);
     long heldMs = Math.max(heldMs(name.mark(), record), heldMs(earlierMark, record));
     return new WriteTrace(
         claimedMs,
@@ -122,13 +125,14 @@ final class WriteTraces {
         memorySinceMs(),
         heldMs,
         heldMs > 0,
-        Math.max(replaced.sinceMs(), startMs()), earlierMark);
+        Math.max(replaced.sinceMs(), startMs()),
+        earlierMark);
   }
 
   private long heldMs(long mark, Optional<DataRecord> record) {
     if (mark == 0) {
- return 0;
- }
+      return 0;
+    }
     return record
         .filter(held -> held.mark() == mark)
         .map(DataRecord::updatedAtMs)

@@ -71,7 +71,9 @@ public final class LegacyHoldings {
   /** What an app is told of those that may hold more, as a further clause; empty for none. */
   public String describe(Members members) {
     long open = members.legacy().stream().filter(member -> !isMerged(member)).count();
-    return open == 0 ? "" : "; " + open + " of the legacy members may hold values that this node lacks";
+    return open == 0
+        ? ""
+        : "; " + open + " of the legacy members may hold values that this node lacks";
   }
 
   private boolean isMerged(Wallet member) {

@@ -142,9 +142,7 @@ public final class SnapshotDownload {
       }
       if (total.ofUnknownApps() > 0) {
         return new End(
-            Outcome.FAILED,
-            "the apps of its records could not be looked up in the registry",
-            time);
+            Outcome.FAILED, "the apps of its records could not be looked up in the registry", time);
       }
     }
     return new End(Outcome.COMPLETE, "the snapshot is complete", time);

@@ -159,13 +159,14 @@ public final class SnapshotPull {
     }
     if (!peers.isAlone() && context.catchUp().isLost(peers.wallets())) {
       return open(
-          Level.WARNING,
-          "opens without a snapshot: an operator declared the other members lost");
+          Level.WARNING, "opens without a snapshot: an operator declared the other members lost");
     }
     if (reliesOnOthers) {
       return peers.isAlone()
           ? awaiting(
-              "this node set its data aside because other members had caught up, and the" + " registry lists no other member any more: restore the data" + " (docs/replication.md, Stale data)")
+              "this node set its data aside because other members had caught up, and the"
+                  + " registry lists no other member any more: restore the data"
+                  + " (docs/replication.md, Stale data)")
           : Optional.of(sources.endOfAttempt(peers));
     }
     if (sources.noneServes(peers) && hasOwnSecret()) {

@@ -398,7 +398,8 @@ class SnapshotPullTest {
           throw new KmsException(KmsException.Kind.UNAVAILABLE, "the disk failed");
         };
 
-    assertThat(missing().orElseThrow()).contains("its records could not be stored: the disk failed");
+    assertThat(missing().orElseThrow())
+        .contains("its records could not be stored: the disk failed");
   }
 
   @Test
