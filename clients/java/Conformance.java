@@ -104,6 +104,11 @@ public final class Conformance {
           answer.put(
               "key",
               kms.derive(text(ask, "path"), text(ask, "context"), ask.path("length").asInt()));
+      case "derive_generation" ->
+          answer.put(
+              "key",
+              kms.inGeneration(ask.path("generation").asInt())
+                  .derive(text(ask, "path"), text(ask, "context"), ask.path("length").asInt()));
       case "get" ->
           (ask.path("consistent").asBoolean() ? kms.getConsistent(key) : kms.get(key))
               .ifPresentOrElse(

@@ -37,13 +37,13 @@ final class AbiTypes {
   /** Encodes a value of a static elementary type in 32 bytes. */
   static byte[] word(String type, Fields value) {
     if (type.equals("address")) {
-      return word(new BigInteger(1, Hex.decode(value.address())));
+      return word(new BigInteger(1, Hex.decode(value.withHexPrefix().address())));
     }
     if (type.equals("bool")) {
       return word(value.bool() ? BigInteger.ONE : BigInteger.ZERO);
     }
     if (type.startsWith("bytes")) {
-      return Arrays.copyOf(value.bytes(size(type)), WORD_BYTES);
+      return Arrays.copyOf(value.withHexPrefix().bytes(size(type)), WORD_BYTES);
     }
     if (type.startsWith("uint")) {
       return word(value.unsigned(size(type)));

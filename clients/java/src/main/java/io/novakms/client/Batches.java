@@ -34,11 +34,11 @@ final class Batches {
     this.cluster = cluster;
   }
 
-  Results run(List<? extends Operation<?>> operations, Deadline deadline) {
+  Results run(List<? extends Operation<?>> operations, int generation, Deadline deadline) {
     Results results = new Results(operations);
     // An invalid operation must throw before any other one is sent.
     List<Entry<?>> entries = new ArrayList<>();
-    operations.forEach(operation -> entries.add(new Entry<>(operation, results)));
+    operations.forEach(operation -> entries.add(new Entry<>(operation, generation, results)));
     for (List<Entry<?>> part : split(entries)) {
       List<Entry<?>> open = part;
       while (!open.isEmpty()) {
@@ -120,9 +120,9 @@ final class Batches {
     private final Results results;
     private boolean mayBeDone;
 
-    Entry(Operation<T> operation, Results results) {
+    Entry(Operation<T> operation, int generation, Results results) {
       this.operation = operation;
-      this.single = operation.newRequest();
+      this.single = operation.newRequest(generation);
       this.results = results;
     }
 

@@ -27,6 +27,9 @@ record CapsuleFailure(int status, String code, String words, boolean ofNode) {
   private static final Pattern NOT_BELIEVED =
       Pattern.compile("(?i)signature|identity|decrypt|timed out|timeout|connect|error sending");
 
+  private static final Pattern REGISTRY_FAILURE =
+      Pattern.compile("(?i)registry (discovery|eth_call)| on registry");
+
   static CapsuleFailure of(CapsuleApi.Told told) {
     String text = told.error();
     Matcher node = OF_NODE.matcher(text);
@@ -46,6 +49,14 @@ record CapsuleFailure(int status, String code, String words, boolean ofNode) {
   /** Whether a node said, without a proof, that there is no such value. */
   boolean isAbsence() {
     return ofNode && status == 404;
+  }
+
+  /**
+   * Returns whether the runtime could not use the registry, and so has asked no node. It also
+   * answers 503 if it lost the connection to a node, which may have carried out the request.
+   */
+  boolean isBeforeAnyNode() {
+    return !ofNode && status == 503 && REGISTRY_FAILURE.matcher(words).find();
   }
 
   /** Whether it may be gone when the same is asked again. */

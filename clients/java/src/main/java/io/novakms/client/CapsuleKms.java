@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The cluster through the Capsule runtime's {@code /v1/kms/*} routes.
@@ -23,6 +24,7 @@ final class CapsuleKms implements NovaKms {
   private final boolean trustsAbsence;
   private final Duration deadline;
   private final Function<Deadline, Pauses> retries;
+  private final boolean hasChosenGeneration;
 
   CapsuleKms(CapsuleApi api, boolean trustsAbsence, Duration deadline) {
     this(api, trustsAbsence, deadline, Pauses::new);
@@ -34,6 +36,16 @@ final class CapsuleKms implements NovaKms {
       boolean trustsAbsence,
       Duration deadline,
       Function<Deadline, Pauses> retries) {
+    this(api, trustsAbsence, deadline, retries, false);
+  }
+
+  private CapsuleKms(
+      CapsuleApi api,
+      boolean trustsAbsence,
+      Duration deadline,
+      Function<Deadline, Pauses> retries,
+      boolean hasChosenGeneration) {
+    this.hasChosenGeneration = hasChosenGeneration;
     this.retries = retries;
     this.api = api;
     this.trustsAbsence = trustsAbsence;
@@ -42,7 +54,26 @@ final class CapsuleKms implements NovaKms {
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new CapsuleKms(api, trustsAbsence, deadline, retries);
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, hasChosenGeneration);
+  }
+
+  @Override
+  public NovaKms inGeneration(int generation) {
+    if (Generations.checked(generation) != 0) {
+      throw unsupported("generations other than 0");
+    }
+    return new CapsuleKms(api, trustsAbsence, deadline, retries, true);
+  }
+
+  @Override
+  public byte[] encrypt(byte[] plaintext, byte[] associatedData) {
+    if (!hasChosenGeneration) {
+      throw new Refused(
+          "the Capsule runtime has only the keys of generation 0, so no rotation would protect this"
+              + " data; use NovaKms.nodes(...), or inGeneration(0) to accept that",
+          null);
+    }
+    return Ciphertexts.encrypt(derive(Ciphertexts.PATH), 0, plaintext, associatedData);
   }
 
   @Override
@@ -147,14 +178,19 @@ final class CapsuleKms implements NovaKms {
     return results;
   }
 
-  /** The runtime form-encodes the key of a read into a URL path, so "a b" would read "a+b". */
+  /**
+   * The runtime form-encodes the key of a read into a URL path and does not check the response's
+   * key. So "a b" would read "a+b", and behind a proxy that normalizes paths "a/../b" would read
+   * "b".
+   */
   private static boolean isReadable(String key) {
-    return !key.contains(" ") && !key.equals(".") && !key.equals("..");
+    return !key.contains(" ")
+        && Stream.of(key.split("/")).noneMatch(part -> part.equals(".") || part.equals(".."));
   }
 
   private static String readable(String key) {
     if (!isReadable(key)) {
-      throw unsupported("keys that contain a space or are '.' or '..'");
+      throw unsupported("keys that contain a space or a path segment '.' or '..'");
     }
     return key;
   }
@@ -204,8 +240,7 @@ final class CapsuleKms implements NovaKms {
         if (said.isAbsence() || (told.status() == 404 && told.body().has("found"))) {
           return Optional.empty();
         }
-        // With a 503 of its own, the runtime has not asked any node.
-        mayRepeat = isWrite ? !said.ofNode() && told.status() == 503 : said.mayPass();
+        mayRepeat = isWrite ? said.isBeforeAnyNode() : said.mayPass();
         failure = said.exception();
         wait = told.retryAfter();
       } catch (NodeException e) {

@@ -6,26 +6,66 @@ import io.novakms.client.Requests.Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Turns calls into the protocol's requests. */
 sealed class ClusterKms implements NovaKms permits FakeKms {
   private final Requests cluster;
   private final Batches batches;
+  private final LatestKeys latest;
   private final Duration deadline;
+  private final OptionalInt generation;
 
   ClusterKms(Requests cluster, Duration deadline) {
-    this(cluster, new Batches(cluster), deadline);
+    this.cluster = cluster;
+    this.batches = new Batches(cluster);
+    this.latest = new LatestKeys(cluster);
+    this.deadline = Deadline.positive(deadline);
+    this.generation = OptionalInt.empty();
   }
 
-  private ClusterKms(Requests cluster, Batches batches, Duration deadline) {
-    this.cluster = cluster;
-    this.batches = batches;
+  private ClusterKms(ClusterKms shared, Duration deadline, OptionalInt generation) {
+    this.cluster = shared.cluster;
+    this.batches = shared.batches;
+    this.latest = shared.latest;
     this.deadline = Deadline.positive(deadline);
+    this.generation = generation;
   }
 
   @Override
   public NovaKms within(Duration deadline) {
-    return new ClusterKms(cluster, batches, deadline);
+    return new ClusterKms(this, deadline, generation);
+  }
+
+  @Override
+  public NovaKms inGeneration(int generation) {
+    return new ClusterKms(this, deadline, OptionalInt.of(Generations.checked(generation)));
+  }
+
+  @Override
+  public int latestGeneration() {
+    return latest.derive(Operation.derive("nova-kms/version"), Deadline.in(deadline)).generation();
+  }
+
+  @Override
+  public byte[] encrypt(byte[] plaintext, byte[] associatedData) {
+    return encrypt(Operation.derive(Ciphertexts.PATH), plaintext, associatedData);
+  }
+
+  @Override
+  public byte[] encrypt(byte[] plaintext, byte[] associatedData, Policy policy) {
+    return encrypt(
+        Operation.derive(Ciphertexts.PATH, "", Ciphertexts.KEY_BYTES, policy),
+        plaintext,
+        associatedData);
+  }
+
+  private byte[] encrypt(Operation<byte[]> rootKey, byte[] plaintext, byte[] associatedData) {
+    LatestKeys.Key key =
+        generation.isPresent()
+            ? new LatestKeys.Key(run(rootKey), generation.getAsInt())
+            : latest.derive(rootKey, Deadline.in(deadline));
+    return Ciphertexts.encrypt(key.bytes(), key.generation(), plaintext, associatedData);
   }
 
   @Override
@@ -64,16 +104,23 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   }
 
   @Override
-  public PagedKeys iterateKeys(String prefix, int pageSize) {
-    return new PagedKeys(pageSize, after -> page(prefix, after, pageSize));
+  public Keys keys(String prefix) {
+    Deadline end = Deadline.in(deadline);
+    int pageSize = PagedKeys.DEFAULT_PAGE_SIZE;
+    return new PagedKeys(pageSize, after -> page(prefix, after, pageSize, end)).collect();
   }
 
-  private PagedKeys.Page page(String prefix, String after, int pageSize) {
+  @Override
+  public PagedKeys iterateKeys(String prefix, int pageSize) {
+    return new PagedKeys(pageSize, after -> page(prefix, after, pageSize, Deadline.in(deadline)));
+  }
+
+  private PagedKeys.Page page(String prefix, String after, int pageSize, Deadline end) {
     String route =
         Requests.DATA
             + ("?prefix=" + Http.encoded(prefix) + "&limit=" + pageSize)
             + (after.isEmpty() ? "" : "&after=" + Http.encoded(after));
-    return PagedKeys.Page.of(ask(new Request("GET", route, Optional.empty())), prefix, after);
+    return PagedKeys.Page.of(ask(new Request("GET", route, Optional.empty()), end), prefix, after);
   }
 
   @Override
@@ -98,14 +145,16 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   private KeyProof keyProof(String key, Algorithm algorithm, Optional<Policy> policy) {
     ObjectNode body = Operation.signingKey(key, algorithm).put("proof", true);
-    Request plain = Operation.post("/kms/public-key", body, policy);
+    Request plain =
+        Generations.select(Operation.post("/kms/public-key", body, policy), generation.orElse(0));
     Request request =
         new Request(
             plain.method(),
             plain.route(),
             plain.body(),
             plain.isHonoured().and(response -> response.path("proof").isObject()));
-    ObjectNode published = Responses.echoing(ask(request), "key", key).deepCopy();
+    ObjectNode published =
+        Responses.echoing(ask(request, Deadline.in(deadline)), "key", key).deepCopy();
     published.remove("bound");
     return new KeyProof(published);
   }
@@ -122,14 +171,15 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
 
   @Override
   public Results batch(List<? extends Operation<?>> operations) {
-    return batches.run(operations, Deadline.in(deadline));
+    return batches.run(operations, generation.orElse(0), Deadline.in(deadline));
   }
 
   private <T> T run(Operation<T> operation) {
-    return operation.read(cluster.ask(operation.newRequest(), Deadline.in(deadline)));
+    return operation.read(
+        cluster.ask(operation.newRequest(generation.orElse(0)), Deadline.in(deadline)));
   }
 
-  private JsonNode ask(Request request) {
-    return Responses.found(cluster.ask(request, Deadline.in(deadline)));
+  private JsonNode ask(Request request, Deadline end) {
+    return Responses.found(cluster.ask(request, end));
   }
 }

@@ -80,6 +80,10 @@ final class Failures {
     if (failure.isProven() && failure.code().equals("policy_denied")) {
       return Optional.of(new PolicyDenied(message, failure));
     }
+    if (failure.code().equals(Generations.UNKNOWN)) {
+      // Another node may already have seen the rotation.
+      return Optional.empty();
+    }
     boolean isExpired = failure.code().equals("expired");
     return switch (failure.status()) {
       case 409 -> Optional.of(new Conflict(message, failure.proven("version"), isExpired, failure));
@@ -103,7 +107,8 @@ final class Failures {
 
   private static boolean isRefusal(NodeException failure) {
     return CALLER_REFUSED.contains(failure.status())
-        || failure.code().equals(NodeException.UNSUPPORTED);
+        || failure.code().equals(NodeException.UNSUPPORTED)
+        || failure.code().equals(Generations.UNKNOWN);
   }
 
   /** Returns whether a node asked this client to slow down. */

@@ -16,15 +16,15 @@ import java.util.Queue;
 final class FakeCluster implements Requests {
   private record Injected(Failure failure, boolean isAfterEffect) {}
 
-  private final FakeKeyRoutes keys;
   private final FakeStore store = new FakeStore();
   private final Queue<Injected> injected = new ArrayDeque<>();
+  private FakeKeys keys;
   private Instant now = Instant.now();
   private PolicyCheck.Caller caller =
       new PolicyCheck.Caller(1, now.getEpochSecond(), "0x" + "0".repeat(64));
 
   FakeCluster(FakeKeys keys) {
-    this.keys = new FakeKeyRoutes(keys);
+    this.keys = keys;
   }
 
   @Override
@@ -52,11 +52,12 @@ final class FakeCluster implements Requests {
   private Optional<JsonNode> answer(Request request) {
     Fields body = new Fields("", request.body().orElseGet(() -> query(request.route())));
     PolicyCheck check = new PolicyCheck(caller, now.getEpochSecond());
+    FakeKeyRoutes routes = new FakeKeyRoutes(keys, body);
     long millis = now.toEpochMilli();
     return switch (request.method() + " " + request.route().split("\\?")[0]) {
-      case "POST /kms/derive" -> Optional.of(keys.derive(body, check));
-      case "POST /kms/public-key" -> Optional.of(keys.publicKey(body));
-      case "POST /kms/sign" -> Optional.of(keys.sign(body, check));
+      case "POST /kms/derive" -> Optional.of(routes.derive(body, check));
+      case "POST /kms/public-key" -> Optional.of(routes.publicKey(body));
+      case "POST /kms/sign" -> Optional.of(routes.sign(body, check));
       case "PUT /kms/data" -> store.put(body, millis);
       case "DELETE /kms/data" -> store.delete(body, millis);
       case "GET /kms/data" ->
@@ -93,6 +94,11 @@ final class FakeCluster implements Requests {
     ObjectNode body = Json.object().put("key", key);
     body.put("value", Base64.getEncoder().encodeToString(value));
     store.put(new Fields("", body), now.toEpochMilli());
+  }
+
+  synchronized int rotate() {
+    keys = keys.rotated();
+    return keys.generation();
   }
 
   synchronized Instant now() {

@@ -14,10 +14,20 @@ final class FakeKeyRoutes {
   private static final BigInteger CHAIN_ID = BigInteger.valueOf(31337);
   private static final String KMS_REGISTRY = "0x" + "0".repeat(40);
 
+  private final FakeKeys latest;
   private final FakeKeys keys;
 
-  FakeKeyRoutes(FakeKeys keys) {
-    this.keys = keys;
+  /** Creates the routes for one request, which selects a generation up to {@code latest}. */
+  FakeKeyRoutes(FakeKeys latest, Fields request) {
+    int generation = request.json().path("generation").asInt();
+    if (generation > latest.generation()) {
+      throw new NovaKmsException.Refused(
+          "the fake says 400 unknown_generation: 'generation' must be at most "
+              + latest.generation(),
+          null);
+    }
+    this.latest = latest;
+    this.keys = latest.inGeneration(generation);
   }
 
   JsonNode derive(Fields request, PolicyCheck check) {
@@ -53,14 +63,15 @@ final class FakeKeyRoutes {
     policy.ifPresent(rules -> response.set("policy", rules.json()));
     if (request.json().path("proof").asBoolean()) {
       VerifiedKey stated =
-          new VerifiedKey(keys.appId(), name, key, policy.map(Policy::hash), policy);
-      byte[] digest = new KeyStatement(stated, BigInteger.ZERO, CHAIN_ID, KMS_REGISTRY).digest();
+          new VerifiedKey(
+              keys.appId(), name, key, policy.map(Policy::hash), policy, keys.generation());
+      byte[] digest = new KeyStatement(stated, CHAIN_ID, KMS_REGISTRY).digest();
       response
           .putObject("proof")
           .put("chain_id", CHAIN_ID)
           .put("kms_registry", KMS_REGISTRY)
-          .put("signer", keys.clusterKey().publicKey().address().orElseThrow())
-          .put("signature", Hex.prefixed(keys.clusterKey().sign(digest)));
+          .put("signer", latest.clusterKey().publicKey().address().orElseThrow())
+          .put("signature", Hex.prefixed(latest.clusterKey().sign(digest)));
     }
     return response;
   }
@@ -151,7 +162,7 @@ final class FakeKeyRoutes {
 
   private ObjectNode response(Optional<Policy> policy) {
     ObjectNode response = Json.object().put("app_id", keys.appId());
-    response.put("generation", 0).put("latest_generation", 0);
+    response.put("generation", keys.generation()).put("latest_generation", latest.generation());
     policy.ifPresent(rules -> response.put("policy_hash", rules.hash()));
     return response;
   }

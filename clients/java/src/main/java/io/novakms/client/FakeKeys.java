@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import org.bouncycastle.crypto.Digest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
@@ -18,21 +19,45 @@ import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
-/** Derives one app's keys from a master secret exactly as a node does. */
+/** Derives one app's keys of one generation of a master secret exactly as a node does. */
 final class FakeKeys {
   private static final int SECRET_BYTES = 32;
   private static final int MATERIAL_BYTES = 48;
 
   private final byte[] masterSecret;
   private final BigInteger appId;
+  private final int generation;
 
+  /** Creates the keys of the latest generation. */
   FakeKeys(byte[] masterSecret, BigInteger appId) {
-    if (masterSecret.length != SECRET_BYTES || appId.signum() <= 0) {
+    this(masterSecret.clone(), appId, masterSecret.length / SECRET_BYTES - 1);
+    if (masterSecret.length % SECRET_BYTES != 0 || generation < 0 || generation > Generations.MAX) {
       throw new IllegalArgumentException(
-          "the master secret must have 32 bytes, and the app id must be at least 1");
+          "the master secret must have 32 bytes for each of 1 to 64 generations");
     }
-    this.masterSecret = masterSecret.clone();
+    if (appId.signum() <= 0) {
+      throw new IllegalArgumentException("the app id must be at least 1");
+    }
+  }
+
+  private FakeKeys(byte[] masterSecret, BigInteger appId, int generation) {
+    this.masterSecret = masterSecret;
     this.appId = appId;
+    this.generation = generation;
+  }
+
+  int generation() {
+    return generation;
+  }
+
+  FakeKeys inGeneration(int other) {
+    return new FakeKeys(masterSecret, appId, other);
+  }
+
+  /** Appends the SHA-256 of the secret, as the Python and TypeScript fakes do. */
+  FakeKeys rotated() {
+    return new FakeKeys(
+        TeeKeys.concat(masterSecret, digest(new SHA256Digest(), masterSecret)), appId);
   }
 
   BigInteger appId() {
@@ -63,7 +88,8 @@ final class FakeKeys {
     HKDFBytesGenerator generator = new HKDFBytesGenerator(new SHA256Digest());
     generator.init(
         new HKDFParameters(
-            masterSecret,
+            Arrays.copyOfRange(
+                masterSecret, generation * SECRET_BYTES, (generation + 1) * SECRET_BYTES),
             salt.getBytes(StandardCharsets.UTF_8),
             info.getBytes(StandardCharsets.UTF_8)));
     byte[] key = new byte[length];

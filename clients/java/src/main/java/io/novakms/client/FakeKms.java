@@ -29,7 +29,10 @@ public final class FakeKms extends ClusterKms {
     this(sha256(seed), 1);
   }
 
-  /** Creates an app with the keys that a real cluster with this 32-byte master secret derives. */
+  /**
+   * Creates an app with the keys that a real cluster with this master secret derives. The secret
+   * has 32 bytes for each generation.
+   */
   public FakeKms(byte[] masterSecret, long appId) {
     this(new FakeCluster(new FakeKeys(masterSecret, BigInteger.valueOf(appId))));
   }
@@ -55,6 +58,16 @@ public final class FakeKms extends ClusterKms {
   public FakeKms setSecret(String name, String value) {
     cluster.store(Secrets.key(name), value.getBytes(StandardCharsets.UTF_8));
     return this;
+  }
+
+  /**
+   * Rotates the master secret, and returns the new generation. Existing keys and values stay. The
+   * same seed always gives the same new keys.
+   *
+   * @throws IllegalArgumentException if generation 63 exists
+   */
+  public int rotate() {
+    return cluster.rotate();
   }
 
   /**

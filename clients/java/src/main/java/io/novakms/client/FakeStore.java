@@ -24,7 +24,7 @@ final class FakeStore {
 
   private record Stored(String base64, long updatedAt, long ttl, String version) {
     boolean isLive(long now) {
-      return ttl == 0 || now - updatedAt < ttl;
+      return ttl == 0 || now - updatedAt <= ttl;
     }
   }
 

@@ -41,7 +41,8 @@ final class FakeTransaction {
         .filter(field -> field.getValue().isPresent())
         .forEach(field -> field.getValue().require(NAMES.contains(field.getKey()), "is unknown"));
     Fields from = fields.get("from");
-    from.require(!from.isPresent() || from.address().equals(sender), "must be " + sender);
+    from.require(
+        !from.isPresent() || from.withHexPrefix().address().equals(sender), "must be " + sender);
     Fields gasPrice = field(fields, "gas_price", "gasPrice");
     Fields feeCap = field(fields, "max_fee_per_gas", "maxFeePerGas");
     Fields tip = field(fields, "max_priority_fee_per_gas", "maxPriorityFeePerGas");
@@ -66,7 +67,10 @@ final class FakeTransaction {
                 || Arrays.equals(data, Hex.decode(fields.get("input").text())),
             "must equal 'data'");
     Fields recipient = fields.get("to");
-    to = !recipient.isPresent() || recipient.text().matches("(0x)?") ? "" : recipient.address();
+    to =
+        !recipient.isPresent() || recipient.text().matches("(0x)?")
+            ? ""
+            : recipient.withHexPrefix().address();
     recipient.require(
         !to.isEmpty() || (data.length > 0 && type != 4),
         "is required unless 'data' creates a contract");
@@ -131,16 +135,16 @@ final class FakeTransaction {
 
   private static List<Object> access(Fields entry) {
     return List.of(
-        Hex.decode(entry.get("address").address()),
+        Hex.decode(entry.get("address").withHexPrefix().address()),
         field(entry, "storageKeys", "storage_keys").elements().stream()
-            .map(slot -> slot.bytes(32))
+            .map(slot -> slot.withHexPrefix().bytes(32))
             .toList());
   }
 
   private static List<Object> authorization(Fields entry) {
     return List.of(
         field(entry, "chainId", "chain_id").unsigned(256),
-        Hex.decode(entry.get("address").address()),
+        Hex.decode(entry.get("address").withHexPrefix().address()),
         entry.get("nonce").unsigned(64));
   }
 

@@ -1,6 +1,7 @@
 package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -76,6 +77,13 @@ record Fields(String path, JsonNode json) {
     byte[] bytes = bytes();
     require(bytes.length == length, "must have " + length + " bytes, not " + bytes.length);
     return bytes;
+  }
+
+  /** Returns this value with 0x before it, for fields in which a node does not require that. */
+  Fields withHexPrefix() {
+    return json.isTextual()
+        ? new Fields(path, TextNode.valueOf("0x" + json.textValue().replaceFirst("^0[xX]", "")))
+        : this;
   }
 
   /** Returns an address in lower case. Mixed case must pass EIP-55. */

@@ -10,8 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
@@ -29,7 +32,23 @@ final class Http {
     new EnvironmentProxy(System.getenv()).allowPassword();
   }
 
+  private static final Duration IDLE = Duration.ofSeconds(10);
+
   private final HttpClient client;
+
+  /**
+   * Runs blocking exchanges, so that the caller can bound all of one, including the DNS lookup and
+   * the body. {@code sendAsync} would complete in the common pool: an app can exhaust that pool,
+   * and with two cores Java 17 starts a thread for each of its tasks.
+   */
+  private final ExecutorService exchanges =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          IDLE.toSeconds(),
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Http::daemon);
 
   /** A failure that lasts until someone changes a setting. */
   static final class Misconfigured extends IOException {
@@ -64,8 +83,9 @@ final class Http {
 
   /** Sends {@code request}, which error messages call {@code label}. */
   HttpResponse<byte[]> send(HttpRequest request, String label, Duration limit) {
-    CompletableFuture<HttpResponse<byte[]>> answer =
-        client.sendAsync(withProxyPassword(request), head -> new BoundedBody(MAX_ANSWER_BYTES));
+    HttpRequest complete = withProxyPassword(request);
+    Future<HttpResponse<byte[]>> answer =
+        exchanges.submit(() -> client.send(complete, head -> new BoundedBody(MAX_ANSWER_BYTES)));
     try {
       HttpResponse<byte[]> response = answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
       if (response.statusCode() == 407) {
@@ -82,6 +102,12 @@ final class Http {
       Thread.currentThread().interrupt();
       throw NodeException.noAnswer(label + ": interrupted", e);
     }
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(null, task, "nova-kms-client", 0, false);
+    thread.setDaemon(true);
+    return thread;
   }
 
   private HttpRequest withProxyPassword(HttpRequest request) {

@@ -3,7 +3,6 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
-import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Checks {@link KeyProof key proofs}. It needs no app identity, only a chain provider and the
@@ -21,7 +21,8 @@ import java.util.Optional;
  *
  * <p>A proof is valid if the cluster key signed it. The verifier accepts a cluster key if a
  * majority of the current members endorse it for the master secret whose hash is on the chain. It
- * checks this anew for every proof. Safe for use by many threads.
+ * checks this anew for every proof, so a rotation of the master secret invalidates all earlier
+ * proofs. By default the key must be of the latest generation. Safe for use by many threads.
  */
 public final class KeyProofVerifier {
   private static final String ROUTE = "/.well-known/cluster-key";
@@ -30,8 +31,15 @@ public final class KeyProofVerifier {
   private final String kmsRegistry;
   private final Http http;
   private final Duration deadline;
+  private final OptionalInt minGeneration;
 
-  private KeyProofVerifier(Registry registry, String kmsRegistry, Http http, Duration deadline) {
+  private KeyProofVerifier(
+      Registry registry,
+      String kmsRegistry,
+      Http http,
+      Duration deadline,
+      OptionalInt minGeneration) {
+    this.minGeneration = minGeneration;
     this.registry = registry;
     this.kmsRegistry = kmsRegistry;
     this.http = http;
@@ -54,18 +62,28 @@ public final class KeyProofVerifier {
   public static KeyProofVerifier of(URI rpc, String kmsRegistry, HttpClient http) {
     String address = Wallets.checked(kmsRegistry);
     return new KeyProofVerifier(
-        new Registry(rpc, address), address, new Http(http), NovaKms.DEADLINE);
+        new Registry(rpc, address), address, new Http(http), NovaKms.DEADLINE, OptionalInt.empty());
   }
 
   /** Returns the same verifier with another deadline for each proof. */
   public KeyProofVerifier within(Duration deadline) {
-    return new KeyProofVerifier(registry, kmsRegistry, http, deadline);
+    return new KeyProofVerifier(registry, kmsRegistry, http, deadline, minGeneration);
+  }
+
+  /**
+   * Returns a verifier that accepts keys of {@code generation} and later ones. Use it only if you
+   * trust that none of these generations was stolen.
+   */
+  public KeyProofVerifier withMinGeneration(int generation) {
+    return new KeyProofVerifier(
+        registry, kmsRegistry, http, deadline, OptionalInt.of(Generations.checked(generation)));
   }
 
   /**
    * Returns what {@code proof} proves.
    *
-   * @throws InvalidProof if it is malformed, altered, or from another cluster
+   * @throws InvalidProof if it is malformed, altered, from another cluster or from before a
+   *     rotation, or if the key's generation is too old
    * @throws Unavailable if the chain or too many members cannot be read; try again later
    */
   public VerifiedKey verify(KeyProof proof) {
@@ -129,7 +147,7 @@ public final class KeyProofVerifier {
       String message =
           String.format(
               Locale.ROOT,
-              "%d of %d members endorse the proof's signer, and %d must: %s",
+              "%d of %d members support the proof, and %d must: %s",
               endorsing,
               cluster.size(),
               needed,
@@ -162,7 +180,7 @@ public final class KeyProofVerifier {
       KeyStatement statement,
       String signer) {
     String endorsed = endorsement.get("signer").address();
-    BigInteger latest = endorsement.get("latest_generation").unsigned(32);
+    long latest = endorsement.get("latest_generation").unsigned(32).longValue();
     String text =
         String.join(
             ":",
@@ -171,16 +189,27 @@ public final class KeyProofVerifier {
             kmsRegistry,
             Hex.prefixed(AbiTypes.word(cluster.secretHash())),
             endorsed,
-            latest.toString());
+            Long.toString(latest));
     Fields signature = endorsement.get("signature");
     signature.require(
         Wallets.signer(text, signature.text()).equals(node.wallet()),
         "is not this member's for the current master secret");
     if (!endorsed.equals(signer)) {
-      return Optional.of("endorses " + endorsed);
+      return Optional.of(
+          "endorses " + endorsed + (latest > 0 ? " (a rotation invalidates earlier proofs)" : ""));
     }
-    return statement.generation().compareTo(latest) < 0
-        ? Optional.of("has a newer generation than the key's")
+    int generation = statement.key().generation();
+    long minimum = minGeneration.isPresent() ? minGeneration.getAsInt() : latest;
+    if (generation > latest) {
+      return Optional.of("does not have the key's generation " + generation);
+    }
+    return generation < minimum
+        ? Optional.of(
+            "endorses the signer, but the key's generation "
+                + generation
+                + " is below the minimum "
+                + minimum
+                + " (see withMinGeneration)")
         : Optional.empty();
   }
 }

@@ -10,8 +10,7 @@ import java.util.Optional;
  *
  * @param kmsRegistry the address of the cluster's {@code KMSRegistry}, in lower case
  */
-record KeyStatement(
-    VerifiedKey key, BigInteger generation, BigInteger chainId, String kmsRegistry) {
+record KeyStatement(VerifiedKey key, BigInteger chainId, String kmsRegistry) {
   private static final String NO_POLICY = "0x" + "0".repeat(64);
   private static final String TYPES =
       """
@@ -38,17 +37,17 @@ record KeyStatement(
         .require(
             policy.isEmpty() || policy.map(Policy::hash).equals(hash),
             "must hash to 'policy_hash'");
+    Fields generation = proof.get("generation");
     VerifiedKey key =
         new VerifiedKey(
             proof.get("app_id").unsigned(256),
             proof.get("key").text(),
             publicKey(proof),
             hash,
-            policy);
-    Fields generation = proof.get("generation");
+            policy,
+            generation.isPresent() ? generation.unsigned(6).intValue() : 0);
     return new KeyStatement(
         key,
-        generation.isPresent() ? generation.unsigned(32) : BigInteger.ZERO,
         proof.get("proof").get("chain_id").unsigned(256),
         proof.get("proof").get("kms_registry").address());
   }
@@ -81,7 +80,7 @@ record KeyStatement(
         .put("algorithm", key.publicKey().algorithm().wireName())
         .put("publicKey", "0x" + key.publicKey().hex())
         .put("policyHash", key.policyHash().orElse(NO_POLICY))
-        .put("generation", generation);
+        .put("generation", key.generation());
     return new TypedData(new Fields("proof", data)).digest();
   }
 }

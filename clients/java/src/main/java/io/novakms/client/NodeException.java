@@ -69,7 +69,8 @@ public final class NodeException extends RuntimeException {
   }
 
   static NodeException unsupported() {
-    String why = "the node ignored the request's policy or proof; upgrade it to 1.1.0 or later";
+    String why =
+        "the node ignored the request's policy, proof or generation; upgrade it to 1.1.0 or later";
     return new NodeException(
         200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
   }

@@ -2,7 +2,6 @@ package io.novakms.client;
 
 import java.net.http.HttpClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +72,101 @@ public interface NovaKms {
 
   /** The same cluster, with another deadline for each call. */
   NovaKms within(Duration deadline);
+
+  /**
+   * Returns the same cluster with the keys of another generation of the master secret. Each
+   * rotation adds a generation. Without this call, derived keys and signing keys are those of
+   * generation 0 forever, and {@link #encrypt} uses the latest. Stored values, secrets and {@link
+   * #decrypt} are not affected.
+   *
+   * <p>The response of a node that ignores the generation is discarded. Calls throw {@link
+   * NovaKmsException.Refused} if no node has the generation.
+   *
+   * @param generation from 0 to 63
+   * @throws NovaKmsException.Refused in Capsule mode, for a generation other than 0
+   */
+  default NovaKms inGeneration(int generation) {
+    if (Generations.checked(generation) != 0) {
+      throw unsupported("generations other than 0");
+    }
+    return this;
+  }
+
+  /**
+   * Asks for the latest generation of the master secret. The result never decreases for one client.
+   *
+   * @throws NovaKmsException.Refused in Capsule mode, which does not report it
+   */
+  default int latestGeneration() {
+    throw unsupported("generations");
+  }
+
+  /** Encrypts {@code plaintext} without associated data. */
+  default byte[] encrypt(byte[] plaintext) {
+    return encrypt(plaintext, new byte[0]);
+  }
+
+  /**
+   * Encrypts {@code plaintext} so that only this app can decrypt it. It derives a key of the latest
+   * generation, or of the one chosen with {@link #inGeneration}, and encrypts in this process. The
+   * result is 53 bytes longer, and the Python and TypeScript clients can decrypt it too.
+   *
+   * @param associatedData context that is authenticated but not stored, such as a row's id
+   * @throws NovaKmsException.Refused in Capsule mode, unless you choose {@code inGeneration(0)}
+   */
+  default byte[] encrypt(byte[] plaintext, byte[] associatedData) {
+    throw unsupported("encryption");
+  }
+
+  /** Encrypts for the versions of the app that the {@code callers} of {@code policy} allow. */
+  default byte[] encrypt(byte[] plaintext, byte[] associatedData, Policy policy) {
+    throw unsupported("policies");
+  }
+
+  /** Decrypts a result of {@link #encrypt(byte[])}. */
+  default byte[] decrypt(byte[] ciphertext) {
+    return decrypt(ciphertext, new byte[0]);
+  }
+
+  /**
+   * Decrypts a result of {@code encrypt}, with the generation that it records.
+   *
+   * @throws NovaKmsException.InvalidCiphertext if it is malformed or was changed, or if the
+   *     associated data, the app or the cluster differs
+   */
+  default byte[] decrypt(byte[] ciphertext, byte[] associatedData) {
+    return decrypt(ciphertext, associatedData, 0);
+  }
+
+  /**
+   * Decrypts a ciphertext of {@code minGeneration} or later. Use this after a compromise, because
+   * the thief of a generation can forge its ciphertexts.
+   */
+  default byte[] decrypt(byte[] ciphertext, byte[] associatedData, int minGeneration) {
+    return Ciphertexts.decrypt(this, ciphertext, associatedData, Optional.empty(), minGeneration);
+  }
+
+  /** Decrypts a ciphertext that was made with {@code policy}. */
+  default byte[] decrypt(byte[] ciphertext, byte[] associatedData, Policy policy) {
+    return decrypt(ciphertext, associatedData, policy, 0);
+  }
+
+  /** Decrypts a ciphertext of {@code minGeneration} or later that was made with {@code policy}. */
+  default byte[] decrypt(
+      byte[] ciphertext, byte[] associatedData, Policy policy, int minGeneration) {
+    return Ciphertexts.decrypt(
+        this, ciphertext, associatedData, Optional.of(policy), minGeneration);
+  }
+
+  /**
+   * Returns the generation that a ciphertext records, without a request. Only a successful {@code
+   * decrypt} authenticates it.
+   *
+   * @throws NovaKmsException.InvalidCiphertext if the header is malformed
+   */
+  static int ciphertextGeneration(byte[] ciphertext) {
+    return Ciphertexts.generation(ciphertext);
+  }
 
   /**
    * A key of the app that depends on {@code path} and {@code context} only: each node and each
@@ -230,14 +324,11 @@ public interface NovaKms {
   }
 
   /**
-   * Returns all keys that start with {@code prefix}, collected from as many pages as it takes. The
-   * deadline applies to each page, and the pages may come from different nodes.
+   * Returns all keys that start with {@code prefix}, collected from as many pages as it takes. All
+   * pages share one deadline, and they may come from different nodes.
    */
   default Keys keys(String prefix) {
-    PagedKeys pages = iterateKeys(prefix);
-    List<String> names = new ArrayList<>();
-    pages.forEach(names::add);
-    return new Keys(names, pages.isComplete());
+    return iterateKeys(prefix).collect();
   }
 
   /** Iterates over the keys that start with {@code prefix}, fetching 1,000 at a time. */

@@ -111,6 +111,15 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     }
   }
 
+  /** A ciphertext is malformed, was changed, or was not made with this key and associated data. */
+  public static final class InvalidCiphertext extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    InvalidCiphertext(String message) {
+      super(message, null);
+    }
+  }
+
   /**
    * No node gave an answer that can be believed in time. The outcome of a write is unknown: it may
    * have taken effect, or may still do so.

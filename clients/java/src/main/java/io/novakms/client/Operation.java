@@ -6,6 +6,7 @@ import io.novakms.client.Requests.Outcome;
 import io.novakms.client.Requests.Request;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -21,6 +22,7 @@ public final class Operation<T> {
   private final Supplier<Request> request;
   private final Function<Outcome, T> reader;
   private final Function<NovaKms, T> call;
+  private final OptionalInt generation;
 
   private Operation(
       String name,
@@ -33,6 +35,29 @@ public final class Operation<T> {
     this.request = request;
     this.reader = reader;
     this.call = call;
+    this.generation = OptionalInt.empty();
+  }
+
+  private Operation(Operation<T> operation, int generation) {
+    this.name = operation.name;
+    this.fields = operation.fields;
+    this.request = operation.request;
+    this.reader = operation.reader;
+    this.call = operation.call;
+    this.generation = OptionalInt.of(generation);
+  }
+
+  /**
+   * Returns this operation with the key of {@code generation}, whichever generation the client has.
+   *
+   * @throws IllegalArgumentException if it is not from 0 to 63, or if this operation is about a
+   *     stored value
+   */
+  public Operation<T> inGeneration(int generation) {
+    if (storedKey().isPresent()) {
+      throw new IllegalArgumentException("stored values have no generation: " + this);
+    }
+    return new Operation<>(this, Generations.checked(generation));
   }
 
   /** Derives the 32-byte key for {@code path} without a context. */
@@ -199,8 +224,10 @@ public final class Operation<T> {
   }
 
   /** Returns the single request. Each call of this method describes a new write. */
-  Request newRequest() {
-    return request.get();
+  Request newRequest(int defaultGeneration) {
+    return storedKey().isPresent()
+        ? request.get()
+        : Generations.select(request.get(), generation.orElse(defaultGeneration));
   }
 
   /** Returns the batch entry that does the same as {@code single}. */
@@ -213,7 +240,7 @@ public final class Operation<T> {
   }
 
   T callOn(NovaKms kms) {
-    return call.apply(kms);
+    return call.apply(generation.isPresent() ? kms.inGeneration(generation.getAsInt()) : kms);
   }
 
   boolean isWrite() {

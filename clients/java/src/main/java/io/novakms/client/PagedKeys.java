@@ -43,6 +43,13 @@ public final class PagedKeys implements Iterable<String> {
     return isComplete;
   }
 
+  /** Fetches all pages. */
+  Keys collect() {
+    List<String> names = new ArrayList<>();
+    forEach(names::add);
+    return new Keys(names, isComplete);
+  }
+
   @Override
   public Iterator<String> iterator() {
     return new Iterator<>() {

@@ -85,7 +85,9 @@ final class TypedData {
     } else if (type.equals("string")) {
       words.add(value.utf8());
     } else if (type.equals("bytes")) {
-      words.add(value.text().isEmpty() ? new byte[0] : value.bytes());
+      // Wallets hash text without the prefix as UTF-8, or refuse it.
+      value.require(value.text().matches("(?s)|0[xX].*"), "must be hex that starts with 0x");
+      words.add(value.withHexPrefix().bytes());
     } else {
       return AbiTypes.word(type, value);
     }

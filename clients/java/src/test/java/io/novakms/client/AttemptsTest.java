@@ -13,9 +13,12 @@ import io.novakms.client.NovaKmsException.StorageFull;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -55,6 +58,37 @@ class AttemptsTest {
     assertThat(node.bodies.get(1).get("once")).isEqualTo(first.put("retry", true));
     assertThat(node.bodies.get(2).at("/once/id")).isNotEqualTo(first.get("id"));
     assertThat(node.bodies).noneMatch(body -> body.has("id"));
+  }
+
+  @Test
+  void pagesOfOneListShareADeadline() {
+    List<Deadline> deadlines = new ArrayList<>();
+    Requests twoPages =
+        (request, deadline) -> {
+          deadlines.add(deadline);
+          ObjectNode page = Json.object().put("prefix", "");
+          page.put("next", deadlines.size() == 1 ? "a" : null).putArray("keys");
+          return new Requests.Outcome(Optional.of(page), false);
+        };
+
+    new ClusterKms(twoPages, NovaKms.DEADLINE).keys();
+
+    assertThat(deadlines).hasSize(2).containsOnly(deadlines.get(0));
+  }
+
+  @Test
+  void callDoesNotNeedTheCommonPool() {
+    node.answer = AttemptsTest::written;
+    Semaphore done = new Semaphore(0);
+    int threads = ForkJoinPool.getCommonPoolParallelism();
+    for (int i = 0; i < threads; i++) {
+      ForkJoinPool.commonPool().execute(done::acquireUninterruptibly);
+    }
+    try {
+      assertThat(kms.put("k", ONE).updatedAtMs()).isPositive();
+    } finally {
+      done.release(threads);
+    }
   }
 
   @Test

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The responses are those of the KMS proxy in nova-enclave-capsule 1.8.1. */
 class CapsuleKmsTest {
@@ -103,11 +104,28 @@ class CapsuleKmsTest {
         .isInstanceOf(Refused.class);
   }
 
-  @Test
-  void keyWithASpaceIsRefusedBeforeAnythingIsWritten() {
-    assertThatThrownBy(() -> kms.put("a b", new byte[1])).isInstanceOf(Refused.class);
-    assertThatThrownBy(() -> kms.get("a b")).isInstanceOf(Refused.class);
+  @ParameterizedTest
+  @ValueSource(strings = {"a b", ".", "..", "a/../b", "./a", "a/."})
+  void keyThatCannotBeReadIsRefusedBeforeAnythingIsWritten(String key) {
+    assertThatThrownBy(() -> kms.put(key, new byte[1])).isInstanceOf(Refused.class);
+    assertThatThrownBy(() -> kms.get(key)).isInstanceOf(Refused.class);
     assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void dotsWithinASegmentAreAllowed() {
+    answer = "{\"found\":true,\"value\":\"aGVsbG8=\"}";
+
+    assertThat(kms.get("a/..b/.../c.")).isPresent();
+  }
+
+  @Test
+  void writeIsNotRepeatedIfTheRuntimeLostItsConnectionToANode() {
+    status = 503;
+    answer = "error sending request for url (https://node.example/kms/data)";
+
+    assertThatThrownBy(() -> kms.put("k", new byte[1])).isInstanceOf(Unavailable.class);
+    assertThat(requests).hasValue(1);
   }
 
   @Test

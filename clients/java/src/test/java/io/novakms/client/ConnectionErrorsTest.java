@@ -48,7 +48,7 @@ class ConnectionErrorsTest {
   @Test
   void proxyGetsThePasswordAndItsRejectionIsNamed() throws Exception {
     try (ServerSocket proxy = new ServerSocket(0, 1, LOOPBACK)) {
-      CompletableFuture<List<String>> head = CompletableFuture.supplyAsync(() -> reject(proxy));
+      CompletableFuture<List<String>> head = Background.call(() -> reject(proxy));
       String url = "http://app:p%40ss+w#rd@127.0.0.1:" + proxy.getLocalPort();
 
       String printed =

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,7 +24,7 @@ final class DevNode implements AutoCloseable {
   private final Process process;
   private final JsonNode description;
 
-  DevNode() throws IOException {
+  DevNode(String... options) throws IOException {
     String given = System.getenv("NOVA_KMS_COMMAND");
     List<String> command =
         new ArrayList<>(
@@ -35,10 +34,10 @@ final class DevNode implements AutoCloseable {
     command.addAll(List.of("dev", "--port", "0", "--json", "--exit-with-stdin"));
     // The command lifts this limit, but bursts must work with production's.
     command.addAll(List.of("--set", "NONCE_RATE_LIMIT_PER_MINUTE=30"));
+    command.addAll(List.of(options));
     Path log = Files.createDirectories(Path.of("target")).resolve("nova-kms-dev.log");
     process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
-    String line =
-        CompletableFuture.supplyAsync(this::readLine).orTimeout(5, TimeUnit.MINUTES).join();
+    String line = Background.call(this::readLine).orTimeout(5, TimeUnit.MINUTES).join();
     description = Json.object(Objects.requireNonNull(line, "nova-kms dev ended; see " + log));
   }
 

@@ -14,12 +14,45 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The fake keeps the contracts that {@link RealNodeIT} checks against a node, and its controls. */
-class FakeKmsTest implements StorageContract, SigningContract {
+class FakeKmsTest implements StorageContract, SigningContract, GenerationContract {
   private final FakeKms kms = new FakeKms("a seed");
 
   @Override
   public NovaKms kms() {
     return kms;
+  }
+
+  @Override
+  public NovaKms rotatedTwice() {
+    FakeKms rotated = new FakeKms("a seed");
+    rotated.rotate();
+    rotated.rotate();
+    return rotated;
+  }
+
+  @Test
+  void eachGenerationHasTheKnownKeys() {
+    assertThat(Vectors.cases("extensions", "generations"))
+        .hasSize(3)
+        .allSatisfy(
+            known -> {
+              NovaKms keys = Vectors.fake(known).inGeneration(known.get("generation").intValue());
+              assertThat(Hex.encode(keys.derive("disk")))
+                  .isEqualTo(known.get("derived_key").asText());
+              assertThat(keys.address("treasury")).isEqualTo(known.get("address").asText());
+            });
+  }
+
+  @Test
+  void rotationKeepsKeysValuesAndCiphertextsAndMovesEncryptionOn() {
+    byte[] key = kms.derive("p");
+    kms.put("k", kms.encrypt(ONE));
+
+    assertThat(kms.rotate()).isOne();
+
+    assertThat(kms.derive("p")).isEqualTo(key);
+    assertThat(kms.decrypt(kms.get("k").orElseThrow().bytes())).isEqualTo(ONE);
+    assertThat(NovaKms.ciphertextGeneration(kms.encrypt(ONE))).isOne();
   }
 
   @Test
@@ -44,8 +77,8 @@ class FakeKmsTest implements StorageContract, SigningContract {
   void lockExpiresAndItsRepeatedWriteSaysSo() {
     Write lock = Write.ifAbsent().lasting(Duration.ofSeconds(10)).named("mine");
     kms.put("lock", ONE, lock);
-    assertThat(kms.advance(Duration.ofSeconds(9)).get("lock")).isPresent();
-    assertThat(kms.advance(Duration.ofSeconds(1)).get("lock")).isEmpty();
+    assertThat(kms.advance(Duration.ofSeconds(10)).get("lock")).isPresent();
+    assertThat(kms.advance(Duration.ofMillis(1)).get("lock")).isEmpty();
 
     assertThat(catchThrowableOfType(Conflict.class, () -> kms.put("lock", ONE, lock)).isExpired())
         .isTrue();

@@ -169,6 +169,19 @@ class KeyProofVerifierTest {
         .hasMessageContaining("generation");
   }
 
+  @Test
+  void olderClusterKeyProvesNothingAfterARotation() {
+    chain.masterSecretHash(Hex.decode(ENDORSEMENTS.get(1).split(":")[4]));
+    members.forEach(member -> member.text = ENDORSEMENTS.get(1));
+    KeyProofVerifier lenient =
+        KeyProofVerifier.of(chain.url(), FakeChain.CONTRACT).withMinGeneration(0);
+
+    assertThat(lenient.verify(new KeyProof(published(PROOFS.get(2)))).name()).isEqualTo("treasury");
+    assertThatThrownBy(() -> lenient.verify(new KeyProof(published(PROOFS.get(0)))))
+        .isInstanceOf(InvalidProof.class)
+        .hasMessageContaining("rotation");
+  }
+
   private VerifiedKey verify(ObjectNode proof) {
     return KeyProofVerifier.of(chain.url(), FakeChain.CONTRACT)
         .verify(KeyProof.parse(proof.toString()));

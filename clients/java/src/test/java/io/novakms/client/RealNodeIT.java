@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.client.NovaKmsException.InvalidProof;
+import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.SecretNotSet;
 import io.novakms.client.NovaKmsException.Undecided;
 import java.io.IOException;
@@ -18,13 +19,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A real node keeps the contracts that {@link FakeKmsTest} checks against the fake. */
-class RealNodeIT implements StorageContract, SigningContract {
+class RealNodeIT implements StorageContract, SigningContract, GenerationContract {
   private static DevNode node;
   private static NovaKms kms;
 
   @BeforeAll
   static void start() throws IOException {
-    node = new DevNode();
+    node = new DevNode("--generations", "3");
     kms = node.direct();
   }
 
@@ -38,12 +39,45 @@ class RealNodeIT implements StorageContract, SigningContract {
     return kms;
   }
 
+  @Override
+  public NovaKms rotatedTwice() {
+    return kms;
+  }
+
+  private static KeyProofVerifier verifier() {
+    return KeyProofVerifier.of(
+        URI.create(node.description().path("rpc_url").asText()),
+        node.description().path("kms_registry").asText());
+  }
+
+  @Test
+  void verifierAcceptsOnlyTheLatestGenerationByDefault() {
+    KeyProof latest = kms.inGeneration(2).keyProof("k", Algorithm.SECP256K1);
+    KeyProof older = kms.inGeneration(1).keyProof("k", Algorithm.SECP256K1);
+
+    assertThat(verifier().verify(latest).generation()).isEqualTo(2);
+    assertThat(verifier().withMinGeneration(1).verify(older).generation()).isOne();
+    assertThatThrownBy(() -> verifier().verify(older)).isInstanceOf(InvalidProof.class);
+    assertThatThrownBy(() -> verifier().withMinGeneration(2).verify(older))
+        .isInstanceOf(InvalidProof.class);
+  }
+
+  @Test
+  void capsuleModeEncryptsAndDecryptsOnlyInGenerationZero() {
+    NovaKms capsule = node.client(Map.of("NOVA_KMS_CLIENT_VIA", "capsule"));
+    var later = Operation.derive("p").inGeneration(1);
+
+    assertThat(kms.decrypt(capsule.inGeneration(0).encrypt(ONE))).isEqualTo(ONE);
+    assertThat(capsule.decrypt(kms.inGeneration(0).encrypt(ONE))).isEqualTo(ONE);
+    assertThat(capsule.batch(List.of(later)).failure(later)).containsInstanceOf(Refused.class);
+    assertThatThrownBy(() -> capsule.encrypt(ONE)).hasMessageContaining("inGeneration(0)");
+    assertThatThrownBy(() -> capsule.decrypt(kms.encrypt(ONE))).isExactlyInstanceOf(Refused.class);
+    assertThatThrownBy(capsule::latestGeneration).isInstanceOf(Refused.class);
+  }
+
   @Test
   void proofIsVerifiedWithoutAnAppIdentity() {
-    KeyProofVerifier verifier =
-        KeyProofVerifier.of(
-            URI.create(node.description().path("rpc_url").asText()),
-            node.description().path("kms_registry").asText());
+    KeyProofVerifier verifier = verifier().withMinGeneration(0);
     String published = kms.keyProof("k", Algorithm.SECP256K1, SMALL_PAYMENTS).json();
 
     VerifiedKey key = verifier.verify(KeyProof.parse(published));
@@ -57,15 +91,15 @@ class RealNodeIT implements StorageContract, SigningContract {
   }
 
   @Test
-  void burstOfANewClientSucceedsWithinProductionLimits() {
-    assertThat(BurstBenchmark.failures(node.direct(), 300, 300)).isZero();
+  void burstOfANewClientSucceedsWithinProductionLimits() throws InterruptedException {
+    assertThat(BurstBenchmark.measure(node.direct(), 300, 300).failures()).isZero();
   }
 
   @Test
   void capsuleModeSharesKeysValuesAndSecretsWithDirectMode() {
     NovaKms capsule = node.client(Map.of("NOVA_KMS_CLIENT_VIA", "capsule"));
     CompletableFuture<Value> secret =
-        CompletableFuture.supplyAsync(() -> capsule.secret("api.key", Duration.ofMinutes(2)));
+        Background.call(() -> capsule.secret("api.key", Duration.ofMinutes(2)));
 
     capsule.putMany(Map.of("capsule/a+b", ONE, "capsule/ü", TWO));
     kms.put("nova-kms/secrets/api.key", "sk-1".getBytes(StandardCharsets.UTF_8));

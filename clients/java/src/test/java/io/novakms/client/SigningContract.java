@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.crypto.Keys;
 import org.web3j.crypto.RawTransaction;
 import org.web3j.crypto.Sign;
@@ -141,6 +142,29 @@ interface SigningContract {
           .isThrownBy(() -> ToSign.transaction(fields))
           .withMessageContaining("transaction.value");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "0X"})
+  default void hexOfAFixedLengthNeedsNoPrefix(String prefix) {
+    String typedData =
+        """
+        {"primaryType": "T", "domain": {"salt": "0x%1$s"},
+         "types": {"T": [{"name": "id", "type": "bytes4"}, {"name": "to", "type": "address"}]},
+         "message": {"id": "0xa9059cbb", "to": "%2$s"}}
+        """
+            .formatted("ab".repeat(32), PAYEE);
+    String transaction =
+        """
+        {"chainId": 1, "nonce": 0, "gas": 30000, "gasPrice": 1, "to": "%2$s", "from": "%3$s",
+         "accessList": [{"address": "%2$s", "storageKeys": ["0x%1$s"]}]}
+        """
+            .formatted("ab".repeat(32), PAYEE, kms().address("k"));
+
+    assertThat(kms().sign("k", ToSign.typedData(typedData.replace("0x", prefix))))
+        .isEqualTo(kms().sign("k", ToSign.typedData(typedData)));
+    assertThat(kms().sign("k", ToSign.transaction(transaction.replace("0x", prefix))))
+        .isEqualTo(kms().sign("k", ToSign.transaction(transaction)));
   }
 
   @Test

@@ -139,7 +139,7 @@ interface StorageContract {
     assertThatIllegalArgumentException().isThrownBy(() -> kms().secret("../admins"));
 
     CompletableFuture<Value> awaited =
-        CompletableFuture.supplyAsync(() -> kms().secret("late.key", Duration.ofMinutes(2)));
+        Background.call(() -> kms().secret("late.key", Duration.ofMinutes(2)));
     kms().put("nova-kms/secrets/late.key", "sk-1".getBytes(UTF_8));
 
     assertThat(awaited.join().text()).isEqualTo("sk-1");

@@ -23,6 +23,8 @@ import org.web3j.utils.Numeric;
  * var manager = new RawTransactionManager(web3j, new NovaKmsSigner(kms, "treasury"), chainId);
  * </pre>
  *
+ * <p>For a key of a later generation, pass {@code kms.inGeneration(n)}.
+ *
  * <p>It sends the node what is to be signed, never a bare digest, so policies and the audit log see
  * the content. All methods can throw {@link io.novakms.client.NovaKmsException}. Safe for use by
  * many threads.

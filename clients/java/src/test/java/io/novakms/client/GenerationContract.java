@@ -1,0 +1,116 @@
+package io.novakms.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.novakms.client.NovaKmsException.InvalidCiphertext;
+import io.novakms.client.NovaKmsException.PolicyDenied;
+import io.novakms.client.NovaKmsException.Refused;
+import io.novakms.client.web3j.NovaKmsSigner;
+import java.math.BigInteger;
+import java.security.SignatureException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.web3j.crypto.RawTransaction;
+import org.web3j.crypto.SignedRawTransaction;
+import org.web3j.crypto.TransactionDecoder;
+
+/** How generations and encryption behave after two rotations, in the fake and in a real node. */
+interface GenerationContract {
+  byte[] PLAINTEXT = "4111 1111 1111 1111".getBytes(UTF_8);
+  byte[] ROW = "cards/17".getBytes(UTF_8);
+
+  /** Returns a client of a cluster whose latest generation is 2. */
+  NovaKms rotatedTwice();
+
+  @Test
+  default void keysStayInGenerationZeroUnlessAnotherIsChosen() {
+    NovaKms kms = rotatedTwice();
+
+    assertThat(kms.latestGeneration()).isEqualTo(2);
+    assertThat(kms.derive("p"))
+        .isEqualTo(kms.inGeneration(0).derive("p"))
+        .isNotEqualTo(kms.inGeneration(1).derive("p"))
+        .isNotEqualTo(kms.inGeneration(2).within(Duration.ofMinutes(2)).derive("p"));
+  }
+
+  @Test
+  default void generationThatDoesNotExistIsRefused() {
+    assertThatThrownBy(() -> rotatedTwice().inGeneration(3).derive("p"))
+        .isExactlyInstanceOf(Refused.class)
+        .hasMessageContaining("unknown_generation");
+    assertThatIllegalArgumentException().isThrownBy(() -> rotatedTwice().inGeneration(-1));
+    assertThatIllegalArgumentException().isThrownBy(() -> rotatedTwice().inGeneration(64));
+  }
+
+  @Test
+  default void web3jSignerUsesTheChosenGeneration() throws SignatureException {
+    NovaKmsSigner signer = new NovaKmsSigner(rotatedTwice().inGeneration(2), "k");
+    BigInteger one = BigInteger.ONE;
+
+    byte[] raw =
+        signer.sign(
+            RawTransaction.createEtherTransaction(one, one, one, SigningContract.PAYEE, one), 1);
+
+    assertThat(((SignedRawTransaction) TransactionDecoder.decode(Hex.prefixed(raw))).getFrom())
+        .isEqualToIgnoringCase(signer.getAddress())
+        .isNotEqualTo(rotatedTwice().address("k"));
+  }
+
+  @Test
+  default void operationOfABatchHasItsOwnGenerationOrTheClients() {
+    NovaKms kms = rotatedTwice();
+    var inherited = Operation.derive("p");
+    var zero = Operation.derive("p").inGeneration(0);
+    var missing = Operation.derive("p").inGeneration(3);
+    var write = Operation.put("generations/value", ROW);
+
+    Results results = kms.inGeneration(1).batch(List.of(inherited, zero, missing, write));
+
+    assertThat(results.get(inherited)).isEqualTo(kms.inGeneration(1).derive("p"));
+    assertThat(results.get(zero)).isEqualTo(kms.derive("p"));
+    assertThat(results.failure(missing)).containsInstanceOf(Refused.class);
+    assertThat(kms.get("generations/value").orElseThrow().bytes()).isEqualTo(ROW);
+    assertThatIllegalArgumentException().isThrownBy(() -> write.inGeneration(1));
+  }
+
+  @Test
+  default void encryptionUsesTheLatestGenerationAndAFreshSalt() {
+    NovaKms kms = rotatedTwice();
+
+    byte[] ciphertext = kms.encrypt(PLAINTEXT, ROW);
+
+    assertThat(ciphertext).hasSize(PLAINTEXT.length + 53).isNotEqualTo(kms.encrypt(PLAINTEXT, ROW));
+    assertThat(NovaKms.ciphertextGeneration(ciphertext)).isEqualTo(2);
+    assertThat(kms.inGeneration(0).decrypt(ciphertext, ROW)).isEqualTo(PLAINTEXT);
+    assertThatThrownBy(() -> kms.decrypt(ciphertext)).isInstanceOf(InvalidCiphertext.class);
+  }
+
+  @Test
+  default void olderCiphertextIsDecryptedUnlessItIsBelowTheMinimum() {
+    NovaKms kms = rotatedTwice();
+    byte[] ciphertext = kms.inGeneration(1).encrypt(PLAINTEXT, ROW);
+
+    assertThat(kms.decrypt(ciphertext, ROW, 1)).isEqualTo(PLAINTEXT);
+    assertThatThrownBy(() -> kms.decrypt(ciphertext, ROW, 2))
+        .isInstanceOf(InvalidCiphertext.class)
+        .hasMessageContaining("generation 1");
+  }
+
+  @Test
+  default void ciphertextWithAPolicyNeedsThatPolicy() {
+    NovaKms kms = rotatedTwice();
+    Policy present = Policy.of(Map.of("policy", 1, "callers", Map.of("min_version", 1)));
+    Policy future = Policy.of(Map.of("policy", 1, "callers", Map.of("min_version", 2)));
+
+    byte[] ciphertext = kms.encrypt(PLAINTEXT, ROW, present);
+
+    assertThat(kms.decrypt(ciphertext, ROW, present)).isEqualTo(PLAINTEXT);
+    assertThatThrownBy(() -> kms.decrypt(ciphertext, ROW)).isInstanceOf(InvalidCiphertext.class);
+    assertThatThrownBy(() -> kms.encrypt(PLAINTEXT, ROW, future)).isInstanceOf(PolicyDenied.class);
+  }
+}
