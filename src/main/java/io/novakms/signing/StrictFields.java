@@ -50,7 +50,7 @@ public final class StrictFields {
     for (Iterator<String> names = object.fieldNames(); names.hasNext(); ) {
       String name = names.next();
       if (!known.contains(name)) {
-        throw refused(path(name), "is not known here; there may be " + String.join(", ", known));
+        throw refused(path(name), "is not a known field; allowed: " + String.join(", ", known));
       }
     }
     return this;

@@ -117,7 +117,7 @@ final class StructTypes {
       StrictFields fields = new StrictFields(where, json).only(List.of("name", "type"));
       String name = fields.text("name");
       if (!isName(IDENTIFIER, name) || !names.add(name)) {
-        throw refused(fields.path("name"), "has to be an identifier that no other member has");
+        throw refused(fields.path("name"), "must be an identifier that is unique in its struct");
       }
       members.add(new Member(name, fields.text("type")));
     }

@@ -38,7 +38,7 @@ public final class TypedData implements Signable {
     this.types = StructTypes.parse(fields.path("types"), fields.get("types"), given);
     this.primaryType = fields.text("primaryType");
     if (types.members(primaryType) == null || primaryType.equals(StructTypes.DOMAIN)) {
-      throw refused(fields.path("primaryType"), "has to be one of 'types', and not the domain's");
+      throw refused(fields.path("primaryType"), "must name one of 'types' other than EIP712Domain");
     }
     // A misspelled domain member would silently widen the signature, so it is not ignored.
     new StrictFields(fields.path("domain"), given)

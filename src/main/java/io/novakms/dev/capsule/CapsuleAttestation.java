@@ -67,7 +67,7 @@ public final class CapsuleAttestation {
       return publicKey;
     }
     if (!pem.isTextual()) {
-      throw new IllegalArgumentException("public_key is PEM");
+      throw new IllegalArgumentException("public_key must be PEM");
     }
     String base64 = pem.textValue().replaceAll("-----[A-Z ]+-----", "").strip();
     return TeePublicKey.of(Base64.getMimeDecoder().decode(base64));
@@ -75,7 +75,7 @@ public final class CapsuleAttestation {
 
   private byte[] userData(JsonNode asked) {
     if (!isAbsent(asked) && !asked.isObject()) {
-      throw new IllegalArgumentException("user_data is an object");
+      throw new IllegalArgumentException("user_data must be an object");
     }
     ObjectNode userData =
         asked.isObject() ? asked.deepCopy() : JsonNodeFactory.instance.objectNode();
@@ -87,7 +87,7 @@ public final class CapsuleAttestation {
       return null;
     }
     if (!nonce.isTextual()) {
-      throw new IllegalArgumentException("nonce is Base64");
+      throw new IllegalArgumentException("nonce must be Base64");
     }
     return Base64.getDecoder().decode(nonce.textValue());
   }

@@ -130,13 +130,13 @@ public final class CapsuleServer implements AutoCloseable {
       return refusal(404, "no such call");
     }
     if (!exchange.getRequestMethod().equals(method)) {
-      return refusal(405, "this call is made with " + method);
+      return refusal(405, "this call requires the method " + method);
     }
     byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
     if (body.length > MAX_BODY_BYTES) {
       // Else the rest would stand in the way of the answer.
       exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
-      return refusal(413, "a body has at most " + MAX_BODY_BYTES + " bytes");
+      return refusal(413, "a body must have at most " + MAX_BODY_BYTES + " bytes");
     }
     return handler.apply(body);
   }

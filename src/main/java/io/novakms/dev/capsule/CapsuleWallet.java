@@ -103,7 +103,7 @@ final class CapsuleWallet {
   private static void requireFlag(JsonNode request) {
     JsonNode flag = request.path("include_attestation");
     if (!flag.isMissingNode() && !flag.isBoolean()) {
-      throw new IllegalArgumentException("include_attestation is true or false");
+      throw new IllegalArgumentException("include_attestation must be true or false");
     }
   }
 

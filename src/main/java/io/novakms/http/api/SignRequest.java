@@ -35,7 +35,7 @@ record SignRequest(
     PublicKeyRequest key = PublicKeyRequest.of(fields);
     List<String> contents = CONTENTS.stream().filter(fields::has).toList();
     if (contents.size() != 1) {
-      throw refused("there has to be one of " + String.join(", ", CONTENTS) + ", and only one");
+      throw refused("the request must have exactly one of " + String.join(", ", CONTENTS));
     }
     String content = contents.get(0);
     byte[] message =
