@@ -2326,7 +2326,7 @@ components:
           type: string
           pattern: "^[0-9a-f]{64}$"
         sealed_share:
-          $ref: "#/components/schemas/SealedSecret"
+          $ref: "#/components/schemas/SealedShare"
           description: >-
             The share, for the holder of that key alone: ECDH, then HKDF-SHA256 with the salt
             `nova-kms:custody-share:v1` and, as info, the canonical JSON of the cluster, the index
@@ -3753,7 +3753,7 @@ components:
           minimum: 0
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     SealedSecret:
-      description: A sealed master secret, or a sealed share of it.
+      description: A sealed master secret.
       type: object
       required: [ephemeral_pubkey, nonce, encrypted_data]
       properties:
@@ -3766,6 +3766,20 @@ components:
           description: "32 bytes of AES-256-GCM ciphertext for each generation, and the tag"
           type: string
           pattern: "^([0-9a-f]{64}){1,64}[0-9a-f]{32}$"
+    SealedShare:
+      description: A custodian's sealed share.
+      type: object
+      required: [ephemeral_pubkey, nonce, encrypted_data]
+      properties:
+        ephemeral_pubkey:
+          description: A P-384 key that was made for this one sealing
+          type: string
+          pattern: "^[0-9a-f]{240}$"
+        nonce: {description: "12 bytes", type: string, pattern: "^[0-9a-f]{24}$"}
+        encrypted_data:
+          description: "32 bytes of AES-256-GCM ciphertext, and the tag"
+          type: string
+          pattern: "^[0-9a-f]{96}$"
     ServerHealth:
       description: >-
         What MicroProfile Health answers in place of this application where the server puts it on

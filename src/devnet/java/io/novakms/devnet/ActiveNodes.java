@@ -1,7 +1,9 @@
 package io.novakms.devnet;
 
 import io.novakms.caller.NodeAddress;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
 import java.util.List;
 import java.util.function.Supplier;
 import org.web3j.abi.TypeReference;
@@ -15,13 +17,25 @@ record ActiveNodes(Supplier<DevChain> chain, Supplier<List<NodeAddress>> nodes)
 
   @Override
   public List<NodeAddress> get() {
-    List<?> active = activeWallets();
+    List<?> active = activeWallets(chain.get().kmsAppId());
     return nodes.get().stream()
         .filter(node -> active.contains(new Address(node.wallet().address())))
         .toList();
   }
 
-  private List<?> activeWallets() {
+  /** Returns the same nodes for one instance, which the runtime first looks up in the registry. */
+  Supplier<List<NodeAddress>> forInstance(AppId app, Wallet instance) {
+    return () -> {
+      if (!activeWallets(app).contains(new Address(instance.address()))) {
+        throw new KmsException(
+            KmsException.Kind.UNAVAILABLE,
+            "instance " + instance.address() + " is not ACTIVE on registry");
+      }
+      return get();
+    };
+  }
+
+  private List<?> activeWallets(AppId app) {
     DevChain contracts = chain.get();
     try {
       return (List<?>)
@@ -30,11 +44,12 @@ record ActiveNodes(Supplier<DevChain> chain, Supplier<List<NodeAddress>> nodes)
               .call(
                   "getActiveInstances",
                   List.of(new TypeReference<DynamicArray<Address>>() {}),
-                  new Uint256(contracts.kmsAppId().value()))
+                  new Uint256(app.value()))
               .get(0)
               .getValue();
     } catch (RuntimeException e) {
-      throw new KmsException(KmsException.Kind.UNAVAILABLE, "the chain does not answer", e);
+      throw new KmsException(
+          KmsException.Kind.UNAVAILABLE, "registry discovery failed: the chain does not answer", e);
     }
   }
 }

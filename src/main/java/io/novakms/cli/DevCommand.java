@@ -58,7 +58,7 @@ final class DevCommand extends Subcommand {
       defaultValue = "1",
       description =
           "Start with the generations 0 to N-1 of the master secret, as after N-1 rotations. With"
-              + " the same seed, earlier generations keep their keys. Default: ${DEFAULT-VALUE}.")
+              + " the same --seed or --data, earlier generations keep their keys. Default: ${DEFAULT-VALUE}.")
   private int generations;
 
   @Option(

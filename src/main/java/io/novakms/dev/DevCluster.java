@@ -52,12 +52,12 @@ public final class DevCluster implements AutoCloseable {
     this.parts = parts;
     DevDirectory directory = own(DevDirectory.open(options.data()));
     DevKeys keys = new DevKeys(directory.seed(options.seed()));
-    directory.requireGenerations(options.generations());
+    byte[] masterSecret = keys.masterSecret(directory.generations(options.generations()));
     this.owner = keys.owner();
     CapsuleServer registry = own(CapsuleServer.bind(options.portAfter(1)));
 
     TeeKeys nodeKeys = keys.instance("node");
-    Map<String, String> settings = settings(options, keys, registry.url(), directory);
+    Map<String, String> settings = settings(options, masterSecret, registry.url(), directory);
     DevNode node = own(new DevNode(settings, nodeKeys, options.port(), directory.resolve("work")));
     this.warnings = node.warnings();
     this.address =
@@ -68,7 +68,7 @@ public final class DevCluster implements AutoCloseable {
     List<Registration> instances = new ArrayList<>();
     instances.add(registration("nova-kms", node.url(), nodeKeys));
     apps.forEach(app -> instances.add(registration(name(app.id()), app.capsuleUrl(), app.keys())));
-    MasterSecret secret = MasterSecret.of(keys.masterSecret(options.generations()));
+    MasterSecret secret = MasterSecret.of(masterSecret);
     Clock clock = Clock.systemUTC();
     DevContracts contracts =
         new DevContracts(
@@ -185,14 +185,14 @@ public final class DevCluster implements AutoCloseable {
   }
 
   private Map<String, String> settings(
-      DevOptions options, DevKeys keys, URI rpc, DevDirectory directory) {
+      DevOptions options, byte[] masterSecret, URI rpc, DevDirectory directory) {
     Map<String, String> fixed = new HashMap<>();
     fixed.put("IN_ENCLAVE", "false");
     fixed.put("NODE_URL", rpc.toString());
     fixed.put("NOVA_APP_REGISTRY_ADDRESS", DevContracts.APP_REGISTRY.address());
     fixed.put("KMS_REGISTRY_ADDRESS", DevContracts.KMS_REGISTRY.address());
     fixed.put("KMS_APP_ID", DevContracts.KMS_APP.toString());
-    fixed.put("MASTER_SECRET_HEX", Hex.encode(keys.masterSecret(options.generations())));
+    fixed.put("MASTER_SECRET_HEX", Hex.encode(masterSecret));
     options.data().ifPresent(data -> fixed.put("KMS_DATA_DIR", directory.resolve("node") + ""));
     for (String name : options.settings().keySet()) {
       if (fixed.containsKey(name) || FORBIDDEN.contains(name)) {

@@ -90,20 +90,23 @@ final class DevDirectory implements AutoCloseable {
   }
 
   /**
-   * Saves the number of generations at the first start.
+   * Returns the number of generations to start with, and saves it. It never decreases, because
+   * stored values may be encrypted under the newest generation.
    *
-   * @throws ToolException if the directory was created with another number
+   * @throws ToolException if the saved number is damaged
    */
-  void requireGenerations(int wanted) throws IOException {
+  int generations(int wanted) throws IOException {
     Path file = path.resolve("generations");
-    if (Files.notExists(file)) {
-      ToolFiles.createForOwner(file, Integer.toString(wanted));
+    String saved =
+        Files.exists(file) ? TypedText.stripped(TypedText.of(Files.readAllBytes(file))) : "1";
+    if (!saved.matches("[1-9]|[1-5][0-9]|6[0-4]")) {
+      throw new ToolException(file + " must contain a number from 1 to 64");
     }
-    String saved = TypedText.stripped(TypedText.of(Files.readAllBytes(file)));
-    if (!saved.equals(Integer.toString(wanted))) {
-      throw new ToolException(
-          path + " was created with --generations " + saved + ". Use that, or a new directory");
+    if (wanted <= Integer.parseInt(saved)) {
+      return Integer.parseInt(saved);
     }
+    write("generations", wanted + "\n");
+    return wanted;
   }
 
   Path resolve(String name) {

@@ -4,6 +4,8 @@ import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.journal.NodeJournal;
+import io.novakms.journal.RewriteState;
 import io.novakms.node.GateState;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
@@ -82,6 +84,11 @@ final class DevNode implements AutoCloseable {
       if (System.nanoTime() - start > OPENING_TIMEOUT.toNanos()) {
         throw new ToolException("The node did not open: " + closed.detail());
       }
+      // Only this command writes the directory, so a journal of an older generation is genuine.
+      graph
+          .journal()
+          .filter(journal -> journal.rewriteState() == RewriteState.UNREAD)
+          .ifPresent(NodeJournal::readOlderJournal);
       Thread.sleep(POLL.toMillis());
     }
   }

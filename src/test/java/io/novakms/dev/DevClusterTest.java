@@ -153,6 +153,25 @@ class DevClusterTest {
   }
 
   @Test
+  void moreGenerationsKeepTheKeysAndValuesOfADataDirectory() {
+    DevOptions options = DevOptions.defaults().withData(directory);
+    String key;
+    try (DevCluster first = DevCluster.start(options)) {
+      post(first.apps().get(0).capsuleUrl(), "/v1/kms/kv/put", "{'key':'kept','value':'aGk='}");
+      key = derived(first.apps().get(0).capsuleUrl());
+    }
+
+    for (DevOptions later : List.of(options.withGenerations(3), options)) {
+      try (DevCluster rotated = DevCluster.start(later)) {
+        URI url = rotated.apps().get(0).capsuleUrl();
+        assertThat(rotated.description().path("latest_generation").asInt()).isEqualTo(2);
+        assertThat(post(url, "/v1/kms/kv/get", "{'key':'kept'}").body()).contains("aGk=");
+        assertThat(derived(url)).isEqualTo(key);
+      }
+    }
+  }
+
+  @Test
   void leavesADirectoryWithOtherFilesUntouched() throws IOException {
     Path mine = Files.writeString(directory.resolve("owner.key"), "mine");
 

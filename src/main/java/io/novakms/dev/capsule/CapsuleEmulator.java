@@ -79,7 +79,8 @@ public final class CapsuleEmulator implements AutoCloseable {
    * Enables {@code /v1/kms/*}.
    *
    * @param nodes returns the cluster's nodes in the registry's order, or throws a {@link
-   *     io.novakms.model.KmsException} if the registry can't be read
+   *     io.novakms.model.KmsException} if the registry can't be read or does not list this instance
+   *     as ACTIVE
    */
   public void useKms(Supplier<List<NodeAddress>> nodes, Transport transport) {
     kms.connect(nodes, transport);

@@ -23,7 +23,9 @@ import java.util.function.Supplier;
 /**
  * The {@code /v1/kms} routes, with the behavior of the KMS proxy in nova-enclave-capsule 1.8.1.
  * That includes its flaws, so that apps meet them in development: any 404 outweighs every other
- * error, and a key with a space can be written but not read.
+ * error, and a key with a space can be written but not read. The three rounds, the reserved paths
+ * and the refusal of empty keys and values are those of the runtime's published source ({@code
+ * call_kms_json_internal}, {@code derive_key} and {@code kv_put}).
  */
 final class CapsuleKms {
   private static final int ROUNDS = 3;
@@ -77,8 +79,7 @@ final class CapsuleKms {
     } catch (CallException e) {
       return Response.text(BAD_REQUEST, describe(e));
     } catch (KmsException e) {
-      return Response.text(UNAVAILABLE, "registry discovery failed: " + e.getMessage())
-          .with("Retry-After", "10");
+      return Response.text(UNAVAILABLE, e.getMessage()).with("Retry-After", "10");
     }
   }
 
@@ -139,13 +140,11 @@ final class CapsuleKms {
           reported = reported != null && reported.status() == NOT_FOUND ? reported : e;
         }
       }
-      if (reported != null && reported.status() == NOT_FOUND) {
-        break;
-      }
     }
     throw reported != null
         ? reported
-        : new KmsException(KmsException.Kind.UNAVAILABLE, "no ACTIVE KMS instance");
+        : new KmsException(
+            KmsException.Kind.UNAVAILABLE, "registry discovery returned no ACTIVE KMS nodes");
   }
 
   private static String describe(CallException failure) {

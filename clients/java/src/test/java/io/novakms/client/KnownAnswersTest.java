@@ -110,7 +110,8 @@ class KnownAnswersTest {
                 caller.path("enrolled_at").asLong(),
                 text(caller, "measurement")),
             known.path("block_time").asLong());
-    FakeKeyRoutes routes = new FakeKeyRoutes(new FakeKeys(new byte[32], BigInteger.ONE), new Fields("", request));
+    FakeKeyRoutes routes =
+        new FakeKeyRoutes(new FakeKeys(new byte[32], BigInteger.ONE), new Fields("", request));
 
     Throwable refusal = catchThrowable(() -> routes.sign(new Fields("", request), check));
 
