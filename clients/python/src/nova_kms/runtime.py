@@ -20,6 +20,7 @@ from contextvars import ContextVar
 from typing import Any, Generic, NamedTuple, TypeVar
 
 from .errors import Unavailable
+from .turns import Turns
 
 T = TypeVar("T")
 
@@ -209,14 +210,14 @@ class Slots:
     """Limits how many calls do something at once. The others queue."""
 
     def __init__(self, count: int) -> None:
-        self._threads = PerProcess(lambda: threading.Semaphore(count))
+        self._threads = PerProcess(lambda: Turns(count))
         self._tasks = PerLoop(lambda: asyncio.Semaphore(count))
 
     async def acquire(self, seconds: float) -> Callable[[], None]:
         """Takes a slot and returns the function that frees it, or raises :class:`TimeUp`."""
         if _CALL.get() is not None:
             threads = self._threads.get()
-            if not threads.acquire(timeout=min(max(seconds, 0), _MAX_WAIT)):
+            if not threads.acquire(min(max(seconds, 0), _MAX_WAIT)):
                 raise TimeUp
             return threads.release
         tasks = self._tasks.get()
