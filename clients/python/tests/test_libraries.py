@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 import datetime
 from typing import Any
 
@@ -30,7 +31,8 @@ from x402.mechanisms.evm.verify import verify_eoa_signature
 from x402.schemas import PaymentRequirements
 
 from nova_kms import NovaKms, PolicyDenied, Refused
-from nova_kms.testing import AsyncFakeKms
+from nova_kms.account import KmsAccount
+from nova_kms.testing import AsyncFakeKms, FakeKms
 
 PAYEE = Web3.to_checksum_address("0x" + "1a" * 20)
 USDC = "0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02913"
@@ -196,6 +198,20 @@ def test_account_never_signs_a_bare_digest(either: NovaKms) -> None:
     with pytest.raises(Refused, match="bare digests"):
         account.unsafe_sign_hash(bytes(32))
     assert not hasattr(account, "key")
+
+
+def test_account_signs_the_typed_data_that_it_has_checked() -> None:
+    kms, data = FakeKms(), copy.deepcopy(PERMIT)
+    signable = encode_typed_data(full_message=data)
+
+    def sign_after_a_change(**content: Any) -> Any:
+        data["message"]["value"] = 2**255
+        return kms.sign("k", **content)
+
+    account = KmsAccount(kms.address("k"), sign_after_a_change)
+    signed = account.sign_message(signable)
+
+    assert Account.recover_message(signable, signature=signed.signature) == account.address
 
 
 def test_safe_recovers_its_owner(either: NovaKms, anvil: str) -> None:

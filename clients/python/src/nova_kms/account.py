@@ -62,7 +62,8 @@ class KmsAccount(LocalAccount):
 
         ``encode_typed_data`` keeps only two hashes. Libraries such as the Hyperliquid SDK call it
         just before this method, so the account looks among its caller's local variables for the
-        typed data that has exactly those hashes, and signs that. If there is none, it refuses.
+        typed data that has exactly those hashes, and signs a copy of that. So the signature is
+        always for the message that was passed. If there is no such variable, it refuses.
         """
         version, header, body = map(bytes, signable_message)
         if (version, header) == (_PERSONAL_MESSAGE, b"thereum Signed Message:\n%d" % len(body)):
@@ -73,8 +74,9 @@ class KmsAccount(LocalAccount):
         data = _typed_data_with(header + body, variables) if version == _TYPED_DATA else None
         if data is None:
             raise Refused(
-                "this message contains only hashes, which an account does not sign; "
-                "call sign_typed_data(full_message=...) with the typed data itself",
+                "this message contains only hashes, which an account does not sign, and the "
+                "calling function has no local variable with its typed data; call "
+                "sign_typed_data(full_message=...) with the typed data itself",
                 "unsupported",
             )
         return _signed_message(self._sign(typed_data=data))
@@ -141,8 +143,9 @@ def _typed_data_with(hashes: bytes, candidates: Iterable[object]) -> Mapping[str
     for candidate in candidates:
         if isinstance(candidate, dict) and "types" in candidate:
             try:
-                data = _as_eth_account_reads(candidate)
-                if hash_parts(typed_data_fields(data)) == hashes:
+                # A copy, so that another thread can't change the data after this check.
+                data = typed_data_fields(_as_eth_account_reads(candidate))
+                if hash_parts(data) == hashes:
                     return data
             except (ValueError, TypeError, AttributeError):
                 continue
