@@ -159,6 +159,18 @@ def test_signing_input_has_the_known_digest_or_is_refused(either: NovaKms, case:
             either.sign(**case["request"])
 
 
+def test_only_dynamic_bytes_need_their_prefix(either: NovaKms) -> None:
+    def digest(kind: str, value: str) -> str | None:
+        types = {"M": [{"name": "m", "type": kind}]}
+        data = {"types": types, "domain": {"salt": value + "00" * 30}, "message": {"m": value}}
+        return either.sign("k", typed_data=data).digest
+
+    assert digest("bytes2", "c0de") == digest("bytes2", "0xc0de")
+    assert digest("bytes", "0XC0DE") == digest("bytes", "0xc0de")
+    with pytest.raises(Refused, match="0x"):
+        digest("bytes", "c0de")
+
+
 def test_digest_of_a_signature_can_be_signed_again(either: NovaKms) -> None:
     earlier = either.sign("k", "hello")
 

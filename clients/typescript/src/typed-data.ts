@@ -134,14 +134,17 @@ function convert(types: Types, path: string, type: string, value: unknown, depth
 function atom(path: string, type: string, value: unknown): unknown {
   if (type === 'string') return readText(path, value);
   if (type === 'address') return readAddress(path, prefixed(value));
-  if (type === 'bytes') return toHex(readBytes(path, value));
+  if (type === 'bytes') {
+    // Wallets do not read text without 0x as hex here, so they would sign another digest.
+    return toHex(readBytes(path, typeof value === 'string' ? value.replace(/^0X/, '0x') : value));
+  }
   if (type === 'bool') {
     if (typeof value !== 'boolean') throw new TypeError(`'${path}' must be true or false`);
     return value;
   }
   const [family, size = 0] = sized(type) ?? [];
   if (!family) throw new TypeError(`'${path}' has the unknown type '${type}'`);
-  if (family === 'bytes') return toHex(readBytes(path, value, size));
+  if (family === 'bytes') return toHex(readBytes(path, prefixed(value), size));
   const number = readInteger(path, value);
   if ((family === 'int' ? BigInt.asIntN(size, number) : BigInt.asUintN(size, number)) !== number) {
     throw new TypeError(`'${path}' does not fit ${type}`);

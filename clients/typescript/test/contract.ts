@@ -126,6 +126,16 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     assert.deepEqual(await kms.sign('k', { digest: earlier.digest ?? '' }), earlier);
   });
 
+  await t.test('only dynamic bytes need their prefix', async () => {
+    const digest = async (type: string, m: string) => {
+      const typedData = { types: { M: [{ name: 'm', type }] }, message: { m } };
+      return (await kms.sign('k', { typedData })).digest;
+    };
+    assert.equal(await digest('bytes2', 'c0de'), await digest('bytes2', '0xc0de'));
+    assert.equal(await digest('bytes', '0XC0DE'), await digest('bytes', '0xc0de'));
+    await assert.rejects(digest('bytes', 'c0de'), { name: 'Refused', message: /0x/ });
+  });
+
   await t.test('OpenSSL verifies P-256 and Ed25519 signatures', async () => {
     for (const [algorithm, hash, spki] of [
       ['p256', 'sha256', '0x3059301306072a8648ce3d020106082a8648ce3d030107034200'],

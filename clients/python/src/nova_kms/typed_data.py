@@ -112,12 +112,14 @@ def _atom(path: str, kind: str, value: Any) -> Any:
     if kind == "address":
         return read_address(path, prefixed(value))
     if kind == "bytes":
-        return to_hex(read_bytes(path, value))
+        # Wallets do not read text without 0x as hex here, so they would sign another digest.
+        is_marked = isinstance(value, str) and value.startswith("0X")
+        return to_hex(read_bytes(path, prefixed(value) if is_marked else value))
     family, size = sized(kind) or ("", 0)
     if not family:
         raise ValueError(f"'{path}' has the unknown type '{kind}'")
     if family == "bytes":
-        return to_hex(read_bytes(path, value, size))
+        return to_hex(read_bytes(path, prefixed(value), size))
     number = read_integer(path, value)
     least = -(1 << size - 1) if family == "int" else 0
     if not least <= number < least + (1 << size):
