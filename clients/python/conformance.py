@@ -49,8 +49,9 @@ def carry_out(kms: NovaKms, ask: dict[str, Any]) -> dict[str, Any]:
     policy = Policy(ask["policy"]) if "policy" in ask else None
     echo = {} if policy is None else {"policy_hash": policy.hash}
     match ask["do"]:
-        case "derive":
-            key = kms.derive(ask["path"], ask["context"], ask["length"], timeout=timeout)
+        case "derive" | "derive_generation":
+            name = ask["path"], ask["context"], ask["length"]
+            key = kms.derive(*name, generation=ask.get("generation", 0), timeout=timeout)
             return {"key": base64.b64encode(key).decode()}
         case "get":
             value = kms.get(ask["key"], consistent=ask.get("consistent", False), timeout=timeout)

@@ -39,6 +39,7 @@ async function perform(kms, ask) {
   const {
     context,
     length,
+    generation,
     consistent,
     algorithm,
     if_absent: ifAbsent,
@@ -48,6 +49,7 @@ async function perform(kms, ask) {
   const options = {
     context,
     length,
+    generation,
     consistent,
     algorithm,
     ifAbsent,
@@ -57,6 +59,7 @@ async function perform(kms, ask) {
   };
   switch (ask.do) {
     case 'derive':
+    case 'derive_generation':
       return { key: encode(await kms.derive(ask.path, options)) };
     case 'get': {
       const value = await kms.get(ask.key, options);

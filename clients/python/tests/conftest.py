@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from mock_node import MockNode, app_keys
-from programs import REPOSITORY, SEED, anvil_url, dev_cluster
+from programs import REPOSITORY, SEED, anvil_url, client_of, dev_cluster
 
 from nova_kms import AppKeys, NovaKms, capsule, cluster, registry
 from nova_kms.testing import FakeKms
@@ -62,12 +62,7 @@ def anvil() -> Iterator[str]:
 
 @pytest.fixture(scope="session")
 def real(dev: Any) -> Iterator[NovaKms]:
-    app = dev["apps"][0]
-    files = {
-        "NOVA_KMS_CLIENT_WALLET_KEY_FILE": app["wallet_key_file"],
-        "NOVA_KMS_CLIENT_TEE_KEY_FILE": app["tee_key_file"],
-    }
-    with NovaKms.configured({**dev["env"], **files, "NOVA_KMS_CLIENT_DEADLINE": "PT2M"}) as kms:
+    with client_of(dev) as kms:
         yield kms
 
 

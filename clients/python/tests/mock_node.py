@@ -160,7 +160,8 @@ class MockNode:
         if path == "/kms/derive":
             name = f"{fields['path']}:{fields['context']}".encode()
             key_bytes = hashlib.sha512(name).digest()[: fields["length"]]
-            return {**fields, "key": base64.b64encode(key_bytes).decode()}
+            echo = {name: fields[name] for name in ("path", "context", "length")}
+            return {**echo, "key": base64.b64encode(key_bytes).decode()}
         if path == "/kms/public-key":
             return {"key": key, "public_key": "04" + "11" * 64, "address": "0x" + "22" * 20}
         if path == "/kms/sign":

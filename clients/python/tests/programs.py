@@ -13,6 +13,8 @@ from typing import Any
 
 import pytest
 
+from nova_kms import NovaKms
+
 REPOSITORY = Path(__file__).parents[3]
 VECTORS = REPOSITORY / "src" / "test" / "resources" / "vectors"
 SEED = "client tests"
@@ -54,10 +56,20 @@ def _drain(lines: Iterator[str]) -> None:
 
 
 @contextlib.contextmanager
-def dev_cluster() -> Iterator[Any]:
-    options = ["dev", "--port", "0", "--json", "--exit-with-stdin", "--seed", SEED]
+def dev_cluster(*more: str) -> Iterator[Any]:
+    options = ["dev", "--port", "0", "--json", "--exit-with-stdin", "--seed", SEED, *more]
     with _running([*nova_kms(), *options], "{") as line:
         yield json.loads(line)
+
+
+def client_of(dev: Any) -> NovaKms:
+    """Returns a client for the first app of :func:`dev_cluster`."""
+    app = dev["apps"][0]
+    files = {
+        "NOVA_KMS_CLIENT_WALLET_KEY_FILE": app["wallet_key_file"],
+        "NOVA_KMS_CLIENT_TEE_KEY_FILE": app["tee_key_file"],
+    }
+    return NovaKms.configured({**dev["env"], **files, "NOVA_KMS_CLIENT_DEADLINE": "PT2M"})
 
 
 @contextlib.contextmanager

@@ -111,8 +111,18 @@ def test_write_that_met_a_404_is_never_a_success(runtime: Runtime) -> None:
             kms.delete("k")
 
 
-def test_write_with_an_unknown_outcome_is_not_repeated(kms: NovaKms, runtime: Runtime) -> None:
-    runtime.answer = lambda: (400, "KMS HTTP 504: gateway time-out")
+@pytest.mark.parametrize(
+    "response",
+    [
+        (400, "KMS HTTP 504: gateway time-out"),
+        (503, "error sending request for url (https://registry.example/kms/data)"),
+        (503, "operation timed out"),
+    ],
+)
+def test_write_with_an_unknown_outcome_is_not_repeated(
+    kms: NovaKms, runtime: Runtime, response: tuple[int, str]
+) -> None:
+    runtime.answer = lambda: response
 
     with pytest.raises(Unavailable, match="may still take effect"):
         kms.put("k", b"v")

@@ -17,6 +17,7 @@ from nova_kms import (
     NovaKms,
     PolicyDenied,
     Put,
+    Refused,
     Unavailable,
     Undecided,
 )
@@ -70,16 +71,32 @@ def test_final_refusal_asks_no_other_node(
     assert nodes[1].calls == 0
 
 
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda kms: kms.derive("disk", policy=POLICY),
+        lambda kms: kms.address("k", policy=POLICY),
+        lambda kms: kms.sign("k", "hello", policy=POLICY),
+        lambda kms: kms.public_key("k", proof=True),
+    ],
+)
+def test_policy_or_proof_that_all_nodes_ignore_is_refused_after_one_round(
+    kms: NovaKms, nodes: list[MockNode], call: Any
+) -> None:
+    with pytest.raises(Refused, match=r"release 1\.1\.0") as refused:
+        call(kms)
+    assert refused.value.code == "unsupported"
+    assert [len(node.asked) for node in nodes] == [1, 1, 1]
+
+
 @pytest.mark.usefixtures("one_round")
-def test_node_that_ignores_a_policy_or_proof_is_not_believed(kms: NovaKms) -> None:
-    for call in (
-        lambda: kms.derive("disk", policy=POLICY),
-        lambda: kms.address("k", policy=POLICY),
-        lambda: kms.sign("k", "hello", policy=POLICY),
-        lambda: kms.public_key("k", proof=True),
-    ):
-        with pytest.raises(Unavailable, match=r"release 1\.1\.0"):
-            call()
+def test_policy_is_not_refused_while_a_silent_node_may_support_it(
+    kms: NovaKms, nodes: list[MockNode]
+) -> None:
+    nodes[2].lie = lose_response
+
+    with pytest.raises(Unavailable, match=r"release 1\.1\.0"):
+        kms.derive("disk", policy=POLICY)
 
 
 def test_older_node_gets_single_requests_and_a_filtered_list(

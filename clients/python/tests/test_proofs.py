@@ -26,6 +26,7 @@ EXTENSIONS = json.loads((VECTORS / "extensions.json").read_text())
 POLICY = EXTENSIONS["policies"][0]["policy"]
 FIELDS = ("chain_id", "kms_registry", "master_secret_hash", "signer", "latest_generation")
 ENDORSED = EXTENSIONS["cluster_keys"][0]["text"]
+ROTATED = EXTENSIONS["cluster_keys"][1]["text"]
 
 
 def published(vector: Any) -> dict[str, Any]:
@@ -89,22 +90,36 @@ def test_changed_proof_is_invalid(nodes: list[MockNode], change: Any) -> None:
         verify_key_proof({**PROOF, **change}, cluster(nodes))
 
 
-@pytest.mark.parametrize(
-    "chain", [{"chain_id": 1}, {"master_secret_hash": bytes(32)}, {"master_secret_hash": b"1" * 32}]
-)
-def test_proof_of_another_chain_or_master_secret_is_invalid(
-    nodes: list[MockNode], chain: Any
-) -> None:
+def test_proof_of_another_chain_is_invalid(nodes: list[MockNode]) -> None:
     with pytest.raises(InvalidProof):
-        verify_key_proof(PROOF, cluster(nodes, **chain))
+        verify_key_proof(PROOF, cluster(nodes, chain_id=1))
 
 
-def test_proof_of_an_older_generation_is_invalid(nodes: list[MockNode]) -> None:
+@pytest.mark.parametrize("hash_", [bytes(32), b"1" * 32])
+def test_proof_is_undecided_during_a_rotation(nodes: list[MockNode], hash_: bytes) -> None:
+    with pytest.raises(Unavailable, match="rotation"):
+        verify_key_proof(PROOF, cluster(nodes, master_secret_hash=hash_))
+
+
+def test_older_generation_is_accepted_only_on_request(nodes: list[MockNode]) -> None:
+    proof, registry = published(EXTENSIONS["key_proofs"][2]), cluster(nodes, ROTATED)
+
+    assert verify_key_proof(proof, registry, min_generation=1).generation == 1
+    with pytest.raises(InvalidProof, match="at least 2"):
+        verify_key_proof(proof, registry)
+
+
+def test_proof_by_the_signer_before_a_rotation_is_invalid(nodes: list[MockNode]) -> None:
     with pytest.raises(InvalidProof, match="0 of 3"):
-        verify_key_proof(
-            published(EXTENSIONS["key_proofs"][2]),
-            cluster(nodes, EXTENSIONS["cluster_keys"][1]["text"]),
-        )
+        verify_key_proof(PROOF, cluster(nodes, ROTATED), min_generation=0)
+
+
+def test_one_member_cannot_lower_the_latest_generation(nodes: list[MockNode]) -> None:
+    registry = cluster(nodes, ROTATED)
+    endorse(nodes[0], ROTATED[:-1] + "1")
+
+    with pytest.raises(InvalidProof, match="at least 2"):
+        verify_key_proof(published(EXTENSIONS["key_proofs"][2]), registry)
 
 
 def test_signer_needs_a_majority_and_silence_is_unknown(nodes: list[MockNode]) -> None:

@@ -11,6 +11,9 @@ import {
 } from './errors.js';
 import { optionalNumber, optionalText, type Json } from './json.js';
 
+/** The code of a refusal that holds for one node only, which may not have seen a rotation yet. */
+export const UNKNOWN_GENERATION = 'unknown_generation';
+
 const MAX_MESSAGE_LENGTH = 500;
 
 /** What a node answered. */
@@ -43,6 +46,7 @@ export function errorOf({ status, fields, isProven }: Answer): NovaKmsError {
 
 /** Returns whether every node would refuse like this. Nodes can differ in whom they admit (403). */
 export function isFinal(answer: Answer): boolean {
+  if (answer.fields.code === UNKNOWN_GENERATION) return false;
   const kinds = answer.status === 403 ? [PolicyDenied] : [Conflict, Refused, StorageFull];
   const error = errorOf(answer);
   return kinds.some((kind) => error instanceof kind);

@@ -6,9 +6,10 @@ import type { Operation } from './operations.js';
 import {
   BATCH,
   DATA,
+  ignored,
+  isEchoed,
   isWrite,
   mayBeAbsent,
-  mismatch,
   NoBatches,
   type Request,
   type Way,
@@ -124,7 +125,11 @@ function answerOf(result: unknown): Answer {
 /** Returns undefined if the operation must be repeated as a single request. */
 function outcomeOf(request: Request, answer: Answer): Entry['outcome'] {
   const { status, fields } = answer;
-  if (status === 200) return mismatch(request, fields) ? undefined : { response: fields };
+  if (status === 200) {
+    return isEchoed(request, fields) && !ignored(request, fields)
+      ? { response: fields }
+      : undefined;
+  }
   if (status === 404 && mayBeAbsent(request)) return { response: undefined };
   if (isFinal(answer) && !(status === 507 && request.once?.mayHaveActed)) return errorOf(answer);
   if (request.once && status >= 500) request.once.mayHaveActed = true;

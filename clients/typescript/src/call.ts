@@ -11,6 +11,8 @@ export interface Failure {
   mayHaveActed?: boolean;
   isLate?: boolean;
   isPermanent?: boolean;
+  /** If this node can't do the request at all: the code of the refusal if no node can. */
+  code?: string;
 }
 
 /** One call of the app, over all nodes and rounds. */

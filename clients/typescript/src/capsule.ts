@@ -35,7 +35,8 @@ export class Capsule implements Way {
   async ask(request: Request, deadline: Deadline): Promise<Json | undefined> {
     const op = supported(request);
     const response = await this.#call(op, request.fields, deadline);
-    if (response) return response;
+    // The runtime derives generation 0 only, and does not say whether there is a later one.
+    if (response) return { ...response, generation: 0, latest_generation: null };
     // The runtime has asked all nodes three times, so there is nothing to wait for.
     if (op === 'get') {
       if (this.#trustsAbsence) return undefined;
@@ -64,7 +65,7 @@ export class Capsule implements Way {
         if (answer.status === 404) return undefined;
         error = errorOf(answer);
         if (isFinal(answer) || answer.status === 403) throw error;
-        mayHaveActed = response.status !== 503 || response.text.includes('KMS HTTP');
+        mayHaveActed = !isBeforeAnyNode(response);
       } catch (cause) {
         if (!(cause instanceof NoAnswer || cause instanceof TimeUp)) throw cause;
         error = new Unavailable(`the Capsule runtime at ${this.#url.origin}: ${cause.message}`);
@@ -89,6 +90,11 @@ export class Capsule implements Way {
       );
     });
   }
+}
+
+/** Returns whether the runtime failed at the registry. A node's time-out is a 503 as well. */
+function isBeforeAnyNode({ status, text }: Response): boolean {
+  return status === 503 && /registry/i.test(text) && !/KMS HTTP|sending request/i.test(text);
 }
 
 function isUnreadable({ fields }: Request): boolean {

@@ -4,10 +4,13 @@ import { Capsule } from './capsule.js';
 import { Cluster } from './cluster.js';
 import { Deadline, Session } from './deadline.js';
 import { listed, type Directory, type Node } from './directory.js';
-import { NovaKmsError } from './errors.js';
+import { ciphertextGeneration, copyBytes, ROOT_KEY_PATH, seal, unseal } from './encryption.js';
+import { InvalidCiphertext, NovaKmsError } from './errors.js';
 import { fromHex, readAddress, type Hex } from './ethereum.js';
+import { readGeneration } from './generations.js';
 import { Http } from './http.js';
 import { CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
+import { LatestKeys } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator } from './listing.js';
 import {
   op,
@@ -22,8 +25,8 @@ import {
   type PutOptions,
 } from './operations.js';
 import { checkOptions } from './options.js';
-import { asPolicy } from './policy.js';
-import type { Way } from './request.js';
+import { asPolicy, type PolicyLike } from './policy.js';
+import { PROBE_PATH, type Way } from './request.js';
 import { ADMINS, awaitSecret, secretKey } from './secrets.js';
 import { Settings, type Environment } from './settings.js';
 import { base58 } from './solana.js';
@@ -47,6 +50,20 @@ export interface CapsuleOptions extends CallOptions {
   trustsAbsence?: boolean;
 }
 
+export interface EncryptOptions extends CallOptions {
+  /** What the data belongs to, such as a row's id. It is not stored, and `decrypt` needs it too. */
+  associatedData?: Uint8Array | string;
+  /** Limits the app versions that get the key. `decrypt` needs the same policy. */
+  policy?: PolicyLike;
+  /** The default is the latest generation. Capsule mode can't learn that, and requires 0. */
+  generation?: number;
+}
+
+export interface DecryptOptions extends Omit<EncryptOptions, 'generation'> {
+  /** The oldest generation to accept. A thief of a generation can forge its ciphertexts. */
+  minGeneration?: number;
+}
+
 /** For each operation of a batch, its result or its error. */
 export type BatchResults<T extends readonly Operation<unknown>[]> = {
   -readonly [I in keyof T]: T[I] extends Operation<infer R> ? R | NovaKmsError : never;
@@ -60,12 +77,14 @@ export class NovaKms {
   readonly #way: Way;
   readonly #timeoutMs: number;
   readonly #batches: Batches;
+  readonly #latest: LatestKeys;
   #session = new Session();
 
   protected constructor(way: Way, timeoutMs = 30_000) {
     this.#way = way;
     this.#timeoutMs = milliseconds('timeoutMs', timeoutMs);
     this.#batches = new Batches(way);
+    this.#latest = new LatestKeys(way);
   }
 
   /** Returns the client that the `NOVA_KMS_CLIENT_*` variables describe. */
@@ -105,6 +124,47 @@ export class NovaKms {
   /** Returns the app's key for `path`, which is the same on every instance. */
   async derive(path: string, options?: DeriveOptions & CallOptions): Promise<Secret> {
     return this.#perform(op.derive(path, options), this.#deadline(options));
+  }
+
+  /** Asks a node for the latest generation, which is the number of rotations so far. */
+  async latestGeneration(options?: CallOptions): Promise<number> {
+    checkOptions(options);
+    return (await this.#latest.derive(PROBE_PATH, undefined, this.#deadline(options))).generation;
+  }
+
+  /**
+   * Encrypts data so that any instance of this app can decrypt it, also after rotations. Text is
+   * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 53 bytes longer.
+   */
+  async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Uint8Array> {
+    checkOptions(options, 'associatedData', 'policy', 'generation');
+    const { associatedData = '', policy, generation, timeoutMs } = options;
+    const data = copyBytes('plaintext', plaintext);
+    const associated = copyBytes('associatedData', associatedData);
+    const root =
+      generation === undefined
+        ? await this.#latest.derive(ROOT_KEY_PATH, policy, this.#deadline(options))
+        : { generation, key: await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs }) };
+    return seal(root.key, root.generation, data, associated);
+  }
+
+  /**
+   * Decrypts a result of `encrypt` with the generation that it names. It rejects with
+   * `InvalidCiphertext` if the ciphertext is not authentic, or its generation is too old.
+   */
+  async decrypt(ciphertext: Uint8Array, options: DecryptOptions = {}): Promise<Secret> {
+    checkOptions(options, 'associatedData', 'policy', 'minGeneration');
+    const { associatedData = '', policy, minGeneration = 0, timeoutMs } = options;
+    const generation = ciphertextGeneration(ciphertext);
+    if (generation < readGeneration('minGeneration', minGeneration)) {
+      throw new InvalidCiphertext(
+        `the ciphertext has generation ${generation}, but at least ${minGeneration} is required`,
+      );
+    }
+    const data = copyBytes('ciphertext', ciphertext);
+    const associated = copyBytes('associatedData', associatedData);
+    const key = await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs });
+    return unseal(key, data, associated);
   }
 
   /** Returns a key's value, or undefined if it is proven that there is none. */
@@ -229,8 +289,8 @@ export class NovaKms {
 
   /** Returns a viem account. `KmsSigner` from `nova-kms/ethers` turns it into an ethers signer. */
   async account(key: string, options?: PolicyOptions & CallOptions): Promise<KmsAccount> {
-    checkOptions(options, 'policy');
-    const fixed = { policy: asPolicy(options?.policy), timeoutMs: options?.timeoutMs };
+    checkOptions(options, 'policy', 'generation');
+    const fixed = { ...options, policy: asPolicy(options?.policy) };
     const { address, publicKey } = await this.publicKey(key, fixed);
     return kmsAccount(address as Hex, publicKey, (content) => this.sign(key, content, fixed));
   }

@@ -1,4 +1,4 @@
-import { errorOf, isFinal } from './answer.js';
+import { errorOf, isFinal, UNKNOWN_GENERATION } from './answer.js';
 import { Call, type Failure } from './call.js';
 import { TimeUp, type Deadline } from './deadline.js';
 import { areSame, identity, type Directory, type Node } from './directory.js';
@@ -7,7 +7,15 @@ import { NodeClient } from './exchange.js';
 import { NoAnswer, type Http } from './http.js';
 import type { Json } from './json.js';
 import type { Keys } from './keys.js';
-import { BATCH, mayBeAbsent, NoBatches, writesOf, type Request, type Way } from './request.js';
+import {
+  BATCH,
+  ignored,
+  mayBeAbsent,
+  NoBatches,
+  writesOf,
+  type Request,
+  type Way,
+} from './request.js';
 import { MAX_IN_FLIGHT, Slots, type Slot } from './slots.js';
 
 const FIRST_PAUSE_MS = 100;
@@ -66,11 +74,18 @@ export class Cluster implements Way {
         if (!areSame(nodes, await this.#directory.nodes(deadline, 0))) continue;
         throw call.refusal(new Refused(call.reasons(), 'forbidden'));
       }
+      if (failures.every((failure) => failure.code)) {
+        const codes = failures.map((failure) => failure.code);
+        throw new Refused(
+          call.reasons(),
+          codes.includes(UNKNOWN_GENERATION) ? UNKNOWN_GENERATION : codes[0],
+        );
+      }
       const wait = Math.max(
         (pause * (1 + Math.random())) / 2,
         Math.min(...failures.map((f) => f.waitMs ?? 0)),
       );
-      if (wait >= deadline.remaining() || failures.every((failure) => failure.isPermanent)) break;
+      if (wait >= deadline.remaining() || failures.every((f) => f.isPermanent || f.code)) break;
       // After a 429 the slot stays taken, so that the queue slows down with this call.
       if (!failures.some((failure) => failure.status === 429)) slot.free();
       await deadline.sleep(wait);
@@ -121,7 +136,12 @@ async function ask(
   const { request } = call;
   const answer = await client.ask(request, signal);
   const { status, isProven } = answer;
-  if (status === 200) return { response: answer.fields };
+  if (status === 200) {
+    const reason = ignored(request, answer.fields);
+    return reason
+      ? { error: new Refused(reason), code: 'unsupported' }
+      : { response: answer.fields };
+  }
   if (request.path === BATCH && [404, 405, 413].includes(status)) throw new NoBatches();
   if (status === 404 && mayBeAbsent(request)) {
     if (isProven) return { response: undefined };
@@ -132,6 +152,9 @@ async function ask(
     }
   }
   const error = errorOf(answer);
+  if (isProven && answer.fields.code === UNKNOWN_GENERATION) {
+    return { error, code: UNKNOWN_GENERATION };
+  }
   // An older node tries to return its whole list. Another one may have pages.
   if (status === 413 && 'limit' in request.fields) return { error, isPermanent: true };
   if (isProven && isFinal(answer)) throw error;

@@ -37,7 +37,7 @@ export class Expired extends Conflict {}
 
 /** No node will perform this request. Nothing has changed. */
 export class Refused extends NovaKmsError {
-  /** @param code the reason, such as `bad_request`, `reserved_path` or `unsupported` */
+  /** @param code the reason, such as `bad_request`, `unknown_generation` or `unsupported` */
   constructor(
     message: string,
     readonly code = 'bad_request',
@@ -55,6 +55,9 @@ export class PolicyDenied extends Refused {
 
 /** The app's secret has no value. An admin sets it with `nova-kms secret set`. */
 export class SecretNotSet extends NovaKmsError {}
+
+/** The bytes are not a result of `encrypt` for this app, policy and associated data. */
+export class InvalidCiphertext extends NovaKmsError {}
 
 /** A key proof does not show that the key belongs to the app. Do not trust the key. */
 export class InvalidProof extends NovaKmsError {}

@@ -6,7 +6,7 @@ import { fromHex, messageHash, recover, toHex } from './ethereum.js';
 import { NoAnswer, type Http, type Response } from './http.js';
 import { isObject, parseObject, type Json } from './json.js';
 import type { Keys } from './keys.js';
-import { mismatch, nextAttempt, routeOf, type Request } from './request.js';
+import { isEchoed, nextAttempt, PROBE_PATH, routeOf, type Request } from './request.js';
 
 const KEPT_NONCES = 64;
 const KEPT_ENVELOPES = 100_000;
@@ -47,7 +47,7 @@ export class NodeClient {
   /** Returns whether the node is one that seals no refusals. Its own envelopes prove that. */
   async isOlder(signal: AbortSignal): Promise<boolean> {
     if (this.#isOlder === undefined) {
-      const fields = { path: 'nova-kms/version', context: '', length: 32 };
+      const fields = { path: PROBE_PATH, context: '', length: 32 };
       await this.ask({ method: 'POST', path: '/kms/derive', fields, echo: 'path' }, signal);
     }
     return this.#isOlder === true;
@@ -96,8 +96,7 @@ export class NodeClient {
     if (status !== 200) return { ...(await this.#refusal(response, asked, signal)), isSigned };
     if (!isSigned) throw new NoAnswer('its response is not signed by its wallet');
     const fields = await this.#open(response.json, asked, signal);
-    const problem = mismatch(request, fields);
-    if (problem) throw new NoAnswer(problem);
+    if (!isEchoed(request, fields)) throw new NoAnswer(ANOTHER_REQUEST);
     return { status, fields, isProven: true, isSigned };
   }
 

@@ -5,10 +5,13 @@ export {
   type BatchResults,
   type CallOptions,
   type CapsuleOptions,
+  type DecryptOptions,
+  type EncryptOptions,
   type NodesOptions,
 } from './client.js';
 export type { Deadline } from './deadline.js';
 export type { Directory, Node } from './directory.js';
+export { ciphertextGeneration } from './encryption.js';
 export type { Envelope } from './envelope.js';
 export * from './errors.js';
 export type { Hex } from './ethereum.js';

@@ -10,6 +10,7 @@ import {
   word,
   type Hex,
 } from './ethereum.js';
+import { generationsOf, readGeneration } from './generations.js';
 import { defined, optionalNumber, optionalText, readText, type Json } from './json.js';
 import { checkOptions } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
@@ -27,6 +28,8 @@ export type WriteConcern = 'local' | 'one' | 'majority' | 'all';
 export interface PolicyOptions {
   /** The key's policy. A different policy gives a different key. */
   policy?: PolicyLike;
+  /** The generation of the master secret. Each has its own keys. The default is always 0. */
+  generation?: number;
 }
 
 export interface DeriveOptions extends PolicyOptions {
@@ -86,10 +89,10 @@ const CONTENTS = ['message', 'digest', 'typedData', 'transaction', 'authorizatio
 /** Makes the entries of a batch. The arguments are those of the client's methods. */
 export const op = {
   derive(path: string, options: DeriveOptions = {}): Operation<Secret> {
-    checkOptions(options, 'context', 'length', 'policy');
-    const { context = '', length = 32, policy } = options;
+    checkOptions(options, 'context', 'length', 'policy', 'generation');
+    const { context = '', length = 32 } = options;
     const fields = { path: readText('path', path), context: readText('context', context), length };
-    const request = keyRequest('derive', fields, 'path', policy);
+    const request = keyRequest('derive', fields, 'path', options);
     return { request: () => request, result: (response) => new Secret(base64(response, 'key')) };
   },
 
@@ -133,10 +136,10 @@ export const op = {
   },
 
   publicKey(key: string, options: PublicKeyOptions = {}): Operation<PublicKey> {
-    checkOptions(options, 'algorithm', 'policy', 'proof');
-    const { algorithm = 'secp256k1', policy, proof } = options;
+    checkOptions(options, 'algorithm', 'policy', 'generation', 'proof');
+    const { algorithm = 'secp256k1', proof } = options;
     const fields = { key: readText('key', key), algorithm, ...(proof && { proof: true }) };
-    const request = keyRequest('public_key', fields, 'key', policy);
+    const request = keyRequest('public_key', fields, 'key', options);
     return {
       request: () => request,
       result: (response = {}) => ({
@@ -144,19 +147,20 @@ export const op = {
         address: algorithm === 'secp256k1' ? checksummed(hex(response, 'address')) : undefined,
         policyHash: optionalHex(response, 'policy_hash'),
         proof: proof ? defined({ ...response, bound: undefined, status: undefined }) : undefined,
+        ...generationsOf(response),
       }),
     };
   },
 
   sign(key: string, content: Content, options: KeyOptions = {}): Operation<Signature> {
-    checkOptions(options, 'algorithm', 'policy');
-    const { algorithm = 'secp256k1', policy } = options;
+    checkOptions(options, 'algorithm', 'policy', 'generation');
+    const { algorithm = 'secp256k1' } = options;
     const converted = convert(content);
     const request = keyRequest(
       'sign',
       { key: readText('key', key), algorithm, ...converted },
       'key',
-      policy,
+      options,
     );
     const delegation = converted.authorization as Delegation | undefined;
     return {
@@ -167,6 +171,7 @@ export const op = {
         rawTransaction: 'transaction' in converted ? hex(response, 'raw_transaction') : undefined,
         transactionHash: optionalHex(response, 'transaction_hash'),
         authorization: delegation && authorized(delegation, hex(response, 'signature')),
+        ...generationsOf(response),
       }),
     };
   },
@@ -216,19 +221,17 @@ function authorized({ address, chainId, nonce }: Delegation, signature: Hex) {
   };
 }
 
-function keyRequest(
-  name: string,
-  fields: Json,
-  echo: string,
-  given: PolicyLike | undefined,
-): Request {
-  const policy = asPolicy(given);
+function keyRequest(name: string, fields: Json, echo: string, options: PolicyOptions): Request {
+  const policy = asPolicy(options.policy);
+  const { generation: given = 0 } = options;
+  // Generation 0 is left out, because the Capsule runtime has no such field.
+  const generation = readGeneration('generation', given) || undefined;
   const path = `/kms/${name.replace('_', '-')}`;
   return {
     op: name,
     method: 'POST',
     path,
-    fields: defined({ ...fields, policy: policy?.toJSON() }),
+    fields: defined({ ...fields, policy: policy?.toJSON(), generation }),
     echo,
     policyHash: policy?.hash,
   };

@@ -1,8 +1,13 @@
+import { isObject } from './json.js';
+
 /**
  * Refuses an option that a call does not have. JavaScript would ignore it, so a misspelled
  * `ifAbsent` would overwrite a value, and a misplaced policy would name an unrestricted key.
  */
 export function checkOptions(options: object | undefined, ...names: string[]): void {
+  if (options != null && !isObject(options)) {
+    throw new TypeError('the options of a call must be an object');
+  }
   const known = [...names, 'timeoutMs'];
   for (const [name, value] of Object.entries(options ?? {})) {
     if (value !== undefined && !known.includes(name)) {

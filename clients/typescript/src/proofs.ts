@@ -14,8 +14,10 @@ import {
   toHex,
   type Hex,
 } from './ethereum.js';
+import { readGeneration } from './generations.js';
 import { Http } from './http.js';
 import { isObject, parseObject, readText, type Json } from './json.js';
+import { checkOptions } from './options.js';
 import { Policy } from './policy.js';
 import type { Registry } from './registry.js';
 import { mapLimited } from './slots.js';
@@ -45,9 +47,13 @@ export interface VerifiedKey {
   policyHash?: Hex;
   /** That policy, if the proof includes it. */
   policy?: Policy;
+  /** The generation of the master secret that the key comes from. */
+  generation: number;
 }
 
 export interface VerifyOptions {
+  /** The oldest generation to accept. The default is the latest, since a thief may have the others. */
+  minGeneration?: number;
   /** A PEM file with the nodes' certificate authority, if it is not a public one. */
   caFile?: string;
   timeoutMs?: number;
@@ -58,14 +64,17 @@ export interface VerifyOptions {
  *
  * @param proof `PublicKey.proof`, or its JSON text
  * @param registry names the cluster that you trust
- * @throws InvalidProof if the proof is false, or is not from this cluster
+ * @throws InvalidProof if the proof is false, too old, or not from this cluster
  * @throws Unavailable if the chain or too many members did not respond; the proof may be true
  */
 export async function verifyKeyProof(
   proof: unknown,
   registry: Pick<Registry, 'clusterState'>,
-  { caFile, timeoutMs = 30_000 }: VerifyOptions = {},
+  options: VerifyOptions = {},
 ): Promise<VerifiedKey> {
+  checkOptions(options, 'caFile', 'minGeneration');
+  const { caFile, minGeneration, timeoutMs = 30_000 } = options;
+  if (minGeneration !== undefined) readGeneration('minGeneration', minGeneration);
   const deadline = new Deadline(timeoutMs);
   let claim;
   try {
@@ -75,25 +84,43 @@ export async function verifyKeyProof(
       ? new InvalidProof(`the proof is invalid: ${error.message}`)
       : error;
   }
-  const { key, chainId, kmsRegistry, signer, generation } = claim;
+  const { key, chainId, kmsRegistry, signer } = claim;
   const state = await registry.clusterState(kmsRegistry, deadline);
   if (chainId !== state.chainId)
     throw new InvalidProof(`the proof is for chain ${chainId}, not ${state.chainId}`);
-  if (state.masterSecretHash === ZERO_HASH)
-    throw new InvalidProof(`the proof's registry ${kmsRegistry} has no master secret hash`);
-  // The text names the proof's KMSRegistry, so a majority also vouches for that address. Only the
-  // latest generation counts, because a thief may have the older ones.
-  const expected = [chainId, kmsRegistry, state.masterSecretHash, signer, generation].join(':');
+  if (state.masterSecretHash === ZERO_HASH) {
+    throw new Unavailable(
+      `the proof's registry ${kmsRegistry} has no master secret hash; if a rotation is in progress, try again afterwards`,
+    );
+  }
+  // The endorsed text names the proof's KMSRegistry, so a majority also vouches for that address.
+  const expected = { cluster: `${chainId}:${kmsRegistry}`, hash: state.masterSecretHash, signer };
   const http = new Http(caFile);
-  const votes = await mapLimited(state.members, (node) => endorses(http, node, expected, deadline));
+  const votes = await mapLimited(state.members, (node) => vote(http, node, expected, deadline));
   await http.close();
-  const endorsers = votes.filter((vote) => vote === true).length;
+  const latest = endorsedGeneration(votes);
+  const least = minGeneration ?? latest;
+  const has = `the key has generation ${key.generation}`;
+  if (key.generation > latest) throw new InvalidProof(`${has}, but the latest is ${latest}`);
+  if (key.generation < least) {
+    throw new InvalidProof(
+      `${has}, but at least ${least} is required; pass minGeneration to accept an older generation that was not compromised`,
+    );
+  }
+  return key;
+}
+
+/** Returns the latest generation with which a majority endorses the proof's signer. */
+function endorsedGeneration(votes: Vote[]): number {
+  const endorsed = votes.filter((vote) => typeof vote === 'number');
+  const count = (generation?: number) => endorsed.filter((vote) => vote === generation).length;
+  const [latest] = [...endorsed].sort((a, b) => count(b) - count(a));
+  if (latest !== undefined && 2 * count(latest) > votes.length) return latest;
   const silent = votes.filter((vote) => typeof vote === 'string');
-  if (2 * endorsers > votes.length) return key;
-  const count = `only ${endorsers} of ${votes.length} members endorse the proof's signer`;
-  throw 2 * (endorsers + silent.length) > votes.length
-    ? new Unavailable([count, ...silent].join('; '))
-    : new InvalidProof(count);
+  const message = `only ${count(latest)} of ${votes.length} members endorse the proof's signer`;
+  throw 2 * (count(latest) + silent.length) > votes.length
+    ? new Unavailable([message, ...silent].join('; '))
+    : new InvalidProof(`${message}; after a rotation, the app must publish a new proof`);
 }
 
 /** Returns the digest that the cluster signs for a response of `/kms/public-key`. */
@@ -142,36 +169,36 @@ function readClaim(response: unknown) {
     address: address && checksummed(address),
     policyHash: policyHash === ZERO_HASH ? undefined : policyHash,
     policy,
+    generation: Number(readUnsigned('generation', response.generation ?? 0)),
   };
-  return {
-    key,
-    chainId,
-    kmsRegistry,
-    signer,
-    generation: readUnsigned('generation', response.generation ?? 0),
-  };
+  return { key, chainId, kmsRegistry, signer };
 }
 
-/** Returns whether a member endorses the expected text, or why that is unknown. */
-async function endorses(
+/** A member's latest generation if it endorses the signer, false if not, or why that is unknown. */
+type Vote = number | false | string;
+
+async function vote(
   http: Http,
   node: Node,
-  expected: string,
+  expected: { cluster: string; hash: Hex; signer: Hex },
   deadline: Deadline,
-): Promise<boolean | string> {
+): Promise<Vote> {
   try {
     const route = '/.well-known/cluster-key';
     const { status, json } = await deadline
       .atMost(MS_PER_NODE)
       .run((signal) => http.send(new URL(node.url), { method: 'GET', route, signal }));
-    const said = ENDORSED.map((name) => json[name])
-      .join(':')
-      .toLowerCase();
-    const isSigned =
-      recover(messageHash(`NovaKMS:ClusterKey:${said}`), json.signature) === node.wallet;
-    return isSigned
-      ? said === expected
-      : `${node.url}: status ${status} without a signed endorsement`;
+    const said = ENDORSED.map((name) => String(json[name]).toLowerCase());
+    const text = ['NovaKMS:ClusterKey', ...said].join(':');
+    if (recover(messageHash(text), json.signature) !== node.wallet) {
+      return `${node.url}: status ${status} without a signed endorsement`;
+    }
+    const [chainId, kmsRegistry, hash, signer, latest] = said;
+    if (`${chainId}:${kmsRegistry}` !== expected.cluster) return false;
+    if (hash !== expected.hash) {
+      return `${node.url}: its master secret hash is not the chain's, as during a rotation`;
+    }
+    return signer === expected.signer && Number(readUnsigned('latest_generation', latest));
   } catch (error) {
     return `${node.url}: ${(error as Error).message}`;
   }

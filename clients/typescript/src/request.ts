@@ -5,6 +5,9 @@ import { isObject, type Json } from './json.js';
 export const BATCH = '/kms/batch';
 export const DATA = '/kms/data';
 
+/** A path that the client derives only to learn about the node. */
+export const PROBE_PATH = 'nova-kms/version';
+
 /** How long a write may be repeated. Nodes remember it for twice as long. */
 const MAX_RETRY_MS = 300_000;
 
@@ -86,14 +89,18 @@ export function writesOf(request: Request): Once[] {
   return [request, ...(request.entries ?? [])].flatMap((entry) => entry.once ?? []);
 }
 
-/** Returns why a successful response does not answer the request, if it does not. */
-export function mismatch(
-  { fields, echo, policyHash }: Request,
-  response: Json,
-): string | undefined {
-  if (echo && response[echo] !== fields[echo]) return 'its response is to another request';
+/** Returns whether a successful response names the request's key or path. */
+export function isEchoed({ fields, echo }: Request, response: Json): boolean {
+  return !echo || response[echo] === fields[echo];
+}
+
+/** Returns what a node has ignored, if anything. Older nodes skip unknown fields. */
+export function ignored({ fields, policyHash }: Request, response: Json): string | undefined {
   if ((response.policy_hash ?? undefined) !== policyHash) {
     return "it ignored the key's policy; policies need nodes of release 1.1.0 or later";
+  }
+  if ((response.generation ?? 0) !== (fields.generation ?? 0)) {
+    return "it ignored the key's generation; that needs nodes of release 1.1.0 or later";
   }
   if (fields.proof && !isObject(response.proof)) {
     return 'it gave no proof; key proofs need nodes of release 1.1.0 or later';

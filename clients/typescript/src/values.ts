@@ -46,8 +46,16 @@ export interface Written {
 /** Sorted keys. `isComplete` is false if a node could not be sure that it lacks none. */
 export type KeyList = string[] & { isComplete: boolean };
 
+/** Where a key stands among the rotations of the master secret. */
+export interface Generations {
+  /** The generation that the key comes from. */
+  generation: number;
+  /** The cluster's latest generation. */
+  latestGeneration: number;
+}
+
 /** The public half of a signing key. */
-export interface PublicKey {
+export interface PublicKey extends Generations {
   /** The uncompressed point, or the 32 bytes of an Ed25519 key. */
   publicKey: Hex;
   /** The checksummed Ethereum address of a secp256k1 key. */
@@ -68,7 +76,7 @@ export interface SignedAuthorization {
 }
 
 /** A signature. */
-export interface Signature {
+export interface Signature extends Generations {
   /** r, s and v for secp256k1, DER for P-256, and 64 bytes for Ed25519. */
   signature: Hex;
   /** The hash that was signed. Ed25519 has none. */

@@ -58,6 +58,15 @@ test('a write that met a 404 is never a success, and is not repeated', async (t)
   );
 });
 
+test("a write is repeated after the runtime's 503 only if no node was asked", async (t) => {
+  for (const text of ['operation timed out', 'error sending request for url (https://registry/)']) {
+    await assert.rejects((await runtime(t, true, [503, text])).put('k', 'v'), /may still take/);
+  }
+  const notReady = [503, 'registry discovery failed'] as const;
+  const kms = await runtime(t, true, notReady, [200, '{"success": true}']);
+  await assert.doesNotReject(kms.put('k', 'v'));
+});
+
 test('what the runtime cannot do is refused without a request', async (t) => {
   const kms = await runtime(t, true);
   for (const call of [

@@ -5,6 +5,7 @@ import { test, type TestContext } from 'node:test';
 import { AppKeys, NovaKms, Policy, Registry, verifyKeyProof, type Keys } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
 import { contract } from './contract.js';
+import { generations } from './generations.js';
 import { libraries } from './libraries.js';
 import { installedPackage } from './package.js';
 import { serve, startAnvil, startDev, type Dev } from './programs.js';
@@ -36,7 +37,11 @@ async function behindProxy(t: TestContext, dev: Dev, loses: (request: IncomingMe
 }
 
 test('with a real node and anvil', async (t) => {
-  const [dev, anvil] = await Promise.all([startDev(t), startAnvil(t)]);
+  const [dev, rotated, anvil] = await Promise.all([
+    startDev(t),
+    startDev(t, '--generations', '3'),
+    startAnvil(t),
+  ]);
   const [app] = dev.apps;
   const real = NovaKms.configured({
     ...dev.env,
@@ -49,6 +54,8 @@ test('with a real node and anvil', async (t) => {
     await t.test(`the ${name} keeps the contract`, (t) => contract(t, kms));
     await t.test(`the ${name} works with viem and ethers`, (t) => libraries(t, kms, anvil, name));
   }
+
+  await t.test('generations', (t) => generations(t, dev, rotated));
 
   await t.test('the runtime serves values, batches and secrets', async () => {
     const kms = NovaKms.configured({

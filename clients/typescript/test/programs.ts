@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import type { Node } from 'nova-kms';
 
 const REPOSITORY = new URL('../../../', import.meta.url);
+export const SEED = 'client tests';
 
 /** What `nova-kms dev --json` prints. */
 export interface Dev {
@@ -62,10 +63,9 @@ async function start(
   });
 }
 
-export async function startDev(t: TestContext): Promise<Dev> {
-  return JSON.parse(
-    await start(t, [...novaKms(), 'dev', '--port', '0', '--json', '--exit-with-stdin'], '{'),
-  );
+export async function startDev(t: TestContext, ...more: string[]): Promise<Dev> {
+  const options = ['dev', '--port', '0', '--json', '--exit-with-stdin', '--seed', SEED, ...more];
+  return JSON.parse(await start(t, [...novaKms(), ...options], '{'));
 }
 
 export async function startAnvil(t: TestContext): Promise<string> {

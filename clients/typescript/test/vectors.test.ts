@@ -200,17 +200,26 @@ test('the known proofs are accepted, and changed ones are not', async (t) => {
   }
 });
 
-test('a proof needs this chain, the latest generation and a majority', async (t) => {
+test('a proof needs this chain and a majority', async (t) => {
   const another = ENDORSED.replace(PROOFS[0].signer, `0x${'11'.repeat(20)}`);
-  const verify = async (texts: (string | undefined)[], changes = {}, proof = PROOFS[0]) =>
-    verifyKeyProof(proof, await cluster(t, texts, changes));
+  const verify = async (texts: (string | undefined)[], changes = {}) =>
+    verifyKeyProof(PROOFS[0], await cluster(t, texts, changes));
   assert.equal((await verify([ENDORSED, ENDORSED, another])).appId, 49n);
   await assert.rejects(verify([ENDORSED, another]), InvalidProof);
   await assert.rejects(verify([ENDORSED, another, undefined]), Unavailable);
   await assert.rejects(verify([ENDORSED], { chainId: 1n }), InvalidProof);
-  await assert.rejects(
-    verify([ENDORSED], { masterSecretHash: `0x${'11'.repeat(32)}` }),
-    InvalidProof,
-  );
-  await assert.rejects(verify([extensions.cluster_keys[1].text], {}, PROOFS[2]), InvalidProof);
+  for (const byte of ['00', '11']) {
+    await assert.rejects(verify([ENDORSED], { masterSecretHash: `0x${byte.repeat(32)}` }), {
+      name: 'Unavailable',
+      message: /rotation/,
+    });
+  }
+});
+
+test('an older generation is accepted only on request, and only from the new signer', async (t) => {
+  const rotated: string = extensions.cluster_keys[1].text;
+  const registry = await cluster(t, [rotated.replace(/2$/, '1'), rotated, rotated]);
+  assert.equal((await verifyKeyProof(PROOFS[2], registry, { minGeneration: 1 })).generation, 1);
+  await assert.rejects(verifyKeyProof(PROOFS[2], registry), /at least 2/);
+  await assert.rejects(verifyKeyProof(PROOFS[0], registry, { minGeneration: 0 }), InvalidProof);
 });

@@ -4,10 +4,12 @@ from .batches import BatchResult
 from .blocking import NovaKms
 from .client import AsyncNovaKms
 from .cluster import Directory
+from .encryption import ciphertext_generation
 from .envelope import Envelope
 from .errors import (
     Conflict,
     Expired,
+    InvalidCiphertext,
     InvalidProof,
     NotReplicated,
     NovaKmsError,
@@ -55,6 +57,7 @@ __all__ = [
     "Expired",
     "Get",
     "GetPublicKey",
+    "InvalidCiphertext",
     "InvalidProof",
     "KeyIterator",
     "KeyList",
@@ -83,6 +86,7 @@ __all__ = [
     "VerifiedKey",
     "WriteConcern",
     "Written",
+    "ciphertext_generation",
     "verify_key_proof",
     "verify_key_proof_async",
 ]

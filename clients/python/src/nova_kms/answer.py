@@ -29,6 +29,9 @@ SERVER_ERROR = 500
 UNAVAILABLE = 503
 STORAGE_FULL = 507
 
+UNKNOWN_GENERATION = "unknown_generation"
+"""The code of a refusal that holds for one node only, which may not have seen a rotation yet."""
+
 FINAL = (Conflict, Refused, StorageFull)
 """Errors that every node would tell."""
 

@@ -8,7 +8,17 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from .answer import FINAL, FORBIDDEN, NOT_FOUND, OK, SERVER_ERROR, STORAGE_FULL, TOO_LARGE, Answer
+from .answer import (
+    FINAL,
+    FORBIDDEN,
+    NOT_FOUND,
+    OK,
+    SERVER_ERROR,
+    STORAGE_FULL,
+    TOO_LARGE,
+    UNKNOWN_GENERATION,
+    Answer,
+)
 from .errors import NotReplicated, NovaKmsError, PolicyDenied, Unavailable, Undecided
 from .operations import Delete, Get, Operation, Put, malformed
 from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Request, Way
@@ -128,7 +138,10 @@ def _answers(response: Mapping[str, Any] | None, count: int) -> list[Answer]:
 
 def _is_final(entry: _Entry, answer: Answer) -> bool:
     if answer.status == OK:
-        return entry.request.mismatch(answer.fields) is None
+        request = entry.request
+        return request.is_echoed_by(answer.fields) and not request.ignored_by(answer.fields)
+    if answer.code == UNKNOWN_GENERATION:
+        return False
     once = entry.request.once
     if answer.status == STORAGE_FULL and once is not None and once.may_have_acted:
         return False

@@ -121,6 +121,7 @@ class NovaKms:
         length: int = 32,
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> bytes:
         """Returns the app's key for ``path`` and ``context``: the same one on every instance.
@@ -130,9 +131,82 @@ class NovaKms:
             context: A further part of the name. ``a`` with the context ``b`` is ``a:b``.
             length: Bytes, up to 1024.
             policy: The key's policy. A different policy gives a different key.
+            generation: The generation of the master secret. Each has its own keys.
             timeout: Seconds.
         """
-        return self._run(self._client.derive(path, context, length, policy=policy, timeout=timeout))
+        return self._run(
+            self._client.derive(
+                path, context, length, policy=policy, generation=generation, timeout=timeout
+            )
+        )
+
+    def latest_generation(self, *, timeout: float | None = None) -> int:
+        """Asks a node for the latest generation, which is the number of rotations so far.
+
+        Raises:
+            Refused: In Capsule mode, since the runtime does not report it.
+        """
+        return self._run(self._client.latest_generation(timeout=timeout))
+
+    def encrypt(
+        self,
+        plaintext: bytes,
+        associated_data: bytes | str = b"",
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        timeout: float | None = None,
+    ) -> bytes:
+        """Encrypts data so that any instance of this app can decrypt it, also after rotations.
+
+        The plaintext stays in this process. The ciphertext is 53 bytes longer.
+
+        Args:
+            plaintext: The data.
+            associated_data: What the data belongs to, such as a row's id. It is not stored, and
+                :meth:`decrypt` needs the same value. Text is encoded as UTF-8.
+            policy: Limits the app versions that get the key. :meth:`decrypt` needs the same one.
+            generation: The generation to use; the latest if left out. Capsule mode can't learn the
+                latest, and requires 0.
+            timeout: Seconds.
+        """
+        return self._run(
+            self._client.encrypt(
+                plaintext, associated_data, policy=policy, generation=generation, timeout=timeout
+            )
+        )
+
+    def decrypt(
+        self,
+        ciphertext: bytes,
+        associated_data: bytes | str = b"",
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        timeout: float | None = None,
+    ) -> bytes:
+        """Decrypts a result of :meth:`encrypt` with the generation that it names.
+
+        Args:
+            ciphertext: The result of :meth:`encrypt`.
+            associated_data: The value that :meth:`encrypt` was given.
+            policy: The policy that :meth:`encrypt` was given.
+            min_generation: The oldest generation to accept. Anyone who has stolen a generation can
+                forge its ciphertexts.
+            timeout: Seconds.
+
+        Raises:
+            InvalidCiphertext: If the ciphertext is not authentic, or its generation is too old.
+        """
+        return self._run(
+            self._client.decrypt(
+                ciphertext,
+                associated_data,
+                policy=policy,
+                min_generation=min_generation,
+                timeout=timeout,
+            )
+        )
 
     def get(
         self, key: str, *, consistent: bool = False, timeout: float | None = None
@@ -290,6 +364,7 @@ class NovaKms:
         algorithm: Algorithm = "secp256k1",
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         proof: bool = False,
         timeout: float | None = None,
     ) -> PublicKey:
@@ -299,20 +374,36 @@ class NovaKms:
         result has a proof that anyone can check with :func:`nova_kms.verify_key_proof`.
         """
         return self._run(
-            self._client.public_key(key, algorithm, policy=policy, proof=proof, timeout=timeout)
+            self._client.public_key(
+                key, algorithm, policy=policy, generation=generation, proof=proof, timeout=timeout
+            )
         )
 
     def address(
-        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
     ) -> str:
         """Returns the Ethereum address of a signing key, in lower case."""
-        return self._run(self._client.address(key, policy=policy, timeout=timeout))
+        return self._run(
+            self._client.address(key, policy=policy, generation=generation, timeout=timeout)
+        )
 
     def solana_address(
-        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
     ) -> str:
         """Returns the Solana address of an Ed25519 signing key."""
-        return self._run(self._client.solana_address(key, policy=policy, timeout=timeout))
+        return self._run(
+            self._client.solana_address(key, policy=policy, generation=generation, timeout=timeout)
+        )
 
     def sign(
         self,
@@ -325,6 +416,7 @@ class NovaKms:
         authorization: Mapping[str, Any] | None = None,
         algorithm: Algorithm = "secp256k1",
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> Signature:
         """Has a signing key sign one thing.
@@ -338,6 +430,7 @@ class NovaKms:
             authorization: ``chainId``, ``address`` and ``nonce`` (EIP-7702); secp256k1 only.
             algorithm: That of the key.
             policy: The key's policy. A different policy gives a different key.
+            generation: The generation of the master secret. Each has its own keys.
             timeout: Seconds.
         """
         return self._run(
@@ -350,18 +443,26 @@ class NovaKms:
                 authorization=authorization,
                 algorithm=algorithm,
                 policy=policy,
+                generation=generation,
                 timeout=timeout,
             )
         )
 
     def account(
-        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
     ) -> KmsAccount:
         """Returns an eth-account account for web3.py, x402, the Hyperliquid SDK and others.
 
         It needs the extra ``nova-kms[eth]``.
         """
-        return self._run(self._client.account(key, policy=policy, timeout=timeout))
+        return self._run(
+            self._client.account(key, policy=policy, generation=generation, timeout=timeout)
+        )
 
     @overload
     def signing_key(
@@ -370,6 +471,7 @@ class NovaKms:
         algorithm: Literal["p256"],
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> P256Key: ...
 
@@ -380,6 +482,7 @@ class NovaKms:
         algorithm: Literal["ed25519"],
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> Ed25519Key: ...
 
@@ -389,8 +492,11 @@ class NovaKms:
         algorithm: Literal["p256", "ed25519"],
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> P256Key | Ed25519Key:
         """Returns a private key object for ``cryptography`` and PyJWT. Its ``sign`` blocks."""
-        made = self._client.signing_key(key, algorithm, policy=policy, timeout=timeout)
+        made = self._client.signing_key(
+            key, algorithm, policy=policy, generation=generation, timeout=timeout
+        )
         return cast("P256Key | Ed25519Key", self._run(made))

@@ -54,7 +54,8 @@ class Capsule:
         route, fields = _translate(request)
         answer = await self._call(route, fields, deadline)
         if answer.status == OK:
-            return answer.fields
+            # The runtime derives generation 0 only, and does not say whether there is a later one.
+            return {**answer.fields, "generation": 0, "latest_generation": None}
         # The runtime has asked all nodes three times: there is nothing to wait for.
         if request.method == "GET":
             if not self._trusts_absence:
@@ -81,7 +82,7 @@ class Capsule:
                 if answer.status in (OK, NOT_FOUND):
                     return answer
                 error = answer.error()
-                may_have_acted = response.status != UNAVAILABLE or b"KMS HTTP" in response.body
+                may_have_acted = not _is_before_any_node(response)
             except (TimeUp, NoAnswer) as e:
                 words = str(e) or "no answer in time"
                 error = Unavailable(f"the Capsule runtime at {self._url}: {words}")
@@ -118,6 +119,13 @@ def _translate(request: Request) -> tuple[str, dict[str, Any]]:
             "unsupported",
         )
     return route, fields
+
+
+def _is_before_any_node(response: Response) -> bool:
+    """Returns whether the runtime failed at the registry. A node's time-out is a 503 as well."""
+    words = response.body.decode(errors="replace").lower()
+    names_a_request = "kms http" in words or "sending request" in words
+    return response.status == UNAVAILABLE and "registry" in words and not names_a_request
 
 
 def _answer(route: str, response: Response) -> Answer:

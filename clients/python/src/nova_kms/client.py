@@ -14,10 +14,20 @@ from typing import TYPE_CHECKING, Any, Literal, overload
 from .batches import Batches, BatchResult
 from .capsule import Capsule
 from .cluster import Cluster, Directory, Listed
-from .errors import NovaKmsError, SecretNotSet, Unavailable, Undecided
+from .encryption import (
+    ROOT_KEY_PATH,
+    as_bytes,
+    associated_bytes,
+    ciphertext_generation,
+    seal,
+    unseal,
+)
+from .errors import InvalidCiphertext, NovaKmsError, SecretNotSet, Unavailable, Undecided
 from .ethereum import read_address
 from .foreign import ForeignDirectory, ForeignKeys
+from .generations import check_generation
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
+from .latest import LatestKeys
 from .listing import MAX_PAGE_SIZE, AsyncKeyIterator
 from .operations import (
     Algorithm,
@@ -34,7 +44,7 @@ from .operations import (
 )
 from .policy import PolicyLike, as_policy
 from .registry import Registry
-from .request import Deadline, Node, Request, Way
+from .request import PROBE_PATH, Deadline, Node, Request, Way
 from .runtime import PerProcess, Session, sleep
 from .settings import Settings
 from .signing_keys import Ed25519Key, P256Key, base58
@@ -64,6 +74,7 @@ class AsyncNovaKms:
         self._way = way
         self._timeout = seconds("timeout", timeout)
         self._batches = Batches(way)
+        self._latest = LatestKeys(way)
         self._sessions = PerProcess(Session)
 
     @classmethod
@@ -124,11 +135,59 @@ class AsyncNovaKms:
         length: int = 32,
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.derive`."""
-        derive = Derive(path, context, length, policy=policy)
+        derive = Derive(path, context, length, policy=policy, generation=generation)
         return derive.result(await self._ask(derive.request(), timeout))
+
+    async def latest_generation(self, *, timeout: float | None = None) -> int:
+        """As :meth:`nova_kms.NovaKms.latest_generation`."""
+        generation, _ = await self._latest.derive(PROBE_PATH, None, self._deadline(timeout))
+        return generation
+
+    async def encrypt(
+        self,
+        plaintext: bytes,
+        associated_data: bytes | str = b"",
+        *,
+        policy: PolicyLike | None = None,
+        generation: int | None = None,
+        timeout: float | None = None,
+    ) -> bytes:
+        """As :meth:`nova_kms.NovaKms.encrypt`."""
+        data, associated = as_bytes("plaintext", plaintext), associated_bytes(associated_data)
+        if generation is None:
+            deadline = self._deadline(timeout)
+            generation, key = await self._latest.derive(ROOT_KEY_PATH, policy, deadline)
+        else:
+            key = await self.derive(
+                ROOT_KEY_PATH, policy=policy, generation=generation, timeout=timeout
+            )
+        return seal(key, generation, data, associated)
+
+    async def decrypt(
+        self,
+        ciphertext: bytes,
+        associated_data: bytes | str = b"",
+        *,
+        policy: PolicyLike | None = None,
+        min_generation: int = 0,
+        timeout: float | None = None,
+    ) -> bytes:
+        """As :meth:`nova_kms.NovaKms.decrypt`."""
+        data, associated = as_bytes("ciphertext", ciphertext), associated_bytes(associated_data)
+        generation = ciphertext_generation(data)
+        if generation < check_generation("min_generation", min_generation):
+            raise InvalidCiphertext(
+                f"the ciphertext has generation {generation}, but at least {min_generation} is "
+                "required"
+            )
+        key = await self.derive(
+            ROOT_KEY_PATH, policy=policy, generation=generation, timeout=timeout
+        )
+        return unseal(key, data, associated)
 
     async def get(
         self, key: str, *, consistent: bool = False, timeout: float | None = None
@@ -248,27 +307,42 @@ class AsyncNovaKms:
         algorithm: Algorithm = "secp256k1",
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         proof: bool = False,
         timeout: float | None = None,
     ) -> PublicKey:
         """As :meth:`nova_kms.NovaKms.public_key`."""
-        get = GetPublicKey(key, algorithm, policy=policy, proof=proof)
+        get = GetPublicKey(key, algorithm, policy=policy, generation=generation, proof=proof)
         return get.result(await self._ask(get.request(), timeout))
 
     async def address(
-        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
     ) -> str:
         """As :meth:`nova_kms.NovaKms.address`."""
-        address = (await self.public_key(key, policy=policy, timeout=timeout)).address
+        address = (
+            await self.public_key(key, policy=policy, generation=generation, timeout=timeout)
+        ).address
         if address is None:
             raise malformed("address")
         return address
 
     async def solana_address(
-        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
     ) -> str:
         """As :meth:`nova_kms.NovaKms.solana_address`."""
-        found = await self.public_key(key, "ed25519", policy=policy, timeout=timeout)
+        found = await self.public_key(
+            key, "ed25519", policy=policy, generation=generation, timeout=timeout
+        )
         return base58(bytes.fromhex(found.public_key))
 
     async def sign(
@@ -282,6 +356,7 @@ class AsyncNovaKms:
         authorization: Mapping[str, Any] | None = None,
         algorithm: Algorithm = "secp256k1",
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> Signature:
         """As :meth:`nova_kms.NovaKms.sign`."""
@@ -294,11 +369,17 @@ class AsyncNovaKms:
             authorization=authorization,
             algorithm=algorithm,
             policy=policy,
+            generation=generation,
         )
         return sign.result(await self._ask(sign.request(), timeout))
 
     async def account(
-        self, key: str, *, policy: PolicyLike | None = None, timeout: float | None = None
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
     ) -> KmsAccount:
         """As :meth:`nova_kms.NovaKms.account`."""
         try:
@@ -306,8 +387,10 @@ class AsyncNovaKms:
         except ImportError as e:
             raise ImportError("account() needs an extra: pip install 'nova-kms[eth]'") from e
         policy = as_policy(policy)
-        address = await self.address(key, policy=policy, timeout=timeout)
-        return KmsAccount(address, self._signer(key, policy=policy, timeout=timeout))
+        address = await self.address(key, policy=policy, generation=generation, timeout=timeout)
+        return KmsAccount(
+            address, self._signer(key, policy=policy, generation=generation, timeout=timeout)
+        )
 
     @overload
     async def signing_key(
@@ -316,6 +399,7 @@ class AsyncNovaKms:
         algorithm: Literal["p256"],
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> P256Key: ...
 
@@ -326,6 +410,7 @@ class AsyncNovaKms:
         algorithm: Literal["ed25519"],
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> Ed25519Key: ...
 
@@ -335,14 +420,19 @@ class AsyncNovaKms:
         algorithm: Literal["p256", "ed25519"],
         *,
         policy: PolicyLike | None = None,
+        generation: int = 0,
         timeout: float | None = None,
     ) -> P256Key | Ed25519Key:
         """As :meth:`nova_kms.NovaKms.signing_key`."""
         if algorithm not in ("p256", "ed25519"):
             raise ValueError("algorithm must be p256 or ed25519; for secp256k1 use account()")
         policy = as_policy(policy)
-        found = await self.public_key(key, algorithm, policy=policy, timeout=timeout)
-        sign = self._signer(key, algorithm=algorithm, policy=policy, timeout=timeout)
+        found = await self.public_key(
+            key, algorithm, policy=policy, generation=generation, timeout=timeout
+        )
+        sign = self._signer(
+            key, algorithm=algorithm, policy=policy, generation=generation, timeout=timeout
+        )
         return (P256Key if algorithm == "p256" else Ed25519Key)(
             bytes.fromhex(found.public_key), sign
         )

@@ -17,6 +17,7 @@ from .answer import (
     TOO_LARGE,
     TOO_MANY,
     UNAVAILABLE,
+    UNKNOWN_GENERATION,
     Answer,
 )
 from .errors import (
@@ -86,6 +87,8 @@ class _Failure:
     is_late: bool = False
     is_permanent: bool = False
     is_limited: bool = False
+    code: str = ""
+    """If this node can't do the request at all: the code of the refusal if no node can."""
 
 
 class _Call:
@@ -199,7 +202,10 @@ class Cluster:
                 if set(await self._directory.nodes(deadline, max_age=0)) == set(nodes):
                     raise call.refusal(Refused(call.words(), "forbidden"))
                 continue
-            if all(failure.is_permanent for failure in failures):
+            if all(failure.code for failure in failures):
+                codes = {failure.code for failure in failures}
+                raise Refused(call.words(), codes.pop() if len(codes) == 1 else UNKNOWN_GENERATION)
+            if all(failure.is_permanent or failure.code for failure in failures):
                 raise call.error()
             if not any(failure.is_limited for failure in failures):
                 # After a 429 the slot stays taken, so that the queue slows down with this call.
@@ -246,7 +252,12 @@ class Cluster:
         request, node = call.request, client.node
         answer = await client.ask(request)
         if answer.status == OK:
-            return answer.fields
+            ignored = request.ignored_by(answer.fields)
+            return (
+                _Failure(node, Refused, ignored, code="unsupported") if ignored else answer.fields
+            )
+        if answer.is_proven and answer.code == UNKNOWN_GENERATION:
+            return _Failure(node, Refused, str(answer.error()), code=UNKNOWN_GENERATION)
         if request.path == BATCH and answer.status in (NOT_FOUND, NOT_ALLOWED, TOO_LARGE):
             raise NoBatches
         if "limit" in request.fields and answer.status == TOO_LARGE:

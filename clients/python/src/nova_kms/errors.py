@@ -50,7 +50,8 @@ class Refused(NovaKmsError):
 
     Attributes:
         code: The node's code for the reason, such as ``reserved_path``; ``forbidden`` where every
-            node refuses this instance, and ``unsupported`` what the Capsule runtime does not have.
+            node refuses this instance, ``unknown_generation`` if no node has the generation, and
+            ``unsupported`` if the Capsule runtime or all nodes lack the feature.
     """
 
     def __init__(self, message: str, code: str = "") -> None:
@@ -71,6 +72,10 @@ class PolicyDenied(Refused):
 
 class SecretNotSet(NovaKmsError):
     """The app's secret has no value. An admin sets it with ``nova-kms secret set``."""
+
+
+class InvalidCiphertext(NovaKmsError):
+    """The bytes are not a result of ``encrypt`` for this app, policy and associated data."""
 
 
 class InvalidProof(NovaKmsError):

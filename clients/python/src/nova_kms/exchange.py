@@ -14,7 +14,7 @@ from . import eip191
 from .answer import FORBIDDEN, OK, Answer
 from .envelope import Envelope
 from .keys import Keys, from_hex
-from .request import Node, Request
+from .request import PROBE_PATH, Node, Request
 from .transport import Http, NoAnswer, Response, parse_object
 
 _KEPT_NONCES = 64
@@ -55,7 +55,7 @@ class NodeClient:
             NoAnswer: Where that can't be found out.
         """
         if self._is_older is None:
-            fields = {"path": "nova-kms/version", "context": "", "length": 32}
+            fields = {"path": PROBE_PATH, "context": "", "length": 32}
             await self.ask(Request("POST", "/kms/derive", fields, "path"))
         return self._is_older is True
 
@@ -104,8 +104,8 @@ class NodeClient:
         if not is_signed:
             raise NoAnswer("its answer is not signed by its wallet")
         fields = await self._open(response.json(), asked)
-        if mismatch := request.mismatch(fields):
-            raise NoAnswer(mismatch)
+        if not request.is_echoed_by(fields):
+            raise NoAnswer("its answer is to another request")
         return Answer(OK, fields, is_proven=True, is_signed=True)
 
     async def _seal(self, request: Request, now: float) -> dict[str, str]:

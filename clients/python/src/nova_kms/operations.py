@@ -16,6 +16,7 @@ from typing import Any, ClassVar, Literal
 
 from .errors import Refused, Unavailable
 from .ethereum import WORD_BYTES, prefixed, read_bytes
+from .generations import check_generation, generations_of
 from .once import Once
 from .policy import PolicyLike, as_policy
 from .request import DATA, Request
@@ -42,10 +43,11 @@ class Derive:
     length: int = 32
     _: KW_ONLY
     policy: PolicyLike | None = None
+    generation: int = 0
 
     def request(self) -> Request:
         fields = {"path": self.path, "context": self.context, "length": self.length}
-        return _key_request("/kms/derive", fields, "path", self.policy)
+        return _key_request("/kms/derive", fields, "path", self)
 
     def result(self, response: Response) -> bytes:
         return Secret(_base64(response, "key"))
@@ -132,19 +134,21 @@ class GetPublicKey:
     algorithm: Algorithm = "secp256k1"
     _: KW_ONLY
     policy: PolicyLike | None = None
+    generation: int = 0
     proof: bool = False
 
     def request(self) -> Request:
         fields: dict[str, Any] = {"key": _key(self.key), "algorithm": self.algorithm}
         if self.proof:
             fields["proof"] = True
-        return _key_request("/kms/public-key", fields, "key", self.policy)
+        return _key_request("/kms/public-key", fields, "key", self)
 
     def result(self, response: Response) -> PublicKey:
         public_key = _text(response, "public_key")
         fields = {k: v for k, v in (response or {}).items() if k not in ("bound", "status")}
         proof = fields if self.proof else None
-        return PublicKey(public_key, fields.get("address"), fields.get("policy_hash"), proof)
+        address, policy_hash = fields.get("address"), fields.get("policy_hash")
+        return PublicKey(public_key, address, policy_hash, proof, *generations_of(response))
 
 
 @dataclass(frozen=True)
@@ -161,6 +165,7 @@ class Sign:
     authorization: Mapping[str, Any] | None = None
     algorithm: Algorithm = "secp256k1"
     policy: PolicyLike | None = None
+    generation: int = 0
 
     def request(self) -> Request:
         given = (self.message, self.digest, self.typed_data, self.transaction, self.authorization)
@@ -174,7 +179,7 @@ class Sign:
             # The same error as for the mistakes that only a node can find.
             raise Refused(str(e), "bad_request") from None
         fields = {"key": _key(self.key), "algorithm": self.algorithm, **content}
-        return _key_request("/kms/sign", fields, "key", self.policy)
+        return _key_request("/kms/sign", fields, "key", self)
 
     def _content(self) -> dict[str, Any]:
         if self.digest is not None:
@@ -193,7 +198,9 @@ class Sign:
 
     def result(self, response: Response) -> Signature:
         optional = ("digest", "raw_transaction", "transaction_hash", "authorization")
-        return Signature(_text(response, "signature"), *map((response or {}).get, optional))
+        digest, raw, hash_, authorization = map((response or {}).get, optional)
+        signature = _text(response, "signature")
+        return Signature(signature, digest, raw, hash_, authorization, *generations_of(response))
 
 
 Operation = Derive | Get | Put | Delete | GetPublicKey | Sign
@@ -220,11 +227,15 @@ def _key(key: str) -> str:
     return key
 
 
-def _key_request(path: str, fields: dict[str, Any], echo: str, given: PolicyLike | None) -> Request:
-    policy = as_policy(given)
+def _key_request(
+    path: str, fields: dict[str, Any], echo: str, key: Derive | GetPublicKey | Sign
+) -> Request:
+    policy = as_policy(key.policy)
     if policy is not None:
         fields["policy"] = policy.to_dict()
-    return Request("POST", path, fields, echo, {"policy_hash": policy and policy.hash})
+    if check_generation("generation", key.generation) != 0:
+        fields["generation"] = key.generation
+    return Request("POST", path, fields, echo, policy_hash=policy.hash if policy else None)
 
 
 def _write(method: str, fields: dict[str, Any], write: Put | Delete) -> Request:

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import functools
 import os
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from . import eip191
 from .errors import InvalidProof, Unavailable
 from .ethereum import keccak256, prefixed, read_address, read_bytes, read_unsigned, to_hex
+from .generations import check_generation
 from .policy import Policy
 from .registry import ClusterState, Registry
 from .request import Deadline, Node
@@ -42,6 +44,7 @@ class VerifiedKey:
         address: The Ethereum address of a secp256k1 key, in lower case.
         policy_hash: The hash of the key's policy, or None if the key has no policy.
         policy: That policy, if the proof includes it.
+        generation: The generation of the master secret that the key comes from.
     """
 
     app_id: int
@@ -51,6 +54,7 @@ class VerifiedKey:
     address: str | None
     policy_hash: str | None
     policy: Policy | None
+    generation: int
 
 
 class _Claim(NamedTuple):
@@ -58,13 +62,13 @@ class _Claim(NamedTuple):
     chain_id: int
     kms_registry: str
     signer: str
-    generation: int
 
 
 def verify_key_proof(
     proof: Mapping[str, Any] | str,
     registry: Registry,
     *,
+    min_generation: int | None = None,
     ca: str | os.PathLike[str] | None = None,
     timeout: float = 30.0,
 ) -> VerifiedKey:
@@ -73,24 +77,33 @@ def verify_key_proof(
     Args:
         proof: ``PublicKey.proof``, or its JSON text.
         registry: Names the cluster that you trust.
+        min_generation: The oldest generation to accept; the latest if left out. After a compromise,
+            a thief has the keys of older generations.
         ca: A PEM file with the nodes' certificate authority, if it is not a public one.
         timeout: Seconds.
 
     Raises:
-        InvalidProof: If the proof is false, or is not from this cluster.
+        InvalidProof: If the proof is false, too old, or not from this cluster.
         Unavailable: If the chain or too many members did not respond. The proof may be true.
     """
-    return Session().run(verify_key_proof_async(proof, registry, ca=ca, timeout=timeout))
+    return Session().run(
+        verify_key_proof_async(
+            proof, registry, min_generation=min_generation, ca=ca, timeout=timeout
+        )
+    )
 
 
 async def verify_key_proof_async(
     proof: Mapping[str, Any] | str,
     registry: Registry,
     *,
+    min_generation: int | None = None,
     ca: str | os.PathLike[str] | None = None,
     timeout: float = 30.0,
 ) -> VerifiedKey:
     """Does what :func:`verify_key_proof` does, for asyncio."""
+    if min_generation is not None:
+        check_generation("min_generation", min_generation)
     deadline = Deadline(timeout)
     try:
         claim = _claim(parse_object(proof.lstrip("\ufeff")) if isinstance(proof, str) else proof)
@@ -102,21 +115,40 @@ async def verify_key_proof_async(
     if claim.chain_id != state.chain_id:
         raise InvalidProof(f"the proof is for chain {claim.chain_id}, not {state.chain_id}")
     if not any(state.master_secret_hash):
-        raise InvalidProof(f"the proof's registry {claim.kms_registry} has no master secret hash")
+        raise Unavailable(
+            f"the proof's registry {claim.kms_registry} has no master secret hash; "
+            "if a rotation is in progress, try again afterwards"
+        )
     http = Http(ca)
     try:
-        ask = functools.partial(_endorses, http, claim, state, deadline)
+        ask = functools.partial(_vote, http, claim, state, deadline)
         votes = await gather([functools.partial(ask, node) for node in state.members])
     finally:
         await http.close()
+    latest, generation = _endorsed_generation(votes), claim.key.generation
+    least = latest if min_generation is None else min_generation
+    if generation > latest:
+        raise InvalidProof(f"the key has generation {generation}, but the latest is {latest}")
+    if generation < least:
+        raise InvalidProof(
+            f"the key has generation {generation}, but at least {least} is required; pass "
+            "min_generation to accept an older generation that was not compromised"
+        )
+    return claim.key
+
+
+def _endorsed_generation(votes: Sequence[int | str | None]) -> int:
+    """Returns the latest generation with which a majority endorses the proof's signer."""
     # The endorsed text names the proof's KMSRegistry, so a majority also vouches for that address.
+    endorsed = Counter(vote for vote in votes if isinstance(vote, int))
+    latest, count = endorsed.most_common(1)[0] if endorsed else (0, 0)
+    if 2 * count > len(votes):
+        return latest
     silent = [vote for vote in votes if isinstance(vote, str)]
-    count = f"{votes.count(True)} of {len(votes)} members endorse the proof's signer"
-    if 2 * votes.count(True) > len(votes):
-        return claim.key
-    if 2 * (votes.count(True) + len(silent)) > len(votes):
-        raise Unavailable(f"only {count}; " + "; ".join(silent))
-    raise InvalidProof(f"only {count}")
+    words = f"only {count} of {len(votes)} members endorse the proof's signer"
+    if 2 * (count + len(silent)) > len(votes):
+        raise Unavailable("; ".join([words, *silent]))
+    raise InvalidProof(f"{words}; after a rotation, the app must publish a new proof")
 
 
 def proof_digest(response: Mapping[str, Any], chain_id: int, kms_registry: str) -> bytes:
@@ -164,15 +196,19 @@ def _claim(response: Mapping[str, Any]) -> _Claim:
         address,
         None if policy_hash == _NO_POLICY else policy_hash,
         policy,
+        read_unsigned("generation", response.get("generation", 0)),
     )
-    generation = read_unsigned("generation", response.get("generation", 0))
-    return _Claim(key, chain_id, kms_registry, signer, generation)
+    return _Claim(key, chain_id, kms_registry, signer)
 
 
-async def _endorses(
+async def _vote(
     http: Http, claim: _Claim, state: ClusterState, deadline: Deadline, node: Node
-) -> bool | str:
-    """Returns whether a member endorses the proof's signer, or why that is unknown."""
+) -> int | str | None:
+    """Asks whether a member endorses the proof's signer.
+
+    Returns:
+        The member's latest generation if it does, None if it does not, or why that is unknown.
+    """
     try:
         asked = http.send("GET", node.url + "/.well-known/cluster-key")
         response = await within(min(deadline.remaining(), _SECONDS_PER_NODE), asked)
@@ -180,13 +216,17 @@ async def _endorses(
         return f"{node}: {str(e) or 'no answer in time'}"
     said = response.json()
     names = ("chain_id", "kms_registry", "master_secret_hash", "signer", "latest_generation")
-    text = "NovaKMS:ClusterKey:" + ":".join(str(said.get(name)).lower() for name in names)
+    values = [str(said.get(name)).lower() for name in names]
+    text = ":".join(["NovaKMS:ClusterKey", *values])
     try:
         is_signed = eip191.signer(text, str(said.get("signature"))) == node.wallet
+        latest = read_unsigned("latest_generation", values[4])
     except ValueError:
         is_signed = False
     if not is_signed:
         return f"{node}: status {response.status} without a signed endorsement"
-    # Only the latest generation counts, because a thief may have the older ones.
-    expected = (claim.chain_id, claim.kms_registry, to_hex(state.master_secret_hash), claim.signer)
-    return text == "NovaKMS:ClusterKey:" + ":".join(map(str, (*expected, claim.generation)))
+    if values[:2] != [str(claim.chain_id), claim.kms_registry]:
+        return None
+    if values[2] != to_hex(state.master_secret_hash):
+        return f"{node}: its master secret hash is not the chain's, as during a rotation"
+    return latest if values[3] == claim.signer else None

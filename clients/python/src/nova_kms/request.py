@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any, Protocol
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -15,6 +15,8 @@ from .once import Once
 
 BATCH = "/kms/batch"
 DATA = "/kms/data"
+PROBE_PATH = "nova-kms/version"
+"""A path that the client derives only to learn about the node."""
 MAX_IN_FLIGHT = 8
 """Requests of one client at once. A node takes 32 from all instances of an app together."""
 
@@ -30,8 +32,7 @@ class Request:
         path: The route, without its query.
         fields: Those of the body, or of the query where there is no body.
         echo: The field that an answer repeats; None where it repeats none.
-        extensions: Fields that a response must contain, with these values. Older nodes ignore
-            what they do not know, and then leave these out.
+        policy_hash: The hash of the key's policy, which a response must confirm.
         once: The identity of a write, unless the caller gave it an ``id``.
         entries: The operations of a batch, each with its name.
     """
@@ -40,7 +41,7 @@ class Request:
     path: str
     fields: Mapping[str, Any]
     echo: str | None = None
-    extensions: Mapping[str, Any] = field(default_factory=dict)
+    policy_hash: str | None = None
     once: Once | None = None
     entries: Sequence[tuple[str, Request]] = ()
 
@@ -87,12 +88,16 @@ class Request:
             body["operations"] = [{"op": op, **entry.next_attempt()} for op, entry in self.entries]
         return body
 
-    def mismatch(self, response: Mapping[str, Any]) -> str | None:
-        """Returns why a successful response does not answer this request, if it does not."""
-        if self.echo and response.get(self.echo) != self.fields[self.echo]:
-            return "its answer is to another request"
-        if any(response.get(name) != value for name, value in self.extensions.items()):
+    def is_echoed_by(self, response: Mapping[str, Any]) -> bool:
+        """Returns whether a successful response names this request's key or path."""
+        return not self.echo or response.get(self.echo) == self.fields[self.echo]
+
+    def ignored_by(self, response: Mapping[str, Any]) -> str | None:
+        """Returns what a node has ignored, if anything. Older nodes skip unknown fields."""
+        if response.get("policy_hash") != self.policy_hash:
             return "it ignored the key's policy; policies need nodes of release 1.1.0 or later"
+        if response.get("generation", 0) != self.fields.get("generation", 0):
+            return "it ignored the key's generation; that needs nodes of release 1.1.0 or later"
         if self.fields.get("proof") and not isinstance(response.get("proof"), dict):
             return "it gave no proof; key proofs need nodes of release 1.1.0 or later"
         return None

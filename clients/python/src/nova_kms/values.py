@@ -61,12 +61,16 @@ class PublicKey:
         address: The Ethereum address, of secp256k1.
         policy_hash: The hash of the key's policy, if it has one.
         proof: If requested, the JSON object to publish, which ``verify_key_proof`` checks.
+        generation: The generation of the master secret that the key comes from.
+        latest_generation: The cluster's latest generation.
     """
 
     public_key: str
     address: str | None = None
     policy_hash: str | None = None
     proof: dict[str, Any] | None = field(default=None, hash=False)
+    generation: int = 0
+    latest_generation: int | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +83,8 @@ class Signature:
         raw_transaction: The signed transaction, ready to be sent, where there is one.
         transaction_hash: Its hash.
         authorization: The signed EIP-7702 authorization, ready for an ``authorizationList``.
+        generation: The generation of the master secret that the key comes from.
+        latest_generation: The cluster's latest generation.
     """
 
     signature: str
@@ -86,3 +92,5 @@ class Signature:
     raw_transaction: str | None = None
     transaction_hash: str | None = None
     authorization: dict[str, str] | None = field(default=None, hash=False)
+    generation: int = 0
+    latest_generation: int | None = field(default=None, compare=False)

@@ -18,15 +18,14 @@ export class FakeKms extends NovaKms {
   readonly #node: FakeNode;
 
   /**
-   * @param seed the master secret (32 bytes), or text whose SHA-256 hash is. Anyone who knows the
-   *   seed has all keys, so never send them real funds.
+   * @param seed the master secret (32 bytes for each generation), or text whose SHA-256 hash is.
+   *   Anyone who knows the seed has all keys, so never send them real funds.
    */
   constructor(
     seed: Uint8Array | string = 'test',
     { appId = 1, nowMs = Date.now() }: FakeOptions = {},
   ) {
-    const secret =
-      typeof seed === 'string' ? sha256(Buffer.from(seed)) : readBytes('seed', seed, 32);
+    const secret = typeof seed === 'string' ? sha256(Buffer.from(seed)) : readBytes('seed', seed);
     const node = new FakeNode(secret, BigInt(appId), nowMs);
     super(node);
     this.#node = node;
@@ -47,6 +46,11 @@ export class FakeKms extends NovaKms {
   /** Sets a secret, as an admin does with `nova-kms secret set`. */
   setSecret(name: string, value: Uint8Array | string): void {
     this.#node.store.write({ key: secretKey(name), value: Buffer.from(value).toString('base64') });
+  }
+
+  /** Rotates the master secret, as an operator does, and returns the new generation. */
+  rotate(): number {
+    return this.#node.keyring.rotate();
   }
 
   /** Moves the fake's clock, which otherwise stands still. TTLs and policies use it. */

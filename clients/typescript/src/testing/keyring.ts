@@ -4,6 +4,7 @@ import { p256 } from '@noble/curves/nist';
 import { secp256k1 } from '@noble/curves/secp256k1';
 import { hkdf } from '@noble/hashes/hkdf';
 import { sha256 } from '@noble/hashes/sha2';
+import { UNKNOWN_GENERATION } from '../answer.js';
 import { Refused } from '../errors.js';
 import {
   addressOf,
@@ -15,6 +16,7 @@ import {
   toNumber,
   word,
 } from '../ethereum.js';
+import { MAX_GENERATION } from '../generations.js';
 import type { Json } from '../json.js';
 import { asPolicy } from '../policy.js';
 import { proofDigest } from '../proofs.js';
@@ -23,16 +25,24 @@ import { typedDataDigest, type WireTypedData } from '../typed-data.js';
 import { authorizationDigest, checkTransaction, encodeTransaction } from './encoding.js';
 import { checkCaller, checkContent, type Caller, type Rules } from './rules.js';
 
+const GENERATION_BYTES = 32;
 const MAX_PATH_BYTES = 4096;
 const MAX_LENGTH = 1024;
 const CHAIN_ID = 31337;
 const KMS_REGISTRY = toHex(new Uint8Array(20));
 
-export type DeriveFields = { path: string; context: string; length: number; policy?: Rules };
+export type DeriveFields = {
+  path: string;
+  context: string;
+  length: number;
+  policy?: Rules;
+  generation?: number;
+};
 export type KeyFields = {
   key: string;
   algorithm: string;
   policy?: Rules;
+  generation?: number;
   proof?: boolean;
   message?: string;
   message_base64?: string;
@@ -44,15 +54,40 @@ export type KeyFields = {
 
 /** All keys of one app. */
 export class Keyring {
-  readonly #masterSecret: Uint8Array;
+  #masterSecret: Uint8Array;
   readonly #appId: bigint;
 
   constructor(masterSecret: Uint8Array, appId: bigint) {
-    this.#masterSecret = masterSecret;
+    const count = masterSecret.length / GENERATION_BYTES;
+    if (!Number.isInteger(count) || count < 1 || count > MAX_GENERATION + 1) {
+      throw new TypeError(
+        `'seed' must have 32 bytes for each generation, but has ${masterSecret.length}`,
+      );
+    }
+    this.#masterSecret = new Uint8Array(masterSecret);
     this.#appId = appId;
   }
 
-  derive({ path, context, length, policy }: DeriveFields, caller: Caller, now: bigint): Json {
+  get #latest(): number {
+    return this.#masterSecret.length / GENERATION_BYTES - 1;
+  }
+
+  /** Appends a generation that the earlier ones determine, and returns its number. */
+  rotate(): number {
+    if (this.#latest === MAX_GENERATION) {
+      throw new RangeError(`a cluster can't have a generation beyond ${MAX_GENERATION}`);
+    }
+    this.#masterSecret = Buffer.concat([this.#masterSecret, sha256(this.#masterSecret)]);
+    return this.#latest;
+  }
+
+  /** Returns the fields about generations that each response with a key has. */
+  generations({ generation = 0 }: { generation?: number }): Json {
+    return { generation, latest_generation: this.#latest };
+  }
+
+  derive(fields: DeriveFields, caller: Caller, now: bigint): Json {
+    const { path, context, length, policy, generation } = fields;
     if (!path || [path, context].some((text) => Buffer.byteLength(text) > MAX_PATH_BYTES)) {
       throw new Refused(`'path' needs 1 to ${MAX_PATH_BYTES} bytes, 'context' at most as many`);
     }
@@ -62,11 +97,13 @@ export class Keyring {
       throw new Refused("the path 'data_key' is reserved", 'reserved_path');
     const salt = this.#salt('app', policy);
     checkCaller(policy ?? {}, caller, now);
-    return {
-      key: Buffer.from(this.#hkdf(salt, context ? `${path}:${context}` : path, length)).toString(
-        'base64',
-      ),
-    };
+    const key = expand(
+      this.#secret(generation),
+      salt,
+      context ? `${path}:${context}` : path,
+      length,
+    );
+    return { key: Buffer.from(key).toString('base64') };
   }
 
   /** Its proofs name a cluster that does not exist. */
@@ -82,13 +119,12 @@ export class Keyring {
       key,
       algorithm,
       public_key: toHex(point).slice(2),
-      generation: 0,
-      latest_generation: 0,
+      ...this.generations(fields),
     };
     if (algorithm === 'secp256k1') response.address = addressOf(point);
     if (policy) Object.assign(response, { policy, policy_hash: asPolicy(policy)?.hash });
     if (fields.proof) {
-      const signer = this.#scalar('nova-kms:cluster', 'proofs', 'secp256k1');
+      const signer = scalar(this.#secret(this.#latest), 'nova-kms:cluster', 'proofs', 'secp256k1');
       response.proof = {
         chain_id: CHAIN_ID,
         kms_registry: KMS_REGISTRY,
@@ -127,12 +163,13 @@ export class Keyring {
     };
   }
 
-  #signingKey({ key, algorithm, policy }: KeyFields): Uint8Array {
+  #signingKey({ key, algorithm, policy, generation }: KeyFields): Uint8Array {
     const salt = this.#salt('signing', policy, algorithm);
+    const secret = this.#secret(generation);
     const info = `${algorithm}:${key}`;
     return algorithm === 'ed25519'
-      ? this.#hkdf(salt, info, 32)
-      : this.#scalar(salt, info, algorithm);
+      ? expand(secret, salt, info, 32)
+      : scalar(secret, salt, info, algorithm);
   }
 
   #salt(purpose: string, policy?: Rules, algorithm?: string): string {
@@ -142,13 +179,21 @@ export class Keyring {
     return `nova-kms:${purpose}:${this.#appId}${hash ? `:policy:${hash}` : ''}`;
   }
 
-  #scalar(salt: string, info: string, algorithm: string): Uint8Array {
-    return word((toNumber(this.#hkdf(salt, info, 48)) % (curveOf(algorithm).CURVE.n - 1n)) + 1n);
+  #secret(generation = 0): Uint8Array {
+    if (generation > this.#latest) {
+      const message = `generation ${generation} does not exist; the latest is ${this.#latest}`;
+      throw new Refused(message, UNKNOWN_GENERATION);
+    }
+    return this.#masterSecret.subarray(GENERATION_BYTES * generation).subarray(0, GENERATION_BYTES);
   }
+}
 
-  #hkdf(salt: string, info: string, length: number): Uint8Array {
-    return hkdf(sha256, this.#masterSecret, Buffer.from(salt), Buffer.from(info), length);
-  }
+function scalar(secret: Uint8Array, salt: string, info: string, algorithm: string): Uint8Array {
+  return word((toNumber(expand(secret, salt, info, 48)) % (curveOf(algorithm).CURVE.n - 1n)) + 1n);
+}
+
+function expand(secret: Uint8Array, salt: string, info: string, length: number): Uint8Array {
+  return hkdf(sha256, secret, Buffer.from(salt), Buffer.from(info), length);
 }
 
 function curveOf(algorithm: string) {

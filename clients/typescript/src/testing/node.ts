@@ -12,11 +12,11 @@ export class FakeNode implements Way {
   readonly store: Store;
   readonly faults: { error: NovaKmsError; afterEffect: boolean }[] = [];
   caller: Caller = { version: 1n, enrolledAt: 1n, measurement: `0x${'00'.repeat(32)}` };
-  readonly #keyring: Keyring;
+  readonly keyring: Keyring;
 
   constructor(masterSecret: Uint8Array, appId: bigint, nowMs: number) {
     this.store = new Store(nowMs);
-    this.#keyring = new Keyring(masterSecret, appId);
+    this.keyring = new Keyring(masterSecret, appId);
   }
 
   ask(request: Request): Promise<Json | undefined> {
@@ -47,11 +47,17 @@ export class FakeNode implements Way {
       case 'delete':
         return this.store.write(fields as WriteFields);
       case 'derive':
-        return this.#keyring.derive(fields as DeriveFields, this.caller, now);
+        return {
+          ...this.keyring.derive(fields as DeriveFields, this.caller, now),
+          ...this.keyring.generations(fields),
+        };
       case 'public_key':
-        return this.#keyring.publicKey(fields as KeyFields);
+        return this.keyring.publicKey(fields as KeyFields);
       case 'sign':
-        return this.#keyring.sign(fields as KeyFields, this.caller, now);
+        return {
+          ...this.keyring.sign(fields as KeyFields, this.caller, now),
+          ...this.keyring.generations(fields),
+        };
       default:
         return this.store.page(fields as PageFields);
     }

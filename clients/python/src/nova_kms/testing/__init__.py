@@ -9,6 +9,7 @@ from ..blocking import NovaKms
 from ..client import AsyncNovaKms, secret_key
 from ..errors import NovaKmsError, Undecided
 from ..ethereum import WORD_BYTES, read_bytes, to_hex
+from ..generations import MAX_GENERATION
 from ..operations import seconds
 from .node import FakeNode, Fault
 from .rules import Caller
@@ -38,6 +39,10 @@ class _Controls:
         """Sets a secret, as an admin does with ``nova-kms secret set``."""
         self._node.set(secret_key(name), value.encode() if isinstance(value, str) else value)
 
+    def rotate(self) -> int:
+        """Rotates the master secret, as an operator does, and returns the new generation."""
+        return self._node.rotate()
+
     def advance(self, span: timedelta | float) -> None:
         """Moves the fake's clock, which otherwise stands still. TTLs and policies use it."""
         self._node.store.now_ms += round(seconds("span", span) * 1000)
@@ -52,7 +57,10 @@ class _Controls:
 
 def _node(seed: bytes | str, app_id: int, now: float | None) -> FakeNode:
     secret = hashlib.sha256(seed.encode()).digest() if isinstance(seed, str) else seed
-    return FakeNode(read_bytes("seed", secret, WORD_BYTES), app_id, now)
+    secret = read_bytes("seed", secret)
+    if len(secret) % WORD_BYTES or not 0 < len(secret) // WORD_BYTES <= MAX_GENERATION + 1:
+        raise ValueError(f"'seed' must have 32 bytes for each generation, but has {len(secret)}")
+    return FakeNode(secret, app_id, now)
 
 
 class FakeKms(NovaKms, _Controls):
@@ -64,8 +72,8 @@ class FakeKms(NovaKms, _Controls):
         """Starts with no values.
 
         Args:
-            seed: The master secret (32 bytes), or text whose SHA-256 hash is. Anyone who knows
-                the seed has all keys, so never send them real funds.
+            seed: The master secret (32 bytes for each generation), or text whose SHA-256 hash is.
+                Anyone who knows the seed has all keys, so never send them real funds.
             app_id: The app's id, which is an input of its keys.
             now: The clock's start in Unix seconds; the present time if left out.
         """

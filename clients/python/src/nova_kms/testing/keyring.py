@@ -14,8 +14,10 @@ from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from .. import eip191
+from ..answer import UNKNOWN_GENERATION
 from ..errors import Refused
-from ..ethereum import to_hex
+from ..ethereum import WORD_BYTES, to_hex
+from ..generations import MAX_GENERATION
 from ..policy import Policy
 from ..proofs import proof_digest
 from ..typed_data import typed_data_digest
@@ -38,8 +40,26 @@ class Keyring:
     """All keys of one app. Invalid requests raise ValueError."""
 
     def __init__(self, master_secret: bytes, app_id: int) -> None:
-        self._master_secret = master_secret
+        self._generations = [
+            master_secret[start : start + WORD_BYTES]
+            for start in range(0, len(master_secret), WORD_BYTES)
+        ]
         self._app_id = app_id
+
+    def rotate(self) -> int:
+        """Appends a generation that the earlier ones determine, and returns its number."""
+        if len(self._generations) > MAX_GENERATION:
+            raise ValueError(f"a cluster can't have a generation beyond {MAX_GENERATION}")
+        self._generations.append(hashlib.sha256(b"".join(self._generations)).digest())
+        return len(self._generations) - 1
+
+    def generations(self, fields: Mapping[str, Any]) -> dict[str, int]:
+        """Returns the fields about generations that each response with a key has."""
+        generation, latest = fields.get("generation", 0), len(self._generations) - 1
+        if generation > latest:
+            message = f"generation {generation} does not exist; the latest is {latest}"
+            raise Refused(message, UNKNOWN_GENERATION)
+        return {"generation": generation, "latest_generation": latest}
 
     def derive(self, fields: Mapping[str, Any], caller: Caller, now: int) -> dict[str, Any]:
         """Answers ``/kms/derive``."""
@@ -54,20 +74,22 @@ class Keyring:
             raise Refused("the path 'data_key' is reserved", "reserved_path")
         salt = self._salt("app", fields)
         check_caller(fields.get("policy", {}), caller, now)
-        key = self._hkdf(salt, f"{path}:{context}" if context else path, length)
+        key = _hkdf(self._secret(fields), salt, f"{path}:{context}" if context else path, length)
         return {"key": base64.b64encode(key).decode()}
 
     def public_key(self, fields: Mapping[str, Any]) -> dict[str, Any]:
         """Answers ``/kms/public-key``. Its proofs name a cluster that does not exist."""
         key = self._signing_key(fields)
         response = {"app_id": self._app_id, "key": fields["key"], "algorithm": fields["algorithm"]}
-        response.update(public_key=_public_bytes(key).hex(), generation=0, latest_generation=0)
+        response.update(public_key=_public_bytes(key).hex(), **self.generations(fields))
         if isinstance(key, coincurve.PrivateKey):
             response["address"] = eip191.wallet_of(key.public_key)
         if "policy" in fields:
             response.update(policy=fields["policy"], policy_hash=Policy(fields["policy"]).hash)
         if fields.get("proof"):
-            signer = coincurve.PrivateKey.from_int(self._scalar("nova-kms:cluster", "proofs"))
+            signer = coincurve.PrivateKey.from_int(
+                _scalar(self._generations[-1], "nova-kms:cluster", "proofs")
+            )
             response["proof"] = {
                 "chain_id": _CHAIN_ID,
                 "kms_registry": _KMS_REGISTRY,
@@ -97,15 +119,15 @@ class Keyring:
         return {"signature": to_hex(key.sign(digest, method)), "digest": digest.hex()}
 
     def _signing_key(self, fields: Mapping[str, Any]) -> _Key:
-        algorithm = fields["algorithm"]
+        algorithm, secret = fields["algorithm"], self._secret(fields)
         salt, info = self._salt("signing", fields), f"{algorithm}:{fields['key']}"
         if algorithm == "ed25519":
-            return ed25519.Ed25519PrivateKey.from_private_bytes(self._hkdf(salt, info, 32))
+            return ed25519.Ed25519PrivateKey.from_private_bytes(_hkdf(secret, salt, info, 32))
         if algorithm == "p256":
-            return ec.derive_private_key(self._scalar(salt, info, algorithm), ec.SECP256R1())
+            return ec.derive_private_key(_scalar(secret, salt, info, algorithm), ec.SECP256R1())
         if algorithm != "secp256k1":
             raise ValueError("'algorithm' must be secp256k1, p256 or ed25519")
-        return coincurve.PrivateKey.from_int(self._scalar(salt, info))
+        return coincurve.PrivateKey.from_int(_scalar(secret, salt, info))
 
     def _salt(self, purpose: str, fields: Mapping[str, Any]) -> str:
         salt = f"nova-kms:{purpose}:{self._app_id}"
@@ -115,12 +137,16 @@ class Keyring:
             raise ValueError("'policy.allow' is only for secp256k1 signing keys")
         return f"{salt}:policy:{Policy(fields['policy']).hash[2:]}"
 
-    def _scalar(self, salt: str, info: str, curve: str = "secp256k1") -> int:
-        return int.from_bytes(self._hkdf(salt, info, 48), "big") % (_ORDERS[curve] - 1) + 1
+    def _secret(self, fields: Mapping[str, Any]) -> bytes:
+        return self._generations[self.generations(fields)["generation"]]
 
-    def _hkdf(self, salt: str, info: str, length: int) -> bytes:
-        hkdf = HKDF(hashes.SHA256(), length, salt.encode(), info.encode())
-        return hkdf.derive(self._master_secret)
+
+def _scalar(secret: bytes, salt: str, info: str, curve: str = "secp256k1") -> int:
+    return int.from_bytes(_hkdf(secret, salt, info, 48), "big") % (_ORDERS[curve] - 1) + 1
+
+
+def _hkdf(secret: bytes, salt: str, info: str, length: int) -> bytes:
+    return HKDF(hashes.SHA256(), length, salt.encode(), info.encode()).derive(secret)
 
 
 def _public_bytes(key: _Key) -> bytes:

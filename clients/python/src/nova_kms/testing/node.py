@@ -40,6 +40,11 @@ class FakeNode:
         with self._lock:
             self.store.write({"key": key, "value": base64.b64encode(value).decode()})
 
+    def rotate(self) -> int:
+        """Adds a generation and returns its number."""
+        with self._lock:
+            return self._keyring.rotate()
+
     async def ask(self, request: Request, deadline: Deadline) -> Mapping[str, Any] | None:
         if request.path == BATCH:
             # In order, so that an injected failure always meets the same operation.
@@ -69,4 +74,5 @@ class FakeNode:
         if path == "/kms/public-key":
             return self._keyring.public_key(fields)
         use = self._keyring.derive if path == "/kms/derive" else self._keyring.sign
-        return use(fields, self.caller, self.store.now_ms // 1000)
+        response = use(fields, self.caller, self.store.now_ms // 1000)
+        return {**response, **self._keyring.generations(fields)}

@@ -1,0 +1,37 @@
+"""Finds the latest generation by asking a node each time."""
+
+from __future__ import annotations
+
+from .errors import Refused
+from .generations import generations_of
+from .operations import Derive
+from .policy import PolicyLike
+from .request import Deadline, Way
+
+
+class LatestKeys:
+    """Derives keys of the latest generation, and never returns to an earlier one."""
+
+    def __init__(self, way: Way) -> None:
+        self._way = way
+        # A set, because threads can add to it without a lock and without losing the highest.
+        self._reported = {0}
+
+    async def derive(
+        self, path: str, policy: PolicyLike | None, deadline: Deadline
+    ) -> tuple[int, bytes]:
+        """Returns the latest generation and its key. Only a rotation costs a second request."""
+        while True:
+            derive = Derive(path, policy=policy, generation=max(self._reported.copy()))
+            response = await self._way.ask(derive.request(), deadline)
+            latest = generations_of(response).latest
+            if latest is None:
+                raise Refused(
+                    "the Capsule runtime does not report the latest generation: use "
+                    "NovaKms.nodes(), or pass generation=0 to encrypt() and accept that rotations "
+                    "do not protect the data",
+                    "unsupported",
+                )
+            if latest == derive.generation:
+                return latest, derive.result(response)
+            self._reported.add(latest)

@@ -1,0 +1,94 @@
+// Known answers for generations and encryption, and rotation in the fake.
+import assert from 'node:assert/strict';
+import crypto from 'node:crypto';
+import { syncBuiltinESMExports } from 'node:module';
+import { test } from 'node:test';
+import { ciphertextGeneration, InvalidCiphertext } from 'nova-kms';
+import { FakeKms } from 'nova-kms/testing';
+import { vectors } from './programs.js';
+
+const extensions = JSON.parse(vectors('extensions.json'));
+const encryption = JSON.parse(vectors('encryption.json'));
+const bytes = (hex: string) => Buffer.from(hex, 'hex');
+const fakeOf = (v: { master_secret: string; app_id: string }) =>
+  new FakeKms(bytes(v.master_secret), { appId: BigInt(v.app_id) });
+
+test('the fake derives the known keys of each generation', async () => {
+  for (const { generation, ...v } of extensions.generations) {
+    assert.equal((await fakeOf(v).derive(v.path, { generation })).hex(), `0x${v.derived_key}`);
+    assert.equal((await fakeOf(v).address(v.key, { generation })).toLowerCase(), v.address);
+  }
+  const v = extensions.key_proofs[2];
+  const { proof } = await fakeOf(v).publicKey(v.key, { generation: v.generation, proof: true });
+  assert.equal((proof?.proof as { signer: string }).signer, v.signer);
+});
+
+test('the known ciphertexts are read and written', async (t) => {
+  const kms = fakeOf(encryption);
+  const random = t.mock.method(crypto, 'randomBytes');
+  syncBuiltinESMExports();
+  t.after(() => {
+    random.mock.restore();
+    syncBuiltinESMExports();
+  });
+  for (const { name, generation, policy, ...v } of encryption.valid) {
+    const options = { associatedData: bytes(v.associated_data), policy };
+    random.mock.mockImplementation(() => bytes(v.salt));
+    const ciphertext = await kms.encrypt(bytes(v.plaintext), { ...options, generation });
+    assert.equal(Buffer.from(ciphertext).toString('hex'), v.ciphertext, name);
+    assert.equal((await kms.decrypt(bytes(v.ciphertext), options)).hex(), `0x${v.plaintext}`, name);
+    assert.equal(ciphertextGeneration(ciphertext), generation, name);
+  }
+});
+
+test('the known invalid ciphertexts are rejected', async () => {
+  for (const { name, ciphertext, associated_data } of encryption.invalid) {
+    const options = { associatedData: bytes(associated_data) };
+    await assert.rejects(
+      fakeOf(encryption).decrypt(bytes(ciphertext), options),
+      InvalidCiphertext,
+      name,
+    );
+  }
+});
+
+test('a ciphertext with any flipped bit is rejected', async () => {
+  const kms = new FakeKms(Uint8Array.from({ length: 64 * 32 }, (_, i) => i % 251));
+  const ciphertext = await kms.encrypt('data');
+  for (let bit = 0; bit < 8 * ciphertext.length; bit++) {
+    const changed = ciphertext.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit % 8)) : byte));
+    await assert.rejects(kms.decrypt(changed), InvalidCiphertext);
+  }
+});
+
+test('encryption follows a rotation, and old data stays readable', async () => {
+  const kms = new FakeKms();
+  const [before, address] = [await kms.encrypt('old'), await kms.address('k')];
+  assert.equal(kms.rotate(), 1);
+  const after = await kms.encrypt('new');
+  assert.deepEqual([before, after].map(ciphertextGeneration), [0, 1]);
+  assert.deepEqual(
+    [(await kms.decrypt(before)).text(), (await kms.decrypt(after)).text()],
+    ['old', 'new'],
+  );
+  assert.deepEqual([await kms.address('k'), await kms.latestGeneration()], [address, 1]);
+});
+
+test('the caller may reuse its buffer, and the ciphertext shares no memory', async () => {
+  const kms = new FakeKms();
+  const buffer = Buffer.from('data');
+  const pending = kms.encrypt(buffer);
+  buffer.fill(0);
+  const ciphertext = await pending;
+  assert.equal(ciphertext.buffer.byteLength, ciphertext.length);
+  assert.equal((await kms.decrypt(ciphertext)).text(), 'data');
+});
+
+test('an invalid generation or a misplaced argument is a TypeError', async () => {
+  const kms = new FakeKms();
+  for (const generation of [-1, 64, 1.5, NaN, '1', null, true]) {
+    await assert.rejects(kms.derive('p', { generation } as object), /TypeError: 'generation' must/);
+  }
+  await assert.rejects(kms.encrypt('data', 'users/1' as never), /TypeError: the options/);
+  await assert.rejects(kms.decrypt('NKE' as never), /TypeError: 'ciphertext' must/);
+});
