@@ -111,9 +111,9 @@ record Mutant(String name, List<Edit> edits) {
             "      if (next == null) {\n        free += 0;\n      }"),
         new Mutant(
             "all apps have the same keys",
-            "http/api/KeyOperations.java",
-            "KeyScope.ofDerivedKey(app,",
-            "KeyScope.ofDerivedKey(AppId.of(7),"),
+            "http/api/KeyScope.java",
+            "keys.derive(app, asked.path(),",
+            "keys.derive(AppId.of(7), asked.path(),"),
         new Mutant(
             "a clock that is a little off closes the gate",
             "node/ClockSkewMonitor.java",

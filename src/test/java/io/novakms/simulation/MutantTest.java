@@ -3,6 +3,7 @@ package io.novakms.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -10,11 +11,15 @@ import org.junit.jupiter.api.Test;
 class MutantTest {
   @Test
   void everyMutantStillHasItsPlaceInTheSource() throws IOException {
+    List<String> misplaced = new ArrayList<>();
     for (Mutant mutant : allOfThem()) {
       for (Mutant.Edit edit : mutant.edits()) {
-        assertThat(MutantMain.mutated(edit)).as(mutant.name()).isNotEmpty();
+        if (MutantMain.mutated(edit).isEmpty()) {
+          misplaced.add(mutant.name());
+        }
       }
     }
+    assertThat(misplaced).isEmpty();
   }
 
   private static List<Mutant> allOfThem() {
@@ -23,7 +28,8 @@ class MutantTest {
             Mutant.ofClaims(),
             Mutant.ofHandovers(),
             MembershipMutants.all(),
-            RetryMutants.all())
+            RetryMutants.all(),
+            RotationMutants.all())
         .flatMap(List::stream)
         .toList();
   }
