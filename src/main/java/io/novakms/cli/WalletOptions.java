@@ -55,7 +55,12 @@ public final class WalletOptions {
 
   /** Returns the password of the key file. */
   char[] password() {
-    return new Input(shell()).password(Optional.ofNullable(passwordFile), PASSWORD_VARIABLE);
+    return password(PASSWORD_VARIABLE);
+  }
+
+  /** Returns the password in {@code --password-file}, else in {@code variable}, else asks. */
+  public char[] password(String variable) {
+    return new Input(shell()).password(Optional.ofNullable(passwordFile), variable);
   }
 
   private Shell shell() {

@@ -106,6 +106,15 @@ class NodeCommandOverJmxTest {
   }
 
   @Test
+  void passwordFileComesBeforeTheEnvironment() throws Exception {
+    Path file = Files.writeString(directory.resolve("password"), "mistyped\n");
+
+    assertThat(as("ops", "tick", "--password-file", file).err()).contains("password are wrong");
+    Files.writeString(file, RemoteProcess.PASSWORD + "\n");
+    as("ops", "tick", "--password-file", file).ok();
+  }
+
+  @Test
   void wildFlyAddressWithoutItsLibraryNamesTheVariable() {
     assertThat(new TestShell().run("node", "status", "--jmx", "http://127.0.0.1:1").err())
         .contains("Set WILDFLY_HOME");

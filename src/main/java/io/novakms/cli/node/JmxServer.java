@@ -62,7 +62,10 @@ final class JmxServer {
         (Optional<Map<String, String>>)
             client("serverIn", List.of(Path.class, Map.class), directory, environment);
     String none =
-        "No node runs in " + directory + ", or this user may not read its JMX credentials";
+        "No node runs in "
+            + directory
+            + ", or this user may not read its JMX credentials. A node that the runnable jar started"
+            + " has no JMX: use --node";
     return new JmxServer(found.orElseThrow(() -> new ToolException(none)), password);
   }
 

@@ -58,7 +58,9 @@ abstract class NodeSubcommand extends Subcommand {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "The JMX user. The password comes from KMS_JMX_PASSWORD or a prompt.")
+      description =
+          "The JMX user. The password comes from --password-file, KMS_JMX_PASSWORD or a"
+              + " prompt.")
   private String user;
 
   /** Does the work at {@code node}. */
@@ -110,7 +112,7 @@ abstract class NodeSubcommand extends Subcommand {
   }
 
   private String password() {
-    return new String(input().password(Optional.empty(), "KMS_JMX_PASSWORD"));
+    return new String(wallet.password("KMS_JMX_PASSWORD"));
   }
 
   /**
