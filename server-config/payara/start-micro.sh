@@ -149,7 +149,7 @@ is_taken() {
 
 # The server ends where another one has the port of its probes.
 health=${HEALTH_PORT:-8081}
-case $health in *[!0-9]*) echo "start-micro.sh: HEALTH_PORT is a number, and not '$health'" >&2; exit 1 ;; esac
+case $health in *[!0-9]*) echo "start-micro.sh: HEALTH_PORT must be a number, not '$health'" >&2; exit 1 ;; esac
 ! is_taken "$health" ||
   echo "start-micro.sh: something listens at port $health already; another node on this machine needs another HEALTH_PORT" >&2
 

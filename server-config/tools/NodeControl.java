@@ -65,7 +65,7 @@ public final class NodeControl {
       """
       usage: java NodeControl.java --url URL [--user USER] COMMAND
         URL       HOST:PORT (RMI), remote+http://HOST:PORT (WildFly), or service:jmx:...
-        COMMAND   status            show the node; exit status 0 where it serves, else 1
+        COMMAND   status            show the node; exit status 0 if it serves, else 1
                   tick              start a tick at once
                   push              push all pending changes to all nodes
                   pull WALLET       take everything that another node has
@@ -369,7 +369,7 @@ public final class NodeControl {
     try {
       time = seconds == null ? DEFAULT_DRAIN_SECONDS : Integer.parseInt(seconds);
     } catch (NumberFormatException e) {
-      return failed("SECONDS is a number");
+      return failed("SECONDS must be a number");
     }
     int exit = delivery((CompositeData) invoke("drain", time));
     System.out.println("the gate is closed until resume, or a restart");

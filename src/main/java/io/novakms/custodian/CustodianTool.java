@@ -27,13 +27,13 @@ public final class CustodianTool {
       usage: CustodianTool COMMAND
         new-key NAME KEYFILE         make a key; prints what to put into KMS_CUSTODIANS
         look FILE [--rpc URL]        show a custody file, and what the chain says of it
-        check FILE --key KEYFILE     open the own share, and compare it with the file
+        check FILE --key KEYFILE     open your share, and compare it with the file
         attest --node URL [--measurement HEX]
                                      have a node prove which image runs in its enclave
         give FILE --key KEYFILE --node URL --rpc URL [--measurement HEX] [--rehearse] [--yes]
-                                     give the own share to a node that lost the secret;
+                                     give your share to a node that lost the secret;
                                      --rehearse: to one that has it; --yes: do not ask
-      With --measurement only a node will do that proves to run this image: PCR 0, 1 and 2.
+      With --measurement, the node must prove that it runs this image: PCR 0, 1 and 2.
       --root SHA256 names the root certificate of emulated enclaves, in place of AWS's.
       --ca FILE names certificate authorities to trust besides Java's, in PEM.
       The password of KEYFILE is read from KMS_CUSTODIAN_PASSWORD, or asked for.""";

@@ -44,7 +44,8 @@ public final class AttestationCheck {
     }
     if (!answer.isGood()) {
       throw new ToolException(
-          "the node did not prove what it runs: it answered with HTTP status " + answer.status());
+          "the node did not prove which image it runs: it answered with HTTP status "
+              + answer.status());
     }
     return Optional.of(verified(answer.bytes(), nonce, reported));
   }
@@ -55,7 +56,7 @@ public final class AttestationCheck {
     try {
       proven = verifier.verify(document);
     } catch (AttestationException e) {
-      throw new ToolException("the node did not prove what it runs: " + e.getMessage());
+      throw new ToolException("the node did not prove which image it runs: " + e.getMessage());
     }
     if (proven.nonce().filter(repeated -> Arrays.equals(repeated, nonce)).isEmpty()) {
       throw new ToolException(

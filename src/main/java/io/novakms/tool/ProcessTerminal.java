@@ -42,7 +42,7 @@ public final class ProcessTerminal implements Terminal {
       return set;
     }
     char[] first = typed("password for the new key: ");
-    if (!Arrays.equals(first, typed("the same again: "))) {
+    if (!Arrays.equals(first, typed("repeat the password: "))) {
       throw new ToolException("the two passwords differ");
     }
     return first;

@@ -72,7 +72,7 @@ class AccountTest {
   @CsvSource({
     "eth_estimateGas, insufficient funds, it has 1 ether. Nothing was sent",
     SEND + ", insufficient funds, it has 1 ether. Nothing was sent",
-    SEND + ", nonce too low, another transaction of this account is on its way",
+    SEND + ", nonce too low, another transaction of this account is pending",
     SEND + ", replacement transaction underpriced, another transaction of this account",
     SEND + ", invalid sender, refused the transaction"
   })

@@ -56,7 +56,7 @@ public class AppAdmins {
     Wallet owner = owners.of(app);
     Optional<DataRecord> list = reads.read(secret, app, KEY);
     if (list.isEmpty() && !owner.equals(wallet)) {
-      throw refusal(wallet, app, "only its owner, " + owner + ", is one");
+      throw refusal(wallet, app, "its only admin is its owner, " + owner);
     }
     if (list.isEmpty()) {
       return;

@@ -105,7 +105,8 @@ public final class Account {
       }
       case UNPAYABLE -> throw unpayable();
       case UNDERPRICED, NONCE_USED ->
-          throw refused("another transaction of this account is on its way: try again after it");
+          throw refused(
+              "another transaction of this account is pending: try again after it is mined");
       case REFUSED -> throw refused(rpc.name() + " refused the transaction");
     }
     Receipt receipt = await(hash, patience);
