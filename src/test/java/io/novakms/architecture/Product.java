@@ -10,8 +10,11 @@ final class Product {
   /** The packages of the nova-kms command, which are not in the WAR. */
   static final String[] COMMAND = {"io.novakms.cli..", "io.novakms.dev..", "io.novakms.caller.."};
 
-  /** The classes of the WAR and of the command; read once, which takes seconds. */
-  static final JavaClasses WITH_COMMAND = new ClassFileImporter().importPath("target/classes");
+  /**
+   * The classes of the WAR and of the command; read once, which takes seconds. The standalone tools
+   * of {@code server-config/tools}, in the unnamed package, are left out.
+   */
+  static final JavaClasses WITH_COMMAND = new ClassFileImporter().importPath("target/classes/io");
 
   /** The classes of the WAR. */
   static final JavaClasses CLASSES = WITH_COMMAND.that(resideOutsideOfPackages(COMMAND));
