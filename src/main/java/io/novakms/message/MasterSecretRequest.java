@@ -29,12 +29,6 @@ public record MasterSecretRequest(
   static final String ECDH_PUBKEY = "ecdh_pubkey";
   static final String ATTESTATION = "attestation";
 
-  /** Creates a request for the current secret. */
-  public MasterSecretRequest(
-      Optional<Wallet> senderWallet, TeePublicKey ecdhPubkey, Optional<String> attestation) {
-    this(senderWallet, ecdhPubkey, attestation, Optional.empty());
-  }
-
   /**
    * Reads a request.
    *

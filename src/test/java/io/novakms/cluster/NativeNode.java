@@ -114,7 +114,8 @@ final class NativeNode implements AutoCloseable {
         client
             .sync(
                 Members.peer(node.wallet(), node.teePublicKey(), node.url().toString()),
-                new MasterSecretRequest(Optional.empty(), key.publicKey(), Optional.empty())
+                new MasterSecretRequest(
+                        Optional.empty(), key.publicKey(), Optional.empty(), Optional.empty())
                     .toJson(),
                 Optional.empty(),
                 CALL)

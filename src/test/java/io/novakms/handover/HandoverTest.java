@@ -204,7 +204,8 @@ class HandoverTest {
 
   private SyncRequest request(String signature, Optional<String> attestation) {
     JsonNode inner =
-        new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation).toJson();
+        new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation, Optional.empty())
+            .toJson();
     return new SyncRequest(
         TestSecrets.verified(3),
         CALLER,

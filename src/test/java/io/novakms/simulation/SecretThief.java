@@ -118,7 +118,7 @@ final class SecretThief implements Network.Host {
   private ObjectNode request(String proof, TeePublicKey key, EnclaveImage image, Forgery forgery) {
     Terms terms = new Terms(HandoverRole.REQUEST, tee.wallet(), proof, key);
     Optional<String> offer = forgery.offer(terms, SimulatedEnclaves.AUTHORITY, image);
-    return new MasterSecretRequest(Optional.empty(), key, offer).toJson();
+    return new MasterSecretRequest(Optional.empty(), key, offer, Optional.empty()).toJson();
   }
 
   @Override

@@ -74,7 +74,8 @@ class StolenSecretTest {
     cluster.pass(Duration.ofMinutes(2));
     SealedSecrets keystore = removed.sealedSecrets().orElseThrow();
     TeePublicKey key = new SecretSealing(CryptoProviders.available()).requestKeys().publicKey();
-    ObjectNode request = new MasterSecretRequest(Optional.empty(), key, Optional.empty()).toJson();
+    ObjectNode request =
+        new MasterSecretRequest(Optional.empty(), key, Optional.empty(), Optional.empty()).toJson();
 
     assertThat(keystore.latest()).contains(stolen);
     assertThat(keystore.candidates()).isEmpty();

@@ -10,20 +10,12 @@ public final class RotationRefusedException extends KmsException {
 
   private static final long serialVersionUID = 1L;
 
-  private final String[] problems;
-
   /** Creates a refusal for at least one problem. */
   public RotationRefusedException(List<String> problems) {
     super(Kind.CONFLICT, CODE, String.join("; ", problems), null);
-    this.problems = problems.toArray(String[]::new);
   }
 
   RotationRefusedException(String problem) {
     this(List.of(problem));
-  }
-
-  /** Returns the problems, one sentence each. */
-  public List<String> problems() {
-    return List.of(problems);
   }
 }
