@@ -75,6 +75,13 @@ record Commit(
   Result run(Optional<Integer> wanted) {
     NodeSecret secret = NodeSecret.at(node);
     int current = secret.generation();
+    // A number left over from an earlier rotation must not make this one look committed.
+    Optional<Integer> next = secret.candidate().map(Candidate::generation);
+    if (wanted.isPresent() && next.isPresent() && !wanted.equals(next)) {
+      return refused(
+          List.of(
+              "The rotation under way leads to generation " + next.get() + ". Use that number"));
+    }
     if (wanted.filter(generation -> generation <= current).isPresent()) {
       return follow(new Candidate("active", current, secret.hash()), Optional.empty());
     }
@@ -86,11 +93,7 @@ record Commit(
                   + ". If an earlier commit was interrupted, see 'nova-kms rotate status'."
                   + " Otherwise run 'nova-kms rotate prepare'"));
     }
-    Candidate target = secret.prepared().get();
-    if (wanted.filter(generation -> generation != target.generation()).isPresent()) {
-      return refused(List.of("The prepared rotation leads to generation " + target.generation()));
-    }
-    return commit(secret, target);
+    return commit(secret, secret.prepared().get());
   }
 
   private Result commit(NodeSecret secret, Candidate target) {

@@ -138,6 +138,9 @@ class RotateCommandTest {
     long sent = ownerNonce("pending");
     assertThat(commit("--generation", next).ok().out()).contains("generation " + next + " is in");
     assertThat(commit().status()).isEqualTo(1);
+    file = directory.resolve("next.json");
+    prepare();
+    assertThat(commit("--generation", next).out()).contains("leads to generation " + (next + 1));
     assertThat(ownerNonce("pending")).isEqualTo(sent);
   }
 
