@@ -8,7 +8,7 @@ public final class RotationMutants implements Callable<String> {
   static List<Mutant> all() {
     return List.of(
         mutant(
-            "rotation: a removed recipient does not stop the candidate",
+            "rotation: a candidate is offered whatever its state and recipients",
             "secret/rotation/RotationTicks.java",
             "    if (prepared.isEmpty()) {\n      return Optional.of(own);",
             "    if (prepared.isEmpty()) {\n"
