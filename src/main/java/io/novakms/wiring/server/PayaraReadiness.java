@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
+import java.util.Optional;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 
@@ -52,7 +53,9 @@ final class PayaraReadiness {
 
   /** A check that outlives this application, so that nothing in it may be of its classes. */
   private static HealthCheck down() {
-    HealthCheckResponse answer = HealthCheckResponse.down(NAME);
+    // The builder looks up a provider, which fails at a shutdown if no probe has loaded it before.
+    HealthCheckResponse answer =
+        new HealthCheckResponse(NAME, HealthCheckResponse.Status.DOWN, Optional.empty());
     return MethodHandleProxies.asInterfaceInstance(
         HealthCheck.class, MethodHandles.constant(HealthCheckResponse.class, answer));
   }
