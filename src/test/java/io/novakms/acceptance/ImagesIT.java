@@ -1,6 +1,7 @@
 package io.novakms.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.novakms.devnet.Directories;
@@ -9,12 +10,14 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,6 +37,9 @@ class ImagesIT {
   private static final String BASE = "localhost/nova-kms-java:25";
 
   private static final String BUILT = "localhost/nova-kms-test";
+
+  /** The name of the development container, and of its volume. */
+  private static final String DEVELOPMENT = "nova-kms-test-dev";
 
   private static boolean isBaseOurs;
 
@@ -82,16 +88,7 @@ class ImagesIT {
     if (distribution != null) {
       fetch(distribution.formatted(version(server)));
     }
-    run(
-        "buildah",
-        "bud",
-        "--isolation=chroot",
-        // The other format has no health check.
-        "--format=docker",
-        "--build-arg=JAVA_IMAGE=" + BASE,
-        "--file=" + ROOT.resolve("server-config/docker/Dockerfile." + server),
-        "--tag=" + image,
-        ROOT.toString());
+    build(server, image);
     try (SingleNode node =
         SingleNode.prepare(
             "image-" + server, Jdks.ofThisTest(), plan -> new Container(plan, image, healthPort))) {
@@ -108,6 +105,74 @@ class ImagesIT {
     } finally {
       run("podman", "rmi", "--force", image);
     }
+  }
+
+  @Test
+  void developmentImageKeepsAValueInItsVolumeAcrossContainers() {
+    String image = BUILT + ":dev";
+    build("dev", image, "--build-arg=FILES=target");
+    try {
+      inDevelopmentContainer(image, "printf hello | nova-kms kv put greeting");
+
+      assertThat(inDevelopmentContainer(image, "nova-kms kv get greeting")).contains("hello");
+    } finally {
+      run("podman", "rmi", "--force", image);
+      run("podman", "volume", "rm", "--force", DEVELOPMENT);
+    }
+  }
+
+  /** Starts a container, runs {@code command} in it as its first app, and removes it. */
+  private static String inDevelopmentContainer(String image, String command) {
+    podman(
+        "run",
+        "--detach",
+        "--name=" + DEVELOPMENT,
+        "--network=none",
+        "--ulimit=nofile=20000:20000",
+        "--ulimit=nproc=20000:20000",
+        "--volume=" + DEVELOPMENT + ":/data",
+        image,
+        "--data=/data");
+    try {
+      String environment =
+          await()
+              .atMost(SingleNode.SOON)
+              .pollInterval(Duration.ofSeconds(1))
+              .until(
+                  () -> run("sh", "-c", "podman logs " + DEVELOPMENT + " 2> /dev/null"),
+                  printed -> printed.contains("export "));
+      String printed = podman("exec", DEVELOPMENT, "sh", "-c", environment + "\n" + command);
+      podman("stop", "--time=60", DEVELOPMENT);
+      // 137 would mean that the command ignored SIGTERM, and was killed.
+      assertThat(podman("inspect", "--format=exit {{.State.ExitCode}}", DEVELOPMENT))
+          .containsPattern("exit (0|143)");
+      return printed;
+    } finally {
+      podman("rm", "--force", "--time=0", DEVELOPMENT);
+    }
+  }
+
+  private static void build(String name, String image, String... options) {
+    List<String> line =
+        new ArrayList<>(
+            List.of(
+                "buildah",
+                "bud",
+                "--isolation=chroot",
+                // The other format has no health check.
+                "--format=docker",
+                "--build-arg=JAVA_IMAGE=" + BASE,
+                "--file=" + ROOT.resolve("server-config/docker/Dockerfile." + name),
+                "--tag=" + image));
+    line.addAll(List.of(options));
+    line.add(ROOT.toString());
+    run(line.toArray(String[]::new));
+  }
+
+  private static String podman(String... arguments) {
+    return run(
+        Stream.concat(Stream.of("podman", "--runtime=runc"), Stream.of(arguments))
+            .toArray(String[]::new));
   }
 
   /** As the document has it. */
