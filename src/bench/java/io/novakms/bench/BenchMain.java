@@ -36,6 +36,7 @@ public final class BenchMain {
           new SizePart(),
           new WritesPart(),
           new RestartPart(),
+          new RotationPart(),
           new StartupPart());
 
   private BenchMain() {}
