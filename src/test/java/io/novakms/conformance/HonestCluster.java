@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
@@ -127,7 +128,12 @@ final class HonestCluster implements AutoCloseable {
 
   /** The key that {@code app} has for {@code path}. */
   byte[] derived(AppId app, String path, String context, int length) {
-    return secret.keys().derive(app, path, context, length);
+    return keys(0).derive(app, path, context, length);
+  }
+
+  /** Returns the keys of generation 0 or 1. */
+  KeyDerivation keys(int generation) {
+    return secret.keys(generation);
   }
 
   /** What {@code app} wrote last under {@code key}, wherever it is. */
@@ -149,7 +155,7 @@ final class HonestCluster implements AutoCloseable {
 
   /** The address of the signing key {@code name} of {@code app}. */
   Wallet signer(AppId app, String name) {
-    try (SigningKey key = secret.keys().signingKey(app, SigningAlgorithm.SECP256K1, name)) {
+    try (SigningKey key = keys(0).signingKey(app, SigningAlgorithm.SECP256K1, name)) {
       return key.address().orElseThrow();
     }
   }
@@ -235,7 +241,7 @@ final class HonestCluster implements AutoCloseable {
   }
 
   private static MasterSecret newSecret() {
-    byte[] bytes = new byte[MasterSecret.BYTES];
+    byte[] bytes = new byte[2 * MasterSecret.BYTES];
     new SecureRandom().nextBytes(bytes);
     return MasterSecret.of(bytes);
   }

@@ -23,6 +23,7 @@ final class Kit {
             LyingScenes.all(),
             TroubledScenes.all(),
             ExtensionScenes.all(),
+            GenerationScenes.all(),
             CapsuleScenes.all())
         .flatMap(List::stream)
         .toList();

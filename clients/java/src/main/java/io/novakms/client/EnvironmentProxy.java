@@ -100,14 +100,26 @@ final class EnvironmentProxy extends ProxySelector {
     return name.equals("*") || host.equals(domain) || host.endsWith("." + domain);
   }
 
-  private static Proxy proxy(String text) {
-    URI uri;
+  /**
+   * Checks the proxy setting that applies to {@code uri}, without a DNS lookup.
+   *
+   * @throws IllegalArgumentException if it is malformed
+   */
+  void check(URI uri) {
+    setting(uri).ifPresent(EnvironmentProxy::parse);
+  }
+
+  private static URI parse(String text) {
     try {
-      uri = new URI("http://" + text.substring(text.lastIndexOf('@') + 1)).parseServerAuthority();
+      return new URI("http://" + text.substring(text.lastIndexOf('@') + 1)).parseServerAuthority();
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException(
           "http_proxy and https_proxy must have the form http://[user:password@]host:port");
     }
+  }
+
+  private static Proxy proxy(String text) {
+    URI uri = parse(text);
     int port = uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort();
     return new Proxy(Proxy.Type.HTTP, new InetSocketAddress(uri.getHost(), port));
   }

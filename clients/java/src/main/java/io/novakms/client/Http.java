@@ -111,10 +111,12 @@ final class Http {
   }
 
   private HttpRequest withProxyPassword(HttpRequest request) {
-    Optional<String> authorization =
-        client.proxy().orElse(null) instanceof EnvironmentProxy proxy
-            ? proxy.authorization(request.uri())
-            : Optional.empty();
+    if (!(client.proxy().orElse(null) instanceof EnvironmentProxy proxy)) {
+      return request;
+    }
+    // In the caller's thread, so that a malformed setting is not retried as a failed exchange.
+    proxy.check(request.uri());
+    Optional<String> authorization = proxy.authorization(request.uri());
     return authorization.isEmpty()
         ? request
         : HttpRequest.newBuilder(request, (name, value) -> true)

@@ -1,10 +1,13 @@
 package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +37,17 @@ class EnvironmentProxyTest {
     if (port != 0) {
       assertThat(((InetSocketAddress) proxy.address()).getPort()).isEqualTo(port);
     }
+  }
+
+  @Test
+  void malformedSettingIsNamedBeforeAnythingIsSent() {
+    EnvironmentProxy proxy = new EnvironmentProxy(Map.of("https_proxy", "http://a b"));
+    Http http = new Http(HttpClient.newBuilder().proxy(proxy).build());
+    HttpRequest request = HttpRequest.newBuilder(URI.create("https://node.invalid")).build();
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> http.send(request, NovaKms.DEADLINE))
+        .withMessageContaining("https_proxy");
   }
 
   @Test
