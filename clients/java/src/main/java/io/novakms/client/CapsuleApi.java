@@ -14,12 +14,7 @@ final class CapsuleApi {
   static final URI LOCAL = URI.create("http://127.0.0.1:18000");
 
   private final URI url;
-  private final Http http =
-      new Http(
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .proxy(HttpClient.Builder.NO_PROXY)
-              .build());
+  private final Http http = new Http(Http.client().proxy(HttpClient.Builder.NO_PROXY).build());
 
   private final Slots slots = new Slots();
 

@@ -67,6 +67,9 @@ final class Http {
   static HttpClient.Builder client() {
     return HttpClient.newBuilder()
         .version(HttpClient.Version.HTTP_1_1)
+        // Reading a response never blocks, so it needs no workers. Each hand-over between threads
+        // costs system time, and much more while thousands of callers are parked.
+        .executor(Runnable::run)
         .proxy(new EnvironmentProxy(System.getenv()));
   }
 

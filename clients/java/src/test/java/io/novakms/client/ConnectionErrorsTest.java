@@ -16,15 +16,20 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,17 +77,7 @@ class ConnectionErrorsTest {
 
   @Test
   void untrustedCertificateIsNamed() throws Exception {
-    String keytool = Programs.JDK.resolve("keytool").toString();
-    String options = " -genkeypair -keyalg EC -dname CN=node -keystore node.p12 -storepass secret";
-    Programs.run(folder, Map.of(), List.of("sh", "-c", "\"$0\"" + options, keytool));
-    char[] password = "secret".toCharArray();
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
-    keys.init(KeyStore.getInstance(folder.resolve("node.p12").toFile(), password), password);
-    SSLContext tls = SSLContext.getInstance("TLS");
-    tls.init(keys.getKeyManagers(), null, null);
-    HttpsServer node = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
-    node.setHttpsConfigurator(new HttpsConfigurator(tls));
-    node.start();
+    HttpsServer node = startServer(selfSigned());
     try {
       NovaKms kms = clientOf("https://127.0.0.1:" + node.getAddress().getPort());
 
@@ -92,6 +87,65 @@ class ConnectionErrorsTest {
     } finally {
       node.stop(0);
     }
+  }
+
+  @Test
+  void trustedCertificateCarriesLargeConcurrentExchanges() throws Exception {
+    SSLContext tls = selfSigned();
+    HttpsServer node = startServer(tls);
+    try {
+      Http http = new Http(Http.client().sslContext(tls).build());
+      byte[] body = new byte[500_000];
+      new Random(1).nextBytes(body);
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + node.getAddress().getPort()))
+              .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+              .build();
+      Supplier<byte[]> exchange = () -> http.send(request, Duration.ofMinutes(2)).body();
+
+      // The second round reuses the connections of the first.
+      for (int round = 0; round < 2; round++) {
+        assertThat(Stream.generate(() -> Background.call(exchange)).limit(Slots.COUNT).toList())
+            .allSatisfy(echo -> assertThat(echo.join()).isEqualTo(body));
+      }
+    } finally {
+      node.stop(0);
+    }
+  }
+
+  /** Returns a context that has a new certificate for loopback, and trusts only that. */
+  private SSLContext selfSigned() throws Exception {
+    String keytool = Programs.JDK.resolve("keytool").toString();
+    String options =
+        " -genkeypair -keyalg EC -dname CN=node -ext san=ip:127.0.0.1"
+            + " -keystore node.p12 -storepass secret";
+    Programs.run(folder, Map.of(), List.of("sh", "-c", "\"$0\"" + options, keytool));
+    char[] password = "secret".toCharArray();
+    KeyStore store = KeyStore.getInstance(folder.resolve("node.p12").toFile(), password);
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+    keys.init(store, password);
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(store);
+    SSLContext tls = SSLContext.getInstance("TLS");
+    tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    return tls;
+  }
+
+  /** Starts a server that echoes each request's body. */
+  private static HttpsServer startServer(SSLContext tls) throws IOException {
+    HttpsServer server = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(tls));
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            byte[] body = exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+          }
+        });
+    server.start();
+    return server;
   }
 
   private static NovaKms clientOf(String url) {
