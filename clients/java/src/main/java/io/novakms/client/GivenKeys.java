@@ -48,7 +48,7 @@ final class GivenKeys implements InstanceKeys {
     try {
       return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("that is no private key on P-384 (PKCS#8)");
+      throw new IllegalArgumentException("the key is not a P-384 private key in PKCS#8");
     }
   }
 
@@ -95,7 +95,7 @@ final class GivenKeys implements InstanceKeys {
 
   private Cipher cipher(int mode, String other, byte[] nonce) throws GeneralSecurityException {
     if (nonce.length != NONCE_BYTES) {
-      throw new IllegalArgumentException("the nonce of an envelope has 12 bytes");
+      throw new IllegalArgumentException("the nonce of an envelope must have 12 bytes");
     }
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(

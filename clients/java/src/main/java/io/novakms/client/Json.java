@@ -48,9 +48,9 @@ final class Json {
         return object;
       }
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("that is no JSON: " + e.getClass().getSimpleName());
+      throw new IllegalArgumentException("the text is not JSON: " + e.getClass().getSimpleName());
     }
-    throw new IllegalArgumentException("that is no JSON object");
+    throw new IllegalArgumentException("the text is not a JSON object");
   }
 
   /**
@@ -61,7 +61,7 @@ final class Json {
   static String text(JsonNode object, String name) {
     JsonNode value = object.path(name);
     if (!value.isTextual()) {
-      throw new IllegalArgumentException("'" + name + "' is not the text that it has to be");
+      throw new IllegalArgumentException("'" + name + "' is missing or is not text");
     }
     return value.textValue();
   }

@@ -17,10 +17,11 @@ public record Node(URI url, String wallet, String teePubkey, boolean binds) {
   public Node {
     String scheme = url.getScheme();
     if (!("https".equals(scheme) || "http".equals(scheme)) || url.getHost() == null) {
-      throw new IllegalArgumentException("the URL of a node has http or https, and a host: " + url);
+      throw new IllegalArgumentException(
+          "the URL of a node must have http or https, and a host: " + url);
     }
     if (url.getUserInfo() != null || url.getQuery() != null || url.getFragment() != null) {
-      throw new IllegalArgumentException("the URL of a node has a host and a port only");
+      throw new IllegalArgumentException("the URL of a node must have only a host and a port");
     }
     url = URI.create(url.toString().replaceAll("/+$", ""));
     wallet = Wallets.normal(wallet);

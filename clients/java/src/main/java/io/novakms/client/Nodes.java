@@ -16,7 +16,7 @@ public abstract class Nodes {
   /** These. */
   public static Nodes listed(List<Node> nodes) {
     if (nodes.isEmpty()) {
-      throw new IllegalArgumentException("a cluster has one node at least");
+      throw new IllegalArgumentException("a cluster must have at least one node");
     }
     return new ListedNodes(List.copyOf(nodes));
   }

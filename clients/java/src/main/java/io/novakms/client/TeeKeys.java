@@ -33,7 +33,7 @@ final class TeeKeys {
         spki.length == SPKI_HEAD.length + POINT_BYTES
             && Arrays.equals(SPKI_HEAD, Arrays.copyOf(spki, SPKI_HEAD.length));
     if (!isOnP384) {
-      throw new IllegalArgumentException("that is no public key on P-384");
+      throw new IllegalArgumentException("the key is not a P-384 public key");
     }
     parse(spki);
     return Hex.encode(spki);
@@ -47,9 +47,9 @@ final class TeeKeys {
         return key;
       }
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("that is no public key on P-384", e);
+      throw new IllegalArgumentException("the key is not a P-384 public key", e);
     }
-    throw new IllegalArgumentException("that is no public key on P-384");
+    throw new IllegalArgumentException("the key is not a P-384 public key");
   }
 
   /** The SubjectPublicKeyInfo of a private key's other half. */
