@@ -107,6 +107,19 @@ class SubmissionTest {
   }
 
   @Test
+  void raceThatWasLostForAnEarlierHashDoesNotDelayTheNextOne() {
+    assertPending();
+    nonce(8);
+    ObjectNode failed = RpcDouble.JSON.createObjectNode().put("status", "0x0");
+    answers.put("eth_getTransactionReceipt", RpcDouble.result(failed));
+
+    Submission next = chain.submit(new SecretHash("cd".repeat(32)));
+
+    assertThat(next.state()).as(next.detail()).isEqualTo(State.PENDING);
+    assertThat(sentNonces()).containsExactly(7L, 8L);
+  }
+
+  @Test
   void makersGetOneGweiWhereTheNodeSuggestsNothing() {
     answers.remove("eth_maxPriorityFeePerGas");
 

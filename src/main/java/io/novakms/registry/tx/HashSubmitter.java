@@ -196,6 +196,10 @@ public final class HashSubmitter {
         }
         case FAILED -> {
           pending = null;
+          if (!transaction.secretHash().equals(hash)) {
+            // It lost the race before an earlier reset, which says nothing about this hash.
+            return Optional.empty();
+          }
           String reason =
               probe
                   .refusal()
