@@ -247,7 +247,7 @@ public class ExchangeFilter extends HttpFilter {
       Exchange exchange, HttpServletRequest request, HttpServletResponse response, FilterChain rest)
       throws IOException {
     exchange.memory().stopWaitingForClient();
-    if (!Connections.isOfPayara(request)) {
+    if (!Connections.isOfPayara(request) || isProbeOfFlood(request)) {
       // Before the rest: a servlet that does not support it would forbid it.
       request.startAsync(request, response);
     }
@@ -294,8 +294,19 @@ public class ExchangeFilter extends HttpFilter {
         exchange, async, unsent, isDelayed, limits().answerTimeout(), meters()::answerWasLate);
   }
 
+  /**
+   * Counts a health probe on Payara, and returns whether to delay it. Payara's servlet for probes
+   * forbids waiting afterwards, so this must be decided before the status is known.
+   */
+  private boolean isProbeOfFlood(HttpServletRequest request) {
+    return isOf(PROBES, request) && !limited.get().pace().admits(RequestClient.of(request));
+  }
+
   /** Decides whether the response has to wait; see {@link Pacing}. */
   private boolean isDelayed(Exchange exchange, HttpServletRequest request, int status) {
+    if (Connections.isOfPayara(request) && isOf(PROBES, request)) {
+      return request.isAsyncStarted();
+    }
     // Only the responses to authenticated callers are covered.
     boolean isDelayed =
         !exchange.memory().coversAnswer()
