@@ -47,12 +47,17 @@ record Command(List<String> line, Path directory, Map<String, String> environmen
 
   /** Starts it; what it prints is appended to {@code log}. It ends with this JVM. */
   Process start(Path log) {
+    return start(ProcessBuilder.Redirect.appendTo(log.toFile()));
+  }
+
+  /** Starts it with its standard output and error at {@code output}. It ends with this JVM. */
+  Process start(ProcessBuilder.Redirect output) {
     ProcessBuilder builder = new ProcessBuilder(line);
     builder.environment().keySet().retainAll(PASSED_ON);
     builder.environment().putAll(environment);
     builder.directory(directory.toFile());
     builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    builder.redirectOutput(output);
     try {
       Process process = builder.start();
       OrphanGuard.ofThisJvm().add(process.toHandle());

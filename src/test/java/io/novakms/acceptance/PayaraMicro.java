@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ final class PayaraMicro implements ServerUnderTest {
   private final int frontPort = FreePorts.next();
   private final int healthPort = FreePorts.next();
   private final int jmxPort = FreePorts.next();
+  private BiFunction<Command, Path, Process> launcher = Command::start;
   private Process process;
 
   /** Installs it, which for Payara Micro is to write the files that it is started with. */
@@ -97,10 +99,16 @@ final class PayaraMicro implements ServerUnderTest {
     }
   }
 
+  /** Makes the server write to a pipe, which {@code collector} copies to the log. */
+  PayaraMicro writingTo(LogCollector collector) {
+    launcher = collector::start;
+    return this;
+  }
+
   @Override
   public void start() {
     Supplier<String> logged = logFromNow();
-    process = command().with(plan.settings()).start(log());
+    process = launcher.apply(command().with(plan.settings()), log());
     await()
         .atMost(READY)
         .pollInterval(Duration.ofMillis(200))
