@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import os
 import sys
 import threading
 import time
@@ -55,7 +56,9 @@ async def with_tasks(calls: int, at_once: int) -> Run:
 
 def with_threads(calls: int, at_once: int) -> Run:
     """Derives keys in ``at_once`` threads."""
-    begin, all_returned, end = threading.Event(), threading.Event(), threading.Event()
+    begin, all_returned = threading.Event(), threading.Event()
+    # Finished threads wait on a pipe. On Linux, threads that wait on locks slow down other locks.
+    end_read, end_write = os.pipe()
     succeeded: list[int] = []
     returned: list[int] = []
 
@@ -72,7 +75,7 @@ def with_threads(calls: int, at_once: int) -> Run:
             returned.append(first)
             if len(returned) == at_once:
                 all_returned.set()
-        end.wait()
+        os.read(end_read, 1)
 
     with NovaKms.configured() as kms:
         before_threads = time.process_time()
@@ -85,9 +88,10 @@ def with_threads(calls: int, at_once: int) -> Run:
         begin.set()
         all_returned.wait()
         cpu = time.process_time() - before_calls
-        end.set()
+        os.close(end_write)
         for thread in threads:
             thread.join()
+        os.close(end_read)
         return Run(cpu, time.process_time() - before_threads, calls - len(succeeded))
 
 

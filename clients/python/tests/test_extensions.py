@@ -132,6 +132,20 @@ def test_page_that_does_not_advance_is_an_error(kms: NovaKms, nodes: list[MockNo
         kms.keys()
 
 
+def test_calls_from_different_threads_reuse_one_connection(
+    kms: NovaKms, nodes: list[MockNode]
+) -> None:
+    # The mock serves each connection in a thread of its own.
+    connections = set()
+    nodes[0].refuse = lambda asked: connections.add(threading.current_thread())
+
+    for path in "abc":
+        with ThreadPoolExecutor(1) as pool:
+            pool.submit(kms.derive, path).result()
+
+    assert len(connections) == 1
+
+
 @pytest.mark.parametrize("mode", ["threads", "tasks"])
 def test_burst_keeps_eight_requests_in_flight(
     app: AppKeys, nodes: list[MockNode], mode: str

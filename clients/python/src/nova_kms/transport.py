@@ -8,6 +8,7 @@ import json
 import os
 import ssl
 import weakref
+from collections import deque
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -22,9 +23,10 @@ from .runtime import PerLoop, PerProcess, TimeUp, blocking_call
 from .sockets import DeadlineSockets
 
 _MAX_ANSWER_BYTES = 64 << 20
+_MAX_IDLE_CONNECTIONS = 32
 _LIMITS: Mapping[str, Any] = {
     "max_connections": None,
-    "max_keepalive_connections": 32,
+    "max_keepalive_connections": _MAX_IDLE_CONNECTIONS,
     "keepalive_expiry": 20,
 }
 _DIRECT = ("127.0.0.1", "localhost", "::1")
@@ -111,15 +113,18 @@ def _usual_trust() -> ssl.SSLContext:
 
 
 class _Pools:
-    """Connection pools, one for each origin, since each may need a different proxy."""
+    """Connection pools, kept by origin, since each may need a different proxy."""
 
     def __init__(self) -> None:
-        self.blocking: dict[str, httpcore.ConnectionPool] = {}
+        # A blocking request has a pool to itself. A shared one would poll all its idle sockets
+        # twice for each request, while it holds a lock for which the other threads wait.
+        self.blocking: set[httpcore.ConnectionPool] = set()
+        self.idle: dict[str, deque[httpcore.ConnectionPool]] = {}
         self.asynchronous: dict[str, httpcore.AsyncConnectionPool] = {}
 
 
 def _close_blocking(pools: PerProcess[_Pools]) -> None:
-    for pool in list((pools.pop() or _Pools()).blocking.values()):
+    for pool in (pools.pop() or _Pools()).blocking.copy():
         pool.close()
 
 
@@ -164,16 +169,27 @@ class Http:
             raise NoAnswer(f"the exchange failed ({type(e).__name__})") from None
 
     def _send_blocking(self, place: str, request: Mapping[str, Any]) -> Response:
-        pools = self._of_process.get().blocking
-        pool = pools.get(place) or pools.setdefault(
-            place,
-            httpcore.ConnectionPool(**self._options(place), network_backend=DeadlineSockets()),
-        )
-        with pool.stream(**request) as answer:
-            read = bytearray()
-            for chunk in answer.iter_stream():
-                _append(read, chunk)
-            return _response(answer.status, answer.headers, read)
+        pools = self._of_process.get()
+        idle = pools.idle.setdefault(place, deque())
+        try:
+            pool = idle.pop()
+        except IndexError:
+            pool = httpcore.ConnectionPool(
+                **self._options(place), network_backend=DeadlineSockets()
+            )
+            pools.blocking.add(pool)
+        try:
+            with pool.stream(**request) as answer:
+                read = bytearray()
+                for chunk in answer.iter_stream():
+                    _append(read, chunk)
+                return _response(answer.status, answer.headers, read)
+        finally:
+            if len(idle) < _MAX_IDLE_CONNECTIONS:
+                idle.append(pool)
+            else:
+                pools.blocking.discard(pool)
+                pool.close()
 
     async def _send_async(self, place: str, request: Mapping[str, Any]) -> Response:
         pools = self._of_loop.get().asynchronous
