@@ -21,6 +21,7 @@ from nova_kms import (
     verify_key_proof_async,
 )
 from nova_kms.registry import ClusterState
+from nova_kms.testing import FakeKms
 
 EXTENSIONS = json.loads((VECTORS / "extensions.json").read_text())
 POLICY = EXTENSIONS["policies"][0]["policy"]
@@ -134,6 +135,13 @@ def test_signer_needs_a_majority_and_silence_is_unknown(nodes: list[MockNode]) -
     endorse(nodes[1], another)
     with pytest.raises(InvalidProof, match="1 of 3"):
         verify_key_proof(PROOF, registry)
+
+
+def test_proof_that_names_no_registry_is_invalid(dev: Any) -> None:
+    registry = Registry(dev["app_registry"], dev["kms_app_id"], dev["rpc_url"])
+
+    with pytest.raises(InvalidProof, match="not a KMSRegistry"):
+        verify_key_proof(FakeKms().public_key("k", proof=True).proof, registry)
 
 
 def test_proof_of_a_real_node_is_accepted(dev: Any, real: NovaKms) -> None:

@@ -1,7 +1,7 @@
 import { Abi } from './abi.js';
 import { TimeUp, type Deadline } from './deadline.js';
 import { areSame, readNode, type Directory, type Node } from './directory.js';
-import { Unavailable } from './errors.js';
+import { InvalidProof, Unavailable } from './errors.js';
 import {
   keccak256,
   readAddress,
@@ -92,7 +92,12 @@ export class Registry implements Directory {
       const hash = await this.#call('masterSecretHash()', [], signal, kmsRegistry).catch(
         ifReverted,
       );
-      const masterSecretHash = toHex(word(hash?.number(0) ?? 0n));
+      if (!hash) {
+        throw new InvalidProof(
+          `the proof names ${kmsRegistry}, which is not a KMSRegistry on this chain`,
+        );
+      }
+      const masterSecretHash = toHex(word(hash.number(0)));
       return {
         chainId: BigInt(`0x0${chainId.slice(2)}`),
         masterSecretHash,

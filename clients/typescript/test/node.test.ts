@@ -106,6 +106,8 @@ test('with a real node and anvil', async (t) => {
     });
     const key = await verifyKeyProof(JSON.stringify(proof), registry);
     assert.deepEqual([key.appId, key.address, key.policy], [BigInt(app.app_id), address, policy]);
+    const forged = await new FakeKms().publicKey('k', { proof: true });
+    await assert.rejects(verifyKeyProof(forged.proof, registry), /InvalidProof.*not a KMSRegistry/);
   });
 
   await t.test("the README's examples run with the installed package", (t) =>

@@ -12,7 +12,7 @@ import time
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from .errors import Unavailable
+from .errors import InvalidProof, Unavailable
 from .ethereum import read_unsigned
 from .keys import from_hex
 from .request import Deadline, Node
@@ -113,7 +113,8 @@ class Registry:
         try:
             secret_hash = await self._call(_MASTER_SECRET_HASH, [], "bytes32", kms_registry)
         except _RevertedError:
-            secret_hash = bytes(32)
+            message = f"the proof names {kms_registry}, which is not a KMSRegistry on this chain"
+            raise InvalidProof(message) from None
         return ClusterState(number, secret_hash, await self._read())
 
     def _failure(self, error: Exception) -> str:
