@@ -10,7 +10,7 @@ import { isEchoed, nextAttempt, PROBE_PATH, routeOf, type Request } from './requ
 
 const KEPT_NONCES = 64;
 const KEPT_ENVELOPES = 100_000;
-const ANOTHER_REQUEST = 'its response is to another request';
+const ANOTHER_REQUEST = 'its response belongs to another request';
 
 /** An app instance's connection to one node. Failures are `NoAnswer`. */
 export class NodeClient {

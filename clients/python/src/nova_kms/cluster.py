@@ -64,7 +64,7 @@ class Listed:
 
     def __init__(self, nodes: Sequence[Node]) -> None:
         if not nodes:
-            raise ValueError("nodes: there is none")
+            raise ValueError("nodes must not be empty")
         self._nodes = tuple(nodes)
 
     async def nodes(self, deadline: Deadline, *, max_age: float = math.inf) -> Sequence[Node]:

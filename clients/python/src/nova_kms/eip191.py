@@ -42,12 +42,12 @@ def recover(digest: bytes, signature: str) -> str:
     """Returns the address that signed ``digest``, or raises ValueError like :func:`signer`."""
     raw = bytes.fromhex(signature.removeprefix("0x"))
     if len(raw) != _SIGNATURE_BYTES:
-        raise ValueError("a signature has 65 bytes")
+        raise ValueError("a signature must have 65 bytes")
     v = raw[-1] - _ETHEREUM_V if raw[-1] >= _ETHEREUM_V else raw[-1]
     if v > 1:
-        raise ValueError("v of a signature is 0, 1, 27 or 28")
+        raise ValueError("v of a signature must be 0, 1, 27 or 28")
     try:
         key = PublicKey.from_signature_and_message(raw[:-1] + bytes([v]), digest, hasher=None)
     except Exception as e:  # coincurve raises a bare Exception where nobody can have signed that
-        raise ValueError("nobody signed that") from e
+        raise ValueError("the signature is invalid") from e
     return wallet_of(key)

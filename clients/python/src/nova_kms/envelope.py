@@ -31,7 +31,7 @@ def public_key(encoded: bytes) -> bytes:
     """
     prefix, point = encoded[:-_POINT_BYTES], encoded[-_POINT_BYTES:]
     if prefix not in (b"", _SPKI_PREFIX):
-        raise ValueError("that is no public key of P-384")
+        raise ValueError("the key is not a P-384 public key")
     ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP384R1(), point)
     return _SPKI_PREFIX + point
 
@@ -51,7 +51,7 @@ class EnvelopeCipher:
         """Takes a P-384 private key, DER-encoded (PKCS #8)."""
         key = load_der_private_key(private_key, None)
         if not isinstance(key, ec.EllipticCurvePrivateKey) or key.curve.name != "secp384r1":
-            raise ValueError("that is no private key of P-384")
+            raise ValueError("the key is not a P-384 private key")
         self._key = key
         spki = key.public_key().public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
         self.public_key = spki
@@ -83,7 +83,7 @@ class EnvelopeCipher:
         """
         _, nonce, ciphertext = envelope
         if len(nonce) != _NONCE_BYTES:
-            raise ValueError("a nonce has 12 bytes")
+            raise ValueError("a nonce must have 12 bytes")
         try:
             return self._aead(envelope.sender, nonce).decrypt(nonce, ciphertext, None).decode()
         except InvalidTag:

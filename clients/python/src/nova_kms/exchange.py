@@ -105,7 +105,7 @@ class NodeClient:
             raise NoAnswer("its answer is not signed by its wallet")
         fields = await self._open(response.json(), asked)
         if not request.is_echoed_by(fields):
-            raise NoAnswer("its answer is to another request")
+            raise NoAnswer("its answer belongs to another request")
         return Answer(OK, fields, is_proven=True, is_signed=True)
 
     async def _seal(self, request: Request, now: float) -> dict[str, str]:
@@ -156,13 +156,13 @@ class NodeClient:
             text = await self._keys.open(Envelope(self._public_key, nonce, ciphertext))
             fields = parse_object(text)
         except ValueError:
-            raise NoAnswer("its answer is no envelope of its key") from None
+            raise NoAnswer("its answer is not sealed with its registered key") from None
         if "bound" not in fields:
             self._note_older(nonce, fields, asked)
             return fields
         bound = fields["bound"]
         if not isinstance(bound, dict) or any(bound.get(k) != v for k, v in asked.items()):
-            raise NoAnswer("its answer is to another request")
+            raise NoAnswer("its answer belongs to another request")
         self._is_older = False
         return fields
 
@@ -179,9 +179,7 @@ class NodeClient:
         if len(self._opened) > _KEPT_ENVELOPES:
             self._opened.popitem(last=False)
         if asked["status"] != OK or "app_id" not in fields or not is_new:
-            raise NoAnswer("its answer is to another request")
+            raise NoAnswer("its answer belongs to another request")
         if self._is_older is False:
-            raise NoAnswer(
-                "its answers said before which request they are to, and this one does not"
-            )
+            raise NoAnswer("its answer lacks 'bound', which its earlier answers had")
         self._is_older = True

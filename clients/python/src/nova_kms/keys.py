@@ -56,11 +56,11 @@ class AppKeys:
         try:
             self._wallet = coincurve.PrivateKey(from_hex(wallet))
         except ValueError:
-            raise ValueError("wallet: that is no private key of secp256k1") from None
+            raise ValueError("wallet: the key is not a secp256k1 private key") from None
         try:
             self._envelopes = EnvelopeCipher(from_hex(tee))
         except (ValueError, TypeError):
-            raise ValueError("tee: that is no private key of P-384 in DER (PKCS #8)") from None
+            raise ValueError("tee: the key is not a P-384 private key in DER (PKCS #8)") from None
 
     @property
     def address(self) -> str:

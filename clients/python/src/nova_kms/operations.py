@@ -91,7 +91,7 @@ class Put:
 
     def request(self) -> Request:
         if not isinstance(self.value, (bytes, bytearray, memoryview)):
-            raise TypeError("value: bytes are stored; encode text first")
+            raise TypeError("value must be bytes; encode text first")
         fields: dict[str, Any] = {"value": base64.b64encode(self.value).decode(), "ttl_ms": 0}
         if self.ttl is not None:
             fields["ttl_ms"] = int(round(seconds("ttl", self.ttl) * 1000, 3))

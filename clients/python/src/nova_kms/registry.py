@@ -203,4 +203,4 @@ class Registry:
         try:
             return decode([result], from_hex(returned))[0]
         except (ValueError, DecodingError):
-            raise NoAnswer("its answer is not as the registry's") from None
+            raise NoAnswer("its response is not a valid result of the registry") from None

@@ -153,14 +153,16 @@ class Node:
         parts = urlsplit(self.url)
         is_plain = not (parts.username or parts.query or parts.fragment)
         if parts.scheme not in ("http", "https") or not parts.hostname or not is_plain:
-            raise ValueError("url: a node's URL is https://host, with a port or a path if need be")
+            raise ValueError(
+                "url: a node's URL must be https://host, with an optional port and path"
+            )
         wallet = self.wallet.lower()
         if not _WALLET.fullmatch(wallet):
-            raise ValueError("wallet: an address is 0x and 40 hex digits")
+            raise ValueError("wallet: an address must be 0x and 40 hex digits")
         try:
             key = public_key(from_hex(self.public_key)).hex()
         except ValueError:
-            raise ValueError("public_key: that is no public key of P-384 in DER") from None
+            raise ValueError("public_key: the key is not a P-384 public key in DER") from None
         object.__setattr__(self, "url", self.url.rstrip("/"))
         object.__setattr__(self, "wallet", wallet)
         object.__setattr__(self, "public_key", key)
