@@ -259,6 +259,16 @@ class NodeBeanTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"", "0x1234", "custody-1.json"})
+  void confirmationOfARotationWithoutAHashIsRefusedAndAudited(String hash) {
+    assertThat(refusal("confirmRotation", hash))
+        .isExactlyInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("64 hex digits");
+
+    assertThat(events("outcome")).containsExactly("admin.rotate_confirm refused");
+  }
+
+  @ParameterizedTest
   @NullSource
   @ValueSource(strings = "what nobody may read")
   void faultOfTheNodeIsNotTheOperatorsAndIsAnEventThatSaysNoMore(String text) {

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ final class NewFile {
       partial.toFile().deleteOnExit();
       try {
         T result = write(partial, content);
-        Files.move(partial, target);
+        rename(partial, target);
         sync(directory);
         return result;
       } finally {
@@ -57,6 +58,16 @@ final class NewFile {
       T result = content.writeTo(Channels.newOutputStream(file));
       file.force(true);
       return result;
+    }
+  }
+
+  /** Unlike a move, a link fails atomically if another process has just taken the name. */
+  private static void rename(Path partial, Path target) throws IOException {
+    try {
+      Files.createLink(target, partial);
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      // Some file systems, such as FAT, have no links. The move also fails if the name is taken.
+      Files.move(partial, target);
     }
   }
 
