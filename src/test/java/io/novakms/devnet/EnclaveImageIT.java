@@ -131,6 +131,13 @@ class EnclaveImageIT {
                 "--timestamp=0"));
     // What Maven has fetched already.
     line.add("--volume=" + Path.of(System.getProperty("user.home"), ".m2") + ":/root/.m2");
+    // Debian's Maven may need other plugins, from a mirror that only this machine's Java trusts.
+    Path trusted = Path.of(System.getProperty("java.home"), "lib", "security", "cacerts");
+    Path options =
+        Files.writeString(
+            DIRECTORY.resolve("mavenrc"), "MAVEN_OPTS=-Djavax.net.ssl.trustStore=/root/cacerts\n");
+    line.add("--volume=" + trusted.toRealPath() + ":/root/cacerts:ro");
+    line.add("--volume=" + options + ":/root/.mavenrc:ro");
     Map.of(
             "BASE_IMAGE", BASE,
             "NOVA_APP_REGISTRY_ADDRESS", chain.contracts().appRegistry().address().address(),
