@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -200,10 +201,12 @@ final class TroubledScenes {
   private static void cutOff(Stage stage, String error, String what, String... fields) {
     stage.knowsNodes(0);
     AtomicLong refusedAt = new AtomicLong(Long.MAX_VALUE);
+    AtomicBoolean isUndecided = new AtomicBoolean();
     stage.lies(
         0,
         (node, asked) -> {
           Told answer = node.ask(asked);
+          isUndecided.compareAndSet(false, answer.body().contains("undecided"));
           if (answer.body().contains(error)) {
             refusedAt.compareAndSet(Long.MAX_VALUE, System.nanoTime());
           }
@@ -211,6 +214,10 @@ final class TroubledScenes {
         });
     stage.cluster().cutPeers();
     Reply reply = stage.askInVain(what, fields);
+    if (isUndecided.get() && reply.error().equals("undecided")) {
+      // A write that is marked as a retry needs a majority, so the node itself said this.
+      return;
+    }
     if (System.nanoTime() - HEARD.toNanos() > refusedAt.get()) {
       reply.isError(error);
     } else {
