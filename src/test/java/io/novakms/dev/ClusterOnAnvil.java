@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
+import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
 import io.novakms.devnet.AppKeys;
@@ -126,6 +127,7 @@ public final class ClusterOnAnvil implements AutoCloseable {
       settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
       settings.put("KMS_NODE_TICK_SECONDS", "1");
       settings.put("KMS_GATE_LEASE_SECONDS", "60");
+      settings.put("CHAIN_TIMEOUT_SECONDS", "20");
       settings.put("NONCE_RATE_LIMIT_PER_MINUTE", "100000");
       settings.put("PUBLIC_RATE_LIMIT_PER_MINUTE", "100000");
       // Each transaction may move the chain's time ahead by a second.
@@ -166,6 +168,14 @@ public final class ClusterOnAnvil implements AutoCloseable {
           AppKeys.of(app),
           new NodeContact(url, wallet(), keys.envelopeKeys().publicKey()),
           AppHttp.plain(PATIENCE));
+    }
+
+    /** Stores a value as the app, and repeats the write if it times out on a loaded machine. */
+    public void store(String key, String value) {
+      await()
+          .atMost(PATIENCE)
+          .ignoreException(AppCallException.class)
+          .untilAsserted(() -> app().put(key, value.getBytes(StandardCharsets.UTF_8), 0));
     }
 
     /** Stops it, if it runs. */

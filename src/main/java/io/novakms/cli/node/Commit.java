@@ -123,7 +123,7 @@ record Commit(
     String purpose = "so that generation " + target.generation() + " takes effect";
     Optional<Long> mined = reset.send(purpose, chain.block().number(), () -> recheck(old, target));
     mined.ifPresent(watch::from);
-    String printed = "Waiting for the owner's transaction. Send it only once.";
+    String printed = "Have the owner send this transaction once, or add --owner-key. Waiting.";
     if (mined.isEmpty() && watch.awaitHash(printed, hash -> !hash.equals(old)).isEmpty()) {
       return pending(target, "The chain still has the old hash.");
     }

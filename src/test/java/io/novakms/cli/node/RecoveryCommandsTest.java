@@ -41,7 +41,7 @@ class RecoveryCommandsTest {
     chain = DevChain.deploy(anvil.url());
     cluster = new ClusterOnAnvil(chain, directory);
     node = cluster.add().start(OLD).awaitGate("open");
-    node.app().put("kept", "before".getBytes(UTF_8), 0);
+    node.store("kept", "before");
     backup = directory.resolve("kms.backup");
     run("backup", "--download", backup).ok();
   }

@@ -98,7 +98,7 @@ class RotateCommandTest {
 
   @Test
   void rotationKeepsKeysAndValuesAndIsShownAndAuditedAtEveryMember() throws IOException {
-    first.app().put("kept", "before".getBytes(UTF_8), 0);
+    first.store("kept", "before");
     byte[] key = first.app().derive("key", "", 32);
     AuditLines audit = new AuditLines();
     try {
