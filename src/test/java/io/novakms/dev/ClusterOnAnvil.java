@@ -100,7 +100,6 @@ public final class ClusterOnAnvil implements AutoCloseable {
     private final TeeKeys keys = TeeKeys.generate(CRYPTO);
     private final URI url = URI.create("http://127.0.0.1:" + FreePorts.next());
     private DevNode running;
-    private Thread opening;
 
     private Node() {
       register(chain.kmsAppId(), keys, url.toString());
@@ -135,8 +134,7 @@ public final class ClusterOnAnvil implements AutoCloseable {
       settings.putAll(more);
       DevNode node = new DevNode(settings, keys, url.getPort(), home.resolve("work"));
       running = node;
-      opening = new Thread(() -> open(node));
-      opening.start();
+      startTicking(node);
       return this;
     }
 
@@ -181,17 +179,20 @@ public final class ClusterOnAnvil implements AutoCloseable {
     /** Stops it, if it runs. */
     public void stop() {
       if (running != null) {
-        opening.interrupt();
         running.close();
         running = null;
       }
     }
 
-    private void open(DevNode node) {
+    /** While {@link DevNode#open} waits, it consents to older journals, so its wait is cut off. */
+    private void startTicking(DevNode node) {
+      Thread.currentThread().interrupt();
       try {
         node.open();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+      } catch (InterruptedException expected) {
+        // The ticks continue.
+      } finally {
+        Thread.interrupted();
       }
     }
   }
