@@ -99,9 +99,14 @@ final class Custodians {
 
   /** Gives the share of {@code name} to a node. */
   Given give(String name, URI node) {
+    return give(name, node, file());
+  }
+
+  /** Gives the share that {@code name} has in {@code file} to a node. */
+  Given give(String name, URI node, Path file) {
     return tool(
         "give",
-        file().toString(),
+        file.toString(),
         "--yes",
         "--key",
         key(name).toString(),

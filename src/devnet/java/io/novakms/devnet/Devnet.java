@@ -217,6 +217,11 @@ public final class Devnet implements AutoCloseable {
     return images.root();
   }
 
+  /** Returns the proxy that knows the registered URLs of enclaves; empty without enclaves. */
+  Optional<String> egressProxy() {
+    return enclaves.map(host -> "http://127.0.0.1:" + host.egressPort());
+  }
+
   /** Where {@code devnet.json} is. */
   public Path file() {
     return options.directory().resolve("devnet.json");

@@ -25,10 +25,11 @@ import java.util.stream.IntStream;
  *
  * <p>System properties: {@code devnet.exit=true} ends it by itself, with status 0 after the scene,
  * and with 1 where a part of that failed, or the nodes don't serve in {@code devnet.timeout}
- * seconds (180); {@code devnet.scene=disaster} plays the {@link DisasterScene} in its place, and
- * {@code devnet.scene=false} none; {@code devnet.nodes} is the number of nodes (3); {@code
- * devnet.directory} is where it writes ({@code target/devnet}); {@code devnet.enclave=true} has
- * each node run in a world like that of an enclave.
+ * seconds (180); {@code devnet.scene=disaster} plays the {@link DisasterScene} in its place, {@code
+ * devnet.scene=rotation} the {@link RotationScene}, and {@code devnet.scene=false} none; {@code
+ * devnet.nodes} is the number of nodes (3); {@code devnet.directory} is where it writes ({@code
+ * target/devnet}); {@code devnet.enclave=true} has each node run in a world like that of an
+ * enclave.
  */
 public final class DevnetMain {
   private static final Duration LOOK_EVERY = Duration.ofMillis(500);
@@ -70,15 +71,27 @@ public final class DevnetMain {
     enum Play {
       DAILY,
       DISASTER,
+      ROTATION,
       NONE;
 
       static Play of(String text) {
         if (TypedText.unquoted(text).equalsIgnoreCase("disaster")) {
           return DISASTER;
         }
-        return read("devnet.scene", text, "true, false or disaster", TypedText::isOn)
+        if (TypedText.unquoted(text).equalsIgnoreCase("rotation")) {
+          return ROTATION;
+        }
+        return read("devnet.scene", text, "true, false, disaster or rotation", TypedText::isOn)
             ? DAILY
             : NONE;
+      }
+    }
+
+    Settings {
+      if (scene == Play.ROTATION && nodes < RotationScene.MIN_NODES) {
+        throw new DevnetException(
+            "the rotation scene removes a node, so devnet.nodes must be at least "
+                + RotationScene.MIN_NODES);
       }
     }
 
@@ -165,13 +178,16 @@ public final class DevnetMain {
   }
 
   private List<NodePlan> plans(Devnet started) {
-    if (settings.scene() != Settings.Play.DISASTER) {
+    if (settings.scene() == Settings.Play.DAILY || settings.scene() == Settings.Play.NONE) {
       return IntStream.rangeClosed(1, settings.nodes())
           .mapToObj(i -> NodePlan.named("node-" + i))
           .toList();
     }
     Path directory = settings.network().directory();
     custodians = new Custodians(directory.resolve("custodians"), started);
+    if (settings.scene() == Settings.Play.ROTATION) {
+      return RotationScene.plans(settings.nodes(), settings.network(), custodians.makeKeys());
+    }
     return DevnetDisasterStage.plans(settings.nodes(), directory, custodians.makeKeys());
   }
 
@@ -284,6 +300,9 @@ public final class DevnetMain {
       if (settings.scene() == Settings.Play.DISASTER) {
         DisasterStage disaster = new DevnetDisasterStage(stage, custodians);
         new DisasterScene(disaster, SPREADING, settings.timeout(), this::say).play();
+      } else if (settings.scene() == Settings.Play.ROTATION) {
+        new RotationScene(stage, settings.network(), custodians, settings.timeout(), this::say)
+            .play();
       } else {
         new Scene(new DevnetStage(stage), SPREADING, settings.timeout(), this::say).play();
         new SecretScene(stage, SPREADING, this::say).play();

@@ -172,9 +172,7 @@ final class OperatedNode implements AutoCloseable {
 
   /** Registers it with the keys that it has, on {@code version}, in the place of what it was. */
   void register(BigInteger version) {
-    if (instance != null) {
-      devnet.chain().setInstanceStatus(instance, InstanceStatus.STOPPED);
-    }
+    unregister();
     NodeContact now = contact();
     instance =
         devnet
@@ -185,6 +183,14 @@ final class OperatedNode implements AutoCloseable {
                 DevChain.NewInstance.verified(
                     now.wallet(), url().toString(), now.publicKey().spki()));
     devnet.chain().fund(now.wallet(), DevChain.ONE_ETHER);
+  }
+
+  /** Removes its record from the registry, if it has one. */
+  void unregister() {
+    if (instance != null) {
+      devnet.chain().setInstanceStatus(instance, InstanceStatus.STOPPED);
+      instance = null;
+    }
   }
 
   /** Runs the present {@code NodeControl.java} on it. */

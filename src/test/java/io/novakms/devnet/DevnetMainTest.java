@@ -49,6 +49,19 @@ class DevnetMainTest {
   }
 
   @Test
+  void rotationSceneNeedsANodeToRemove() {
+    Properties properties = new Properties();
+    properties.setProperty("devnet.scene", " Rotation");
+    assertThat(DevnetMain.Settings.of(properties).scene())
+        .isEqualTo(DevnetMain.Settings.Play.ROTATION);
+
+    properties.setProperty("devnet.nodes", "1");
+
+    assertThatThrownBy(() -> DevnetMain.Settings.of(properties))
+        .hasMessageContaining("devnet.nodes must be at least 2");
+  }
+
+  @Test
   void optionsAreTakenAsPeopleTypeThem() {
     Properties properties = new Properties();
     properties.setProperty("devnet.nodes", " 5");
