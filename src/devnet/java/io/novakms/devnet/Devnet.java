@@ -159,7 +159,8 @@ public final class Devnet implements AutoCloseable {
   public DevnetApp addInstance(AppId id) {
     CapsuleEmulator capsule = newTee(EnclaveImage.named("app"));
     capsule.useKms(
-        new ActiveNodes(this::chain, this::addresses),
+        new ActiveNodes(this::chain, this::addresses)
+            .forInstance(id, Wallet.parse(capsule.identity().address())),
         AppHttp.trusting(authority, Duration.ofSeconds(10)));
     Wallet wallet = Wallet.parse(capsule.identity().address());
     TeePublicKey key = TeePublicKey.parse(capsule.identity().teePubkey());
