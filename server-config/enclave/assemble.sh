@@ -24,6 +24,8 @@ mkdir -p "$node/server-config"
 
 "${JAVA_HOME:+$JAVA_HOME/bin/}jlink" --output "$java" --strip-java-debug-attributes --no-header-files --no-man-pages \
   --add-modules java.se,jdk.charsets,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.xml.dom,jdk.zipfs
+# Debian's modules contain 700 MiB of debug symbols, and an enclave keeps its whole image in memory.
+find "$java" -name '*.debuginfo' -delete
 "${JAVA_HOME:+$JAVA_HOME/bin/}java" "$config/enclave/AuthorityList.java" /etc/ssl/certs/java/cacerts "$java/lib/security/cacerts"
 
 cp -R "$config/enclave" "$config/payara" "$node/server-config"
