@@ -182,7 +182,9 @@ final class Owner implements AutoCloseable {
             .put("to", change.to().map(Wallet::address).orElse(null))
             .put("value", "0x" + change.wei().toString(16))
             .put("data", change.data());
-    terminal.err().println("There is no --key, so nothing is sent. This would " + change.what());
+    terminal
+        .err()
+        .println("The owner's key was not given, so nothing is sent. This would " + change.what());
     terminal.out().println(unsigned);
     result.withArray("unsigned").add(unsigned);
     return Optional.empty();

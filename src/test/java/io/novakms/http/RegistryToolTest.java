@@ -145,7 +145,7 @@ class RegistryToolTest extends ServedNode {
     String text = printed(0, "enroll", "1.0.0", "--settings", settings());
     JsonNode unsigned = StrictJson.object(text.substring(text.indexOf('{')));
 
-    assertThat(text).startsWith("There is no --key, so nothing is sent.");
+    assertThat(text).startsWith("The owner's key was not given, so nothing is sent.");
     String to = unsigned.path("to").asText();
     String data = unsigned.path("data").asText();
     chain.call(
@@ -168,7 +168,7 @@ class RegistryToolTest extends ServedNode {
         .hasSize(2)
         .allMatch(line -> line.contains("\"value\":\"0xb1a2bc2ec50000\""));
     assertThat(printed.lines().filter(line -> !line.startsWith("{")))
-        .allMatch(line -> line.startsWith("There is no --key"));
+        .allMatch(line -> line.startsWith("The owner's key was not given"));
   }
 
   @Test
