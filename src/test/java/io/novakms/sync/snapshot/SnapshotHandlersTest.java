@@ -235,7 +235,8 @@ class SnapshotHandlersTest {
             "claims",
             "attested_secret",
             "memberships",
-            "once");
+            "once",
+            "generations");
   }
 
   private void assertBadRequest(ObjectNode fields) {
