@@ -205,10 +205,8 @@ public final class SnapshotPull {
     if (!secret.hash().equals(under)) {
       begin(secret);
     }
-    if (!intake.buildDigest(secret)) {
-      // A rotation changes the digest's key. Hashing a large store must not keep the gate closed.
-      finishDigestLater(secret);
-    }
+    // A rotation changes the digest's key. Hashing a large store must not keep the gate closed.
+    continueDigest(secret);
   }
 
   /** Transfers everything that this node has under an earlier generation to {@code secret}. */
