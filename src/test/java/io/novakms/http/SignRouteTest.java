@@ -238,7 +238,7 @@ class SignRouteTest extends ServedApp {
         "{\"key\": \"\", \"message\": \"m\"} | 'key'",
         "{\"key\": 1, \"message\": \"m\"} | 'key'",
         "{\"key\": \"k\"} | one of message",
-        "{\"key\": \"k\", \"message\": \"m\", \"digest\": \"00\"} | only one",
+        "{\"key\": \"k\", \"message\": \"m\", \"digest\": \"00\"} | exactly one",
         "{\"key\": \"k\", \"message\": null} | 'message'",
         "{\"key\": \"k\", \"message\": \"\\ud800\"} | 'message'",
         "{\"key\": \"k\", \"message_base64\": \"!\"} | 'message_base64'",
