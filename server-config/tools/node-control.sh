@@ -21,4 +21,5 @@ else
   set -- --dir /var/lib/nova-kms --dir /var/lib/nova-kms/domains/domain1 --dir /opt/payara7/glassfish/domains/domain1 \
     --dir /opt/payara6/glassfish/domains/domain1 --dir /opt/wildfly "$@"
 fi
-exec "$java" -Xmx256m -XX:TieredStopAtLevel=1 -cp "$tools" "$program" "$@"
+# WildFly's client library uses sun.misc.Unsafe, about which Java 24 and newer would print four warnings.
+exec "$java" -Xmx256m -XX:TieredStopAtLevel=1 -Dsun.misc.unsafe.memory.access=allow -cp "$tools" "$program" "$@"
