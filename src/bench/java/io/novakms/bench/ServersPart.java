@@ -64,7 +64,14 @@ final class ServersPart implements Part {
     Map<String, Request> requests = new LinkedHashMap<>();
     requests.put("PUT /kms/data", (client, thread, number) -> client.put("k" + thread, VALUE, 0));
     requests.put(
-        "GET /kms/data", (client, thread, number) -> client.get("k" + thread).orElseThrow());
+        "GET /kms/data",
+        (client, thread, number) -> {
+          // If only this request is measured, its first call during the warm-up stores the value.
+          if (client.get("k" + thread).isEmpty()) {
+            client.put("k" + thread, VALUE, 0);
+            client.get("k" + thread).orElseThrow();
+          }
+        });
     requests.put(
         "POST /kms/derive",
         (client, thread, number) -> client.derive("wallet/" + thread + "/" + number, "", 32));
