@@ -1,6 +1,7 @@
 package io.novakms.released;
 
 import io.novakms.admin.JmxSurface;
+import io.novakms.cli.CommandSurface;
 import io.novakms.config.SettingsSurface;
 import io.novakms.http.AnswersSurface;
 import io.novakms.model.Reason;
@@ -66,6 +67,13 @@ enum Surface {
     @Override
     Stream<String> present() {
       return ProgramsSurface.lines();
+    }
+  },
+  /** Subcommands, options and exit codes of the {@code nova-kms} command. */
+  COMMAND {
+    @Override
+    Stream<String> present() {
+      return CommandSurface.lines();
     }
   },
   /** What operators take with them: the files, and the names in those that they fill in. */
