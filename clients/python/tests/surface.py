@@ -8,6 +8,7 @@ import json
 from typing import Any
 
 import nova_kms
+from nova_kms import account, testing
 
 SPECIAL = ("__init__", "__enter__", "__exit__", "__aenter__", "__aexit__")
 
@@ -49,9 +50,14 @@ def _class(kind: type) -> dict[str, Any]:
 
 
 def surface() -> dict[str, Any]:
-    """Returns the bases, attributes and method signatures of each exported class."""
-    exported = {name: getattr(nova_kms, name) for name in nova_kms.__all__}
-    return {name: _class(kind) for name, kind in exported.items() if inspect.isclass(kind)}
+    """Returns the bases, attributes and signatures of each exported class, and of the package."""
+    exported = {name: getattr(m, name) for m in (nova_kms, testing) for name in m.__all__}
+    exported["KmsAccount"] = account.KmsAccount
+    functions = {name: _function(f) for name, f in exported.items() if inspect.isfunction(f)}
+    return {
+        "nova_kms": {"bases": [], "attributes": sorted(exported), "methods": functions},
+        **{name: _class(kind) for name, kind in exported.items() if inspect.isclass(kind)},
+    }
 
 
 if __name__ == "__main__":

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import json
+import os
+import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
 import pytest
+from programs import REPOSITORY
 from surface import surface
 
 RELEASED = [
@@ -37,3 +41,17 @@ def test_released_class_is_still_compatible(name: str, released: Any) -> None:
     assert set(released["attributes"]) <= set(current["attributes"])
     for method, signature in released["methods"].items():
         assert_accepts_released_calls(signature, current["methods"][method])
+
+
+def test_program_of_release_1_1_0_runs_and_decrypts_its_ciphertexts(dev: Any) -> None:
+    program = Path(__file__).parent / "released" / "program_1_1_0.py"
+    ciphertexts = REPOSITORY / "src/test/resources/released/clients/ciphertexts-1.1.0.json"
+
+    printed = subprocess.check_output(
+        [sys.executable, "-X", "utf8", "-W", "error::UserWarning", program, ciphertexts],
+        env={**os.environ, **dev["env"]},
+        text=True,
+        timeout=300,
+    )
+
+    assert printed.split() == ["ok"]

@@ -10,6 +10,7 @@ import io.novakms.client.NovaKmsException.Undecided;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A real node keeps the contracts that {@link FakeKmsTest} checks against the fake. */
 class RealNodeIT implements StorageContract, SigningContract, GenerationContract {
@@ -48,6 +50,23 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
     return KeyProofVerifier.of(
         URI.create(node.description().path("rpc_url").asText()),
         node.description().path("kms_registry").asText());
+  }
+
+  @Test
+  void programOfRelease110RunsAndDecryptsItsCiphertexts(@TempDir Path app) throws Exception {
+    Path released = Path.of("src/test/resources/released/Program110.java").toAbsolutePath();
+    Path ciphertexts =
+        DevNode.ROOT.resolve("src/test/resources/released/clients/ciphertexts-1.1.0.json");
+    List<String> command =
+        List.of(
+            Programs.JDK.resolve("java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            released.toString(),
+            ciphertexts.toString());
+
+    assertThat(Programs.run(app, node.environment(), command)).isEqualToIgnoringNewLines("ok");
   }
 
   @Test

@@ -1,0 +1,16 @@
+// Code that was written against a release keeps working. `package.ts` runs that release's program.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { surface } from './surface.js';
+
+test('nothing of release 1.1.0 is removed', () => {
+  const current = new Set(surface());
+  const file = new URL('../test/released/api-1.1.0.txt', import.meta.url);
+  const released = readFileSync(file, 'utf8').trim().split(/\r?\n/);
+
+  assert.deepEqual(
+    released.filter((fact) => !current.has(fact)),
+    [],
+  );
+});
