@@ -1829,6 +1829,14 @@ components:
             followed by `<master_secret_hash>:<signer>:<latest_generation>`
           type: string
           pattern: "^0x[0-9a-f]{130}$"
+        certificates:
+          description: >-
+            For each generation from 0 on, its cluster key's EIP-191 signature of
+            `NovaKMS:NodeKey:<node>:<hex SHA-256 of the node's teePubkey>`. Since release 1.2.0
+          type: array
+          minItems: 1
+          maxItems: 64
+          items: {type: string, pattern: "^0x[0-9a-f]{130}$"}
     ConsoleMember:
       description: One node as the console shows it. What a peer says of itself is not signed.
       type: object

@@ -2,6 +2,7 @@ package io.novakms.auth;
 
 import io.novakms.model.Wallet;
 import io.novakms.proof.ClusterKeyStatement;
+import io.novakms.proof.NodeKeyStatement;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeIdentity;
 import java.util.Optional;
@@ -51,6 +52,11 @@ public final class ResponseSigner {
     TeeIdentity identity = new TeeIdentity(tee.wallet(), tee.publicKey());
     return new ProvenIdentity(
         identity, tee.sign("NovaKMS:Identity:" + nonce + ":" + identity.publicKey().hex()));
+  }
+
+  /** Returns the statement by which a cluster key certifies this node's two keys. */
+  public NodeKeyStatement nodeKeys() {
+    return new NodeKeyStatement(tee.wallet(), tee.publicKey());
   }
 
   /** The EIP-191 signature of {@code statement} by the wallet {@code node}. */

@@ -11,6 +11,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
+import io.novakms.crypto.Sha256;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +75,29 @@ class KeyProofRouteTest extends ServedApp {
   }
 
   @Test
+  void eachGenerationsClusterKeyCertifiesTheNodesKeys() {
+    JsonNode vector = SPECIFIED.at("/key_proofs/2");
+    restartAsIn(vector);
+    String text =
+        "NovaKMS:NodeKey:"
+            + node.tee.wallet().address()
+            + ":"
+            + Sha256.hexOf(node.tee.publicKey().spki());
+
+    List<String> signers = new ArrayList<>();
+    Eip191 eip191 = new Eip191(CryptoProviders.available());
+    get(CLUSTER_KEY)
+        .get("certificates")
+        .forEach(signature -> signers.add(eip191.recover(text, signature.asText()).address()));
+
+    assertThat(signers)
+        .hasSize(3)
+        .doesNotHaveDuplicates()
+        .startsWith(SPECIFIED.at("/key_proofs/0/signer").asText())
+        .endsWith(vector.get("signer").asText());
+  }
+
+  @Test
   void repeatedRequestsDoNotReachTheTee() {
     JsonNode first = get(CLUSTER_KEY);
     node.tee.failsToSign = true;
@@ -87,9 +113,9 @@ class KeyProofRouteTest extends ServedApp {
   }
 
   @Test
-  void statusNamesBothExtensions() {
+  void statusNamesTheExtensions() {
     assertThat(get("/status").at("/node/protocol"))
         .map(JsonNode::textValue)
-        .contains("key_policies", "key_proofs");
+        .contains("key_policies", "key_proofs", "pinned_clusters");
   }
 }

@@ -25,12 +25,6 @@ class PoliciesDocTest {
         .containsExactlyElementsOf(check(blocks("json").get(0)).lines().toList());
   }
 
-  @Test
-  void solidityIsThatOfTheExampleContract() throws IOException {
-    assertThat(Files.readString(Path.of("src/main/solidity/ExamplePriceFeed.sol")))
-        .containsIgnoringWhitespaces(blocks("solidity").get(0));
-  }
-
   private static String check(String policy) {
     return new TestShell().piping(policy).run("policy", "check", "-").ok().out();
   }

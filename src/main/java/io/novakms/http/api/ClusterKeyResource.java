@@ -7,7 +7,9 @@ import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.proof.ClusterKeyStatement;
+import io.novakms.proof.NodeKeyStatement;
 import io.novakms.registry.ChainFacts;
+import io.novakms.secret.VerifiedSecret;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -15,8 +17,12 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
 import java.math.BigInteger;
+import java.util.List;
 
-/** {@code GET /.well-known/cluster-key}: this node's endorsement of the key that signs proofs. */
+/**
+ * {@code GET /.well-known/cluster-key}: this node's endorsement of the key that signs proofs, and
+ * the cluster keys' certificates of this node.
+ */
 @ApplicationScoped
 @Path("/.well-known/cluster-key")
 @Produces(MediaType.APPLICATION_JSON)
@@ -26,6 +32,9 @@ public class ClusterKeyResource {
   private final ChainFacts chain;
   private final ResponseSigner signer;
 
+  /** Kept so that unauthenticated callers can't cause 64 signatures per request; null at first. */
+  private volatile NodeCertificates issued;
+
   /** A {@link ClusterKeyStatement} with the wallet and the signature of the endorsing node. */
   public record ClusterKeyResponse(
       BigInteger chainId,
@@ -34,7 +43,8 @@ public class ClusterKeyResource {
       String signer,
       long latestGeneration,
       String node,
-      String signature) {}
+      String signature,
+      List<String> certificates) {}
 
   /** For the container's proxy, which calls no method of it. */
   public ClusterKeyResource() {
@@ -52,7 +62,12 @@ public class ClusterKeyResource {
   /** Returns the endorsement, or 503 while the gate is closed. */
   @GET
   public ClusterKeyResponse clusterKey() {
-    ClusterKeyStatement statement = statement();
+    ClusterKeyStatement statement;
+    List<String> certificates;
+    try (GatePermit permit = gate.enter()) {
+      statement = statement(permit.secret());
+      certificates = certificates(permit.secret());
+    }
     Endorsement endorsement = signer.endorse(statement);
     return new ClusterKeyResponse(
         statement.chainId(),
@@ -61,18 +76,28 @@ public class ClusterKeyResource {
         statement.signer().address(),
         statement.latestGeneration(),
         endorsement.node().address(),
-        endorsement.signature());
+        endorsement.signature(),
+        certificates);
   }
 
-  private ClusterKeyStatement statement() {
-    try (GatePermit permit = gate.enter();
-        SigningKey key = permit.secret().keys().clusterKey()) {
+  private ClusterKeyStatement statement(VerifiedSecret secret) {
+    try (SigningKey key = secret.keys().clusterKey()) {
       return new ClusterKeyStatement(
           chain.chainId(),
           chain.kmsRegistry(),
-          permit.secret().hash(),
+          secret.hash(),
           key.address().orElseThrow(),
-          permit.secret().generation());
+          secret.generation());
     }
+  }
+
+  private List<String> certificates(VerifiedSecret secret) {
+    NodeKeyStatement node = signer.nodeKeys();
+    NodeCertificates last = issued;
+    if (last == null || !last.areFor(node, secret)) {
+      last = NodeCertificates.issue(node, secret);
+      issued = last;
+    }
+    return last.signatures();
   }
 }

@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 final class ProtocolExtensions {
   /** The extensions that clients use. {@link SyncExtensions} has those between nodes. */
   private static final List<String> FOR_CLIENTS =
-      List.of("paged_list", "batch", "wallet_auth", "key_policies", "key_proofs");
+      List.of(
+          "paged_list", "batch", "wallet_auth", "key_policies", "key_proofs", "pinned_clusters");
 
   /** All extensions of this node. */
   static final List<String> NAMES =
