@@ -43,7 +43,8 @@ class DocsTest {
   static Stream<Path> documents() throws IOException {
     try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
       return Stream.concat(
-          Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md").map(ROOT::resolve),
+          Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md", "CHANGELOG.md")
+              .map(ROOT::resolve),
           docs.filter(file -> file.toString().endsWith(".md")).sorted().toList().stream())
           .map(ROOT::relativize)
           .toList()

@@ -13,10 +13,10 @@ import java.util.TreeSet;
 
 /**
  * The record of the last release, and what was corrected since. A correction stands under the words
- * by which {@code docs/upgrade.md} tells users of it:
+ * by which {@code CHANGELOG.md} tells users of it:
  *
  * <pre>
- * # words of a row of the table "What changed"
+ * # words from the changelog
  * settings: the line as it was released
  * </pre>
  */

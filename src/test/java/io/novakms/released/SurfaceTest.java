@@ -32,13 +32,13 @@ class SurfaceTest {
     assertThat(gone)
         .as(
             "released, and now gone or changed. Bring it back; or, where it was wrong, tell users in"
-                + " docs/upgrade.md, and list it in corrections.txt")
+                + " CHANGELOG.md, and list it in corrections.txt")
         .isEmpty();
   }
 
   @Test
   void everyCorrectionIsOfSomethingThatWasReleasedAndIsToldToUsers() throws IOException {
-    String shown = Files.readString(Path.of("docs", "upgrade.md"));
+    String shown = Files.readString(Path.of("CHANGELOG.md"));
 
     assertThat(Released.corrections().keySet()).allMatch(shown::contains);
     for (Surface surface : Surface.values()) {
