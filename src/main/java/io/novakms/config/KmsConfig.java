@@ -5,6 +5,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import java.net.URI;
@@ -172,15 +173,33 @@ public record KmsConfig(
    *     has one; with {@code wait}, the default, wait for another node to
    * @param custody who keeps shares of it
    * @param attestation which other nodes may have it, and give it
+   * @param continuity whether an unrelated secret may replace it
    */
   public record Secret(
       Optional<SensitiveText> seed,
       boolean generate,
       Custody custody,
-      PeerAttestation attestation) {
+      PeerAttestation attestation,
+      Continuity continuity) {
     /** Checks that all is there, if empty. */
     public Secret {
-      Checks.present(seed, custody, attestation);
+      Checks.present(seed, custody, attestation, continuity);
+    }
+  }
+
+  /**
+   * The protection against an unrelated master secret taking the place of the cluster's.
+   *
+   * @param asks {@code KMS_NEW_SECRET=ask}: an unrelated secret needs an operator's consent
+   * @param origin {@code KMS_SECRET_ORIGIN}: the hash of generation 0 of the only allowed secret
+   */
+  public record Continuity(boolean asks, Optional<SecretHash> origin) {
+    /** The default, with which a node follows the chain. */
+    public static final Continuity DEFAULT = new Continuity(false, Optional.empty());
+
+    /** Rejects null. */
+    public Continuity {
+      Checks.present(origin);
     }
   }
 

@@ -104,7 +104,9 @@ public final class KmsConfigLoader {
                 values.get(Settings.PEER_ATTESTATION),
                 values.find(Settings.PEER_MEASUREMENTS).orElse(List.of()),
                 values.find(Settings.PEER_SIGNER),
-                values.find(Settings.ATTESTATION_ROOT))),
+                values.find(Settings.ATTESTATION_ROOT)),
+            new KmsConfig.Continuity(
+                values.get(Settings.ASK_FOR_NEW_SECRET), values.find(Settings.SECRET_ORIGIN))),
         new KmsConfig.Tick(
             values.get(Settings.TICK),
             values.get(Settings.LEASE),

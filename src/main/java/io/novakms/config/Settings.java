@@ -10,6 +10,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import java.lang.reflect.Field;
@@ -109,6 +110,12 @@ final class Settings {
 
   static final Setting<Boolean> GENERATE =
       Setting.of("KMS_BOOTSTRAP", ValueType.WAIT_OR_GENERATE).orPackagedDefault();
+
+  static final Setting<Boolean> ASK_FOR_NEW_SECRET =
+      Setting.of("KMS_NEW_SECRET", ValueType.ACCEPT_OR_ASK).orPackagedDefault();
+
+  static final Setting<SecretHash> SECRET_ORIGIN =
+      Setting.of("KMS_SECRET_ORIGIN", ValueType.SECRET_HASH).orNothing();
 
   static final Setting<List<Custodian>> CUSTODIANS =
       Setting.of("KMS_CUSTODIANS", ValueType.CUSTODIANS).orNothing();

@@ -8,6 +8,7 @@ import io.novakms.model.Custodian;
 import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import java.math.BigInteger;
@@ -48,6 +49,12 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
 
   static final ValueType<Boolean> WAIT_OR_GENERATE =
       new ValueType<>("`wait` or `generate`", text -> either(text, "generate", "wait"));
+
+  static final ValueType<Boolean> ACCEPT_OR_ASK =
+      new ValueType<>("`accept` or `ask`", text -> either(text, "ask", "accept"));
+
+  static final ValueType<SecretHash> SECRET_HASH =
+      new ValueType<>("a master secret's hash as 64 hex digits, not zero", ValueType::secretHash);
 
   static final ValueType<WriteConcern> WRITE_CONCERN =
       new ValueType<>("`local`, `one`, `majority` or `all`", ValueType::writeConcern);
@@ -303,6 +310,12 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   }
 
   /** Says what is wrong with a text that may have to be hidden. */
+  private static SecretHash secretHash(String text) {
+    byte[] hash = hex(text, SecretHash.BYTES);
+    require(new BigInteger(1, hash).signum() > 0, "it is zero");
+    return SecretHash.of(hash);
+  }
+
   private static byte[] hex(String text, int bytes) {
     String digits = text.replaceFirst("^0[xX]", "");
     require(

@@ -15,6 +15,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Custodian;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import java.net.URI;
@@ -73,8 +74,8 @@ class KmsConfigLoaderTest {
                 Optional.empty(),
                 false,
                 KmsConfig.Custody.NONE,
-                new KmsConfig.PeerAttestation(
-                    false, List.of(), Optional.empty(), Optional.empty())));
+                new KmsConfig.PeerAttestation(false, List.of(), Optional.empty(), Optional.empty()),
+                KmsConfig.Continuity.DEFAULT));
     assertThat(config.tick())
         .isEqualTo(
             new KmsConfig.Tick(
@@ -149,6 +150,8 @@ class KmsConfigLoaderTest {
             "KMS_KEYSTORE_PASSWORD", " spaces count ",
             "MASTER_SECRET_HEX", SEED,
             "KMS_BOOTSTRAP", "generate",
+            "KMS_NEW_SECRET", "ask",
+            "KMS_SECRET_ORIGIN", "0x" + KEY,
             "KMS_NODE_TICK_SECONDS", "10",
             "KMS_GATE_LEASE_SECONDS", "21",
             "KMS_NODE_TICK_TIMEOUT_SECONDS", "22",
@@ -225,7 +228,8 @@ class KmsConfigLoaderTest {
                     true,
                     new KmsConfig.Custody(List.of(Custodian.parse(ANNA), Custodian.parse(BEN)), 2),
                     new KmsConfig.PeerAttestation(
-                        false, List.of(IMAGE), Optional.of(SIGNER), Optional.of(SEED))),
+                        false, List.of(IMAGE), Optional.of(SIGNER), Optional.of(SEED)),
+                    new KmsConfig.Continuity(true, Optional.of(new SecretHash(KEY)))),
                 new KmsConfig.Tick(
                     Duration.ofSeconds(10), Duration.ofSeconds(21), Duration.ofSeconds(22)),
                 new Egress(

@@ -62,7 +62,8 @@ class KmsConfigTest {
                     false,
                     KmsConfig.Custody.NONE,
                     new KmsConfig.PeerAttestation(
-                        false, List.of(), Optional.empty(), Optional.empty())));
+                        false, List.of(), Optional.empty(), Optional.empty()),
+                    KmsConfig.Continuity.DEFAULT));
   }
 
   @Test

@@ -198,7 +198,8 @@ public final class TestNode {
             Optional.of(new SensitiveText(seed)),
             false,
             config.secret().custody(),
-            config.secret().attestation()),
+            config.secret().attestation(),
+            config.secret().continuity()),
         config.sync(),
         config.store());
   }
