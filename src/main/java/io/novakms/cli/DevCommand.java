@@ -3,10 +3,12 @@ package io.novakms.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
+import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,7 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IExitCodeGenerator;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code nova-kms dev}. */
 @Command(
@@ -22,14 +28,22 @@ import picocli.CommandLine.Option;
     description = {
       "Run a node for developing and testing apps. Not for production.",
       "It listens on loopback only, and has a built-in registry and a Capsule API for each app."
-          + " When it serves, it prints the environment for clients. Stop it with Ctrl-C."
+          + " When it serves, it runs COMMAND with the environment for clients, then stops and"
+          + " exits with COMMAND's status. Without COMMAND, it prints that environment and runs"
+          + " until Ctrl-C."
     },
     footer = {
-      "  nova-kms dev",
-      "  nova-kms dev --seed my-project --data .nova-kms > kms.env",
+      "  nova-kms dev -- python app.py",
+      "  nova-kms dev --seed my-project --data .nova-kms -- bash",
       "  nova-kms dev --port 0 --apps 2 --json --exit-with-stdin"
     })
-final class DevCommand extends Subcommand {
+final class DevCommand extends Subcommand implements IExitCodeGenerator {
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+  private static final String MODE = "NOVA_KMS_CLIENT_VIA";
+
+  /** The status with which shells report a program that they can't start. */
+  private static final int NOT_STARTED = 127;
+
   @Option(
       names = "--port",
       paramLabel = "N",
@@ -81,8 +95,15 @@ final class DevCommand extends Subcommand {
   @Option(names = "--verbose", description = "Show the node's log and audit events.")
   private boolean isVerbose;
 
+  @Parameters(paramLabel = "COMMAND", description = "After --: a program and its arguments.")
+  private List<String> command = new ArrayList<>();
+
+  @Spec private CommandSpec spec;
+  private int commandStatus;
+
   @Override
   protected ExitCode run() {
+    checkCommand();
     DevOptions options =
         new DevOptions(
             port,
@@ -94,16 +115,66 @@ final class DevCommand extends Subcommand {
     output().progress("Starting a development node. NOT FOR PRODUCTION: its keys are not secret.");
     NodeLog log = NodeLog.show(output(), isVerbose);
     try (DevCluster cluster = DevCluster.start(options)) {
-      Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
       cluster.warnings().forEach(output()::progress);
-      JsonNode description = cluster.description();
-      output().result(description, () -> printScript(description));
-      output().progress("Serving at " + cluster.url() + ". Stop it with Ctrl-C.");
-      awaitEnd();
+      if (command.isEmpty()) {
+        serve(cluster);
+      } else {
+        commandStatus = runCommand(cluster);
+      }
     } finally {
       log.close();
     }
     return ExitCode.OK;
+  }
+
+  @Override
+  public int getExitCode() {
+    return commandStatus;
+  }
+
+  private void checkCommand() {
+    List<String> words = spec.commandLine().getParseResult().originalArgs();
+    int separator = words.indexOf("--");
+    if (command.size() != (separator < 0 ? 0 : words.size() - separator - 1)) {
+      throw new ToolException("Put -- before the command: nova-kms dev [OPTIONS] -- COMMAND...");
+    }
+    if (separator >= 0 && command.isEmpty()) {
+      throw new ToolException("A command must follow --");
+    }
+    if (separator >= 0 && (exitsWithInput || output().isJson())) {
+      throw new ToolException(
+          "A command gets the standard streams, so leave out --json and --exit-with-stdin");
+    }
+  }
+
+  private void serve(DevCluster cluster) {
+    Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
+    JsonNode description = cluster.description();
+    output().result(description, () -> printScript(description));
+    output().progress("Serving at " + cluster.url() + ". Stop it with Ctrl-C.");
+    awaitEnd();
+  }
+
+  private int runCommand(DevCluster cluster) {
+    ProcessBuilder program = new ProcessBuilder(command);
+    Map<String, String> environment = program.environment();
+    for (Map.Entry<String, JsonNode> variable : cluster.description().path("env").properties()) {
+      environment.put(variable.getKey(), variable.getValue().asText());
+    }
+    // The cluster serves clients in both modes, so the user's choice stays.
+    shell().variable(MODE).ifPresent(mode -> environment.put(MODE, mode));
+    output().progress("Serving at " + cluster.url() + " until " + command.get(0) + " ends.");
+    try {
+      ChildProcess child = ChildProcess.start(program, STOP_TIMEOUT, cluster::close);
+      if (shell().prompt().isPresent()) {
+        // The terminal sends Ctrl-C to the command too, and a debugger or a REPL survives it.
+        JarLauncher.ignoreSignal("INT");
+      }
+      return child.await();
+    } catch (IOException e) {
+      output().progress(command.get(0) + " can't be started. Check its name and permissions");
+      return NOT_STARTED;
+    }
   }
 
   /** Prints a summary that is also a shell script, in one write so that no reader sees half. */

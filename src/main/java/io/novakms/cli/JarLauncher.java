@@ -32,8 +32,32 @@ public final class JarLauncher {
   public static void main(String[] args) throws Exception {
     boolean isCommand =
         args.length > 0 && (!args[0].startsWith("-") || OWN_OPTIONS.contains(args[0]));
+    if (!isCommand) {
+      ignoreSignal("HUP");
+    }
     Class<?> program = isCommand ? loadCommand() : Class.forName(SERVER);
     program.getMethod("main", String[].class).invoke(null, (Object) args);
+  }
+
+  /**
+   * Ignores a signal. The JDK's only API for that is not standard, so this uses reflection.
+   *
+   * @return false if this platform has no such signal, or Java does not give it up
+   */
+  static boolean ignoreSignal(String name) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      Class<?> handler = Class.forName("sun.misc.SignalHandler");
+      signal
+          .getMethod("handle", signal, handler)
+          .invoke(
+              null,
+              signal.getConstructor(String.class).newInstance(name),
+              handler.getField("SIG_IGN").get(null));
+      return true;
+    } catch (ReflectiveOperationException e) {
+      return false;
+    }
   }
 
   /** Java can't load classes from nested jars, so they are unpacked until the command ends. */

@@ -39,12 +39,28 @@ public final class Main {
 
   /** Runs one command in {@code shell} and returns its exit status. */
   public static int run(Shell shell, String... args) {
-    // Mail programs and word processors turn two hyphens into a dash.
-    String[] typed =
-        Stream.of(args)
-            .map(word -> word.replaceFirst("^[\\x{2013}\\x{2014}](?=[a-z-]{2,}(=|$))", "--"))
-            .toArray(String[]::new);
-    return commandLine(shell).execute(typed);
+    CommandLine line = commandLine(shell);
+    return line.execute(withHyphens(line, args));
+  }
+
+  /**
+   * Mail programs and word processors turn two hyphens into a dash. Only names of options are
+   * repaired, because any other word may be text to sign, or belong to another program.
+   */
+  private static String[] withHyphens(CommandLine line, String[] args) {
+    String[] typed = args.clone();
+    for (int i = 0; i < typed.length && !typed[i].equals("--"); i++) {
+      String repaired = typed[i].replaceFirst("^[\\x{2013}\\x{2014}]", "--");
+      if (!repaired.equals(typed[i]) && hasOption(line, repaired.split("=", 2)[0])) {
+        typed[i] = repaired;
+      }
+    }
+    return typed;
+  }
+
+  private static boolean hasOption(CommandLine command, String name) {
+    return command.getCommandSpec().optionsMap().containsKey(name)
+        || command.getSubcommands().values().stream().anyMatch(sub -> hasOption(sub, name));
   }
 
   /** Builds the command tree. */

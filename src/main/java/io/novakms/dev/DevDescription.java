@@ -66,6 +66,9 @@ record DevDescription(
         .put(CLIENT + "REGISTRY", DevContracts.APP_REGISTRY.address())
         .put(CLIENT + "KMS_APP_ID", DevContracts.KMS_APP.toString())
         .put(CLIENT + "CAPSULE_URL", app.capsuleUrl().toString())
+        // Without these two, the platform's SDK sends its requests to a public mock.
+        .put("CAPSULE_RUNTIME_API_BASE_URL", app.capsuleUrl().toString())
+        .put("ODYN_API_BASE_URL", app.capsuleUrl().toString())
         .put("NOVA_KMS_SETTINGS", settingsFile.toString())
         .put("NOVA_KMS_KEY_FILE", ownerKeyFile.toString())
         .put("NOVA_KMS_APP_KEYS", app.files().directory().toString());
