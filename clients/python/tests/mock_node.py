@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import hashlib
 import json
+import os
 import secrets
 import threading
 import time
@@ -14,11 +15,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
-import coincurve
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
 
-from nova_kms import AppKeys, Node, eip191
+from nova_kms import AppKeys, Node, eip191, secp256k1
 from nova_kms.envelope import Envelope, EnvelopeCipher
 
 APP_ID = 49
@@ -68,7 +68,7 @@ class MockNode:
     def __init__(self, app: AppKeys, store: dict[str, Any]) -> None:
         self.app = app
         self.store = store
-        self.wallet = coincurve.PrivateKey()
+        self.wallet = secp256k1.PrivateKey(os.urandom(32))
         self.envelopes = EnvelopeCipher(p384())
         self.nonces: set[str] = set()
         self.asked: list[Asked] = []
@@ -83,7 +83,7 @@ class MockNode:
 
     @property
     def address(self) -> str:
-        return eip191.wallet_of(self.wallet.public_key)
+        return self.wallet.address
 
     @property
     def node(self) -> Node:

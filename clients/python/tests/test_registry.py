@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import os
 import threading
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -11,12 +12,12 @@ from typing import Any
 
 import eth_abi
 import pytest
-from coincurve import PrivateKey
 from mock_node import MockNode, p384
 
 from nova_kms import AppKeys, NovaKms, Registry, Unavailable
 from nova_kms.envelope import EnvelopeCipher
 from nova_kms.request import Deadline
+from nova_kms.secp256k1 import PrivateKey
 
 KMS_APP = 1
 INSTANCE = "(uint256,uint256,uint256,address,string,bytes,address,bool,uint8,uint256)"
@@ -146,7 +147,7 @@ def test_nodes_that_started_anew_are_found_by_their_new_keys(
 ) -> None:
     kms.put("k", b"v")
     for number, node in enumerate(nodes):
-        node.wallet, node.envelopes = PrivateKey(), EnvelopeCipher(p384())
+        node.wallet, node.envelopes = PrivateKey(os.urandom(32)), EnvelopeCipher(p384())
         chain.instances[number] = chain.instance(number + 1, node)
 
     assert kms.get("k") == b"v"

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
-import coincurve
 import pytest
 
-from nova_kms import AppKeys, eip191
+from nova_kms import AppKeys, eip191, secp256k1
 from nova_kms.envelope import Envelope, EnvelopeCipher, public_key
 
 FIELDS = ("sender_tee_pubkey", "nonce", "encrypted_data")
@@ -19,9 +18,9 @@ def envelope(vector: Any) -> Envelope:
 
 def test_proofs_are_the_known_ones(vectors: Any) -> None:
     for vector in vectors["proof_of_possession"]:
-        key = coincurve.PrivateKey(bytes.fromhex(vector["private_key"]))
+        key = secp256k1.PrivateKey(bytes.fromhex(vector["private_key"]))
 
-        assert eip191.wallet_of(key.public_key) == vector["wallet"]
+        assert key.address == vector["wallet"]
         assert eip191.sign(key, vector["message"]) == vector["signature"]
         assert eip191.signer(vector["message"], vector["signature"]) == vector["wallet"]
 

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from coincurve import PrivateKey, PublicKey
-
+from . import secp256k1
 from .ethereum import keccak256
 
 _SIGNATURE_BYTES = 65
@@ -15,14 +14,9 @@ def message_hash(message: bytes) -> bytes:
     return keccak256(b"\x19Ethereum Signed Message:\n%d" % len(message) + message)
 
 
-def wallet_of(key: PublicKey) -> str:
-    """The address of ``key``: 0x and 40 lower-case digits."""
-    return "0x" + keccak256(key.format(compressed=False)[1:])[12:].hex()
-
-
-def sign(key: PrivateKey, text: str) -> str:
+def sign(key: secp256k1.PrivateKey, text: str) -> str:
     """Signs ``text``: 0x and r, s, v, with v 0 or 1."""
-    return "0x" + key.sign_recoverable(message_hash(text.encode()), hasher=None).hex()
+    return "0x" + key.sign(message_hash(text.encode())).hex()
 
 
 def signer(text: str, signature: str) -> str:
@@ -46,8 +40,4 @@ def recover(digest: bytes, signature: str) -> str:
     v = raw[-1] - _ETHEREUM_V if raw[-1] >= _ETHEREUM_V else raw[-1]
     if v > 1:
         raise ValueError("v of a signature must be 0, 1, 27 or 28")
-    try:
-        key = PublicKey.from_signature_and_message(raw[:-1] + bytes([v]), digest, hasher=None)
-    except Exception as e:  # coincurve raises a bare Exception where nobody can have signed that
-        raise ValueError("the signature is invalid") from e
-    return wallet_of(key)
+    return secp256k1.address_of(secp256k1.recover(digest, raw[:-1] + bytes([v])))

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
-import coincurve
-
-from . import eip191
+from . import eip191, secp256k1
 from .envelope import Envelope, EnvelopeCipher
 from .transport import Http, NoAnswer, check_url
 
@@ -54,7 +52,7 @@ class AppKeys:
             ValueError: Where one of them is no such key.
         """
         try:
-            self._wallet = coincurve.PrivateKey(from_hex(wallet))
+            self._wallet = secp256k1.PrivateKey(from_hex(wallet))
         except ValueError:
             raise ValueError("wallet: the key is not a secp256k1 private key") from None
         try:
@@ -65,7 +63,7 @@ class AppKeys:
     @property
     def address(self) -> str:
         """The wallet's address, which the registry has to know."""
-        return eip191.wallet_of(self._wallet.public_key)
+        return self._wallet.address
 
     @property
     def public_key(self) -> bytes:

@@ -7,16 +7,15 @@ import hashlib
 from collections.abc import Mapping
 from typing import Any
 
-import coincurve
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519, utils
 from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
-from .. import eip191
+from .. import eip191, secp256k1
 from ..answer import UNKNOWN_GENERATION
 from ..errors import Refused
-from ..ethereum import WORD_BYTES, to_hex
+from ..ethereum import WORD_BYTES, to_hex, word
 from ..generations import MAX_GENERATION
 from ..policy import Policy
 from ..proofs import proof_digest
@@ -25,7 +24,7 @@ from . import encoding
 from .rules import Caller, check_caller, check_content, message_of
 
 _ORDERS = {
-    "secp256k1": 0xFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFEBAAEDCE6AF48A03BBFD25E8CD0364141,
+    "secp256k1": secp256k1.ORDER,
     "p256": 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551,
 }
 _MAX_PATH_BYTES = 4096
@@ -33,7 +32,7 @@ _MAX_LENGTH = 1024
 _CHAIN_ID = 31337
 _KMS_REGISTRY = "0x" + "00" * 20
 
-_Key = coincurve.PrivateKey | ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey
+_Key = secp256k1.PrivateKey | ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey
 
 
 class Keyring:
@@ -82,18 +81,18 @@ class Keyring:
         key = self._signing_key(fields)
         response = {"app_id": self._app_id, "key": fields["key"], "algorithm": fields["algorithm"]}
         response.update(public_key=_public_bytes(key).hex(), **self.generations(fields))
-        if isinstance(key, coincurve.PrivateKey):
-            response["address"] = eip191.wallet_of(key.public_key)
+        if isinstance(key, secp256k1.PrivateKey):
+            response["address"] = key.address
         if "policy" in fields:
             response.update(policy=fields["policy"], policy_hash=Policy(fields["policy"]).hash)
         if fields.get("proof"):
-            signer = coincurve.PrivateKey.from_int(
-                _scalar(self._generations[-1], "nova-kms:cluster", "proofs")
+            signer = secp256k1.PrivateKey(
+                word(_scalar(self._generations[-1], "nova-kms:cluster", "proofs"))
             )
             response["proof"] = {
                 "chain_id": _CHAIN_ID,
                 "kms_registry": _KMS_REGISTRY,
-                "signer": eip191.wallet_of(signer.public_key),
+                "signer": signer.address,
                 "signature": to_hex(
                     _sign(signer, proof_digest(response, _CHAIN_ID, _KMS_REGISTRY))
                 ),
@@ -104,7 +103,7 @@ class Keyring:
         """Answers ``/kms/sign``."""
         key, message = self._signing_key(fields), message_of(fields)
         check_caller(fields.get("policy", {}), caller, now)
-        if isinstance(key, coincurve.PrivateKey):
+        if isinstance(key, secp256k1.PrivateKey):
             return _sign_for_ethereum(key, fields, now)
         if isinstance(key, ed25519.Ed25519PrivateKey) and message is not None:
             return {"signature": to_hex(key.sign(message))}
@@ -127,7 +126,7 @@ class Keyring:
             return ec.derive_private_key(_scalar(secret, salt, info, algorithm), ec.SECP256R1())
         if algorithm != "secp256k1":
             raise ValueError("'algorithm' must be secp256k1, p256 or ed25519")
-        return coincurve.PrivateKey.from_int(_scalar(secret, salt, info))
+        return secp256k1.PrivateKey(word(_scalar(secret, salt, info)))
 
     def _salt(self, purpose: str, fields: Mapping[str, Any]) -> str:
         salt = f"nova-kms:{purpose}:{self._app_id}"
@@ -150,24 +149,24 @@ def _hkdf(secret: bytes, salt: str, info: str, length: int) -> bytes:
 
 
 def _public_bytes(key: _Key) -> bytes:
-    if isinstance(key, coincurve.PrivateKey):
-        return key.public_key.format(compressed=False)
+    if isinstance(key, secp256k1.PrivateKey):
+        return key.public_key
     if isinstance(key, ed25519.Ed25519PrivateKey):
         return key.public_key().public_bytes_raw()
     return key.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
 
 
-def _sign(key: coincurve.PrivateKey, digest: bytes) -> bytes:
-    signature = key.sign_recoverable(digest, hasher=None)
+def _sign(key: secp256k1.PrivateKey, digest: bytes) -> bytes:
+    signature = key.sign(digest)
     return signature[:-1] + bytes([signature[-1] + 27])
 
 
 def _sign_for_ethereum(
-    key: coincurve.PrivateKey, fields: Mapping[str, Any], now: int
+    key: secp256k1.PrivateKey, fields: Mapping[str, Any], now: int
 ) -> dict[str, Any]:
     transaction, authorization = fields.get("transaction"), fields.get("authorization")
     if transaction is not None:
-        encoding.check_transaction(transaction, eip191.wallet_of(key.public_key))
+        encoding.check_transaction(transaction, key.address)
         digest = encoding.transaction_digest(transaction)
     elif authorization is not None:
         digest = encoding.authorization_digest(authorization)

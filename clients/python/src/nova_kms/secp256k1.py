@@ -1,0 +1,154 @@
+"""ECDSA on secp256k1, with signatures from which the signer can be recovered.
+
+libsecp256k1 does the work if ``coincurve`` is installed, which has no wheels for the newest Python
+versions. Otherwise OpenSSL signs, and this module recovers signers. Both libraries sign in constant
+time and give the same bytes (RFC 6979). The arithmetic in this module sees only public values.
+"""
+
+from __future__ import annotations
+
+import importlib
+from typing import Any
+
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec, utils
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
+from .ethereum import WORD_BYTES, keccak256, to_hex, word
+
+ORDER = 0xFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFFEBAAEDCE6AF48A03BBFD25E8CD0364141
+
+_PRIME = 2**256 - 2**32 - 977
+_GENERATOR = (
+    0x79BE667EF9DCBBAC55A06295CE870B07029BFCDB2DCE28D959F2815B16F81798,
+    0x483ADA7726A3C4655DA4FBFC0E1108A8FD17B448A68554199C47D08FFB10D4B8,
+)
+_INFINITY = (0, 1, 0)
+
+_Affine = tuple[int, int]
+_Jacobian = tuple[int, int, int]
+
+try:
+    _coincurve: Any = importlib.import_module("coincurve")
+except ImportError:
+    _coincurve = None
+
+
+class PrivateKey:
+    """A private key.
+
+    Attributes:
+        public_key: The uncompressed point.
+        address: The Ethereum address, in lower case.
+    """
+
+    def __init__(self, secret: bytes) -> None:
+        """Takes a big-endian number, and raises ValueError unless it is a valid key."""
+        number = int.from_bytes(secret, "big")
+        if not 0 < number < ORDER:
+            raise ValueError("the key is not a secp256k1 private key")
+        self._key: Any
+        if _coincurve is None:
+            self._key = ec.derive_private_key(number, ec.SECP256K1())
+            point = self._key.public_key().public_bytes(
+                Encoding.X962, PublicFormat.UncompressedPoint
+            )
+        else:
+            self._key = _coincurve.PrivateKey(word(number))
+            point = self._key.public_key.format(compressed=False)
+        self.public_key: bytes = point
+        self.address = address_of(point)
+
+    def sign(self, digest: bytes) -> bytes:
+        """Returns r, s in the lower half, and v as 0 or 1."""
+        if not isinstance(self._key, ec.EllipticCurvePrivateKey):
+            return bytes(self._key.sign_recoverable(digest, hasher=None))
+        method = ec.ECDSA(utils.Prehashed(hashes.SHA256()), deterministic_signing=True)
+        r, s = utils.decode_dss_signature(self._key.sign(digest, method))
+        signature = word(r) + word(min(s, ORDER - s))
+        # OpenSSL does not report the parity of its point, so one of the two is tried.
+        is_even = recover(digest, signature + b"\0") == self.public_key
+        return signature + (b"\0" if is_even else b"\1")
+
+
+def address_of(public_key: bytes) -> str:
+    """Returns the lower-case Ethereum address of an uncompressed point."""
+    return to_hex(keccak256(public_key[1:])[12:])
+
+
+def recover(digest: bytes, signature: bytes) -> bytes:
+    """Returns the uncompressed public key that signed ``digest`` (SEC 1, section 4.1.6).
+
+    Args:
+        digest: 32 bytes.
+        signature: r, s, and v as 0 or 1.
+
+    Raises:
+        ValueError: If no key can have made the signature.
+    """
+    r, s = (int.from_bytes(signature[at : at + WORD_BYTES], "big") for at in (0, WORD_BYTES))
+    parity = signature[2 * WORD_BYTES :]
+    is_in_range = 0 < r < ORDER and 0 < s < ORDER and parity in (b"\0", b"\1")
+    if not is_in_range or len(digest) != WORD_BYTES:
+        raise ValueError("the signature is invalid")
+    if _coincurve is not None:
+        try:
+            key = _coincurve.PublicKey.from_signature_and_message(signature, digest, hasher=None)
+        except Exception as e:  # coincurve 20 raises a bare Exception
+            raise ValueError("the signature is invalid") from e
+        return bytes(key.format(compressed=False))
+    inverse = pow(r, -1, ORDER)
+    factor = -int.from_bytes(digest, "big") * inverse % ORDER
+    point = _affine(_sum_of_multiples(factor, s * inverse % ORDER, _lift(r, parity[0])))
+    if point is None:
+        raise ValueError("the signature is invalid")
+    return b"\4" + word(point[0]) + word(point[1])
+
+
+def _lift(x: int, parity: int) -> _Affine:
+    square = (x**3 + 7) % _PRIME
+    y = pow(square, (_PRIME + 1) // 4, _PRIME)
+    if y * y % _PRIME != square:
+        raise ValueError("the signature is invalid")
+    return x, y if y % 2 == parity else _PRIME - y
+
+
+def _sum_of_multiples(a: int, b: int, point: _Affine) -> _Jacobian:
+    """Returns ``a`` times the generator plus ``b`` times ``point``, with Shamir's trick."""
+    addends = (None, _GENERATOR, point, _affine(_add((*_GENERATOR, 1), point)))
+    total = _INFINITY
+    for bit in reversed(range(ORDER.bit_length())):
+        total = _double(total)
+        if addend := addends[(a >> bit & 1) + 2 * (b >> bit & 1)]:
+            total = _add(total, addend)
+    return total
+
+
+def _double(point: _Jacobian) -> _Jacobian:
+    x, y, z = point
+    yy = y * y % _PRIME
+    s, m = 4 * x * yy % _PRIME, 3 * x * x % _PRIME
+    x3 = (m * m - 2 * s) % _PRIME
+    return x3, (m * (s - x3) - 8 * yy * yy) % _PRIME, 2 * y * z % _PRIME
+
+
+def _add(point: _Jacobian, other: _Affine) -> _Jacobian:
+    x, y, z = point
+    if z == 0:
+        return (*other, 1)
+    zz = z * z % _PRIME
+    h, r = (other[0] * zz - x) % _PRIME, (other[1] * zz * z - y) % _PRIME
+    if h == 0:
+        return _double(point) if r == 0 else _INFINITY
+    hh = h * h % _PRIME
+    hhh, v = h * hh % _PRIME, x * hh % _PRIME
+    x3 = (r * r - hhh - 2 * v) % _PRIME
+    return x3, (r * (v - x3) - y * hhh) % _PRIME, z * h % _PRIME
+
+
+def _affine(point: _Jacobian) -> _Affine | None:
+    x, y, z = point
+    if z == 0:
+        return None
+    inverse = pow(z, -1, _PRIME)
+    return x * inverse**2 % _PRIME, y * inverse**3 % _PRIME
