@@ -1,14 +1,16 @@
 // HTTP, bounded in what it reads. The caller's signal bounds the time.
 import { X509Certificate } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { unescape } from 'node:querystring';
-import { Agent, ProxyAgent, type Dispatcher } from 'undici';
+import type { Agent, IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
+import { basic, connect, endpointOf, NotConnected, protocolOf } from './connections.js';
 import { parseObject, type Json } from './json.js';
 
 const MAX_RESPONSE_BYTES = 64 << 20;
 const DIRECT = ['127.0.0.1', 'localhost', '[::1]'];
-const NOT_CONNECTED =
-  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|ERR_SSL_WRONG_VERSION_NUMBER)$/;
+// Shorter than the servers' own limits, so that no request meets a connection that is closing.
+const IDLE_MS = 4000;
 const BAD_CERTIFICATE = /CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA/;
 
 /** No trustworthy response came from one server. */
@@ -30,6 +32,7 @@ export class NoAnswer extends Error {
 export interface Response {
   status: number;
   headers: Record<string, string | string[] | undefined>;
+  bytes: Uint8Array;
   text: string;
   json: Json;
 }
@@ -55,7 +58,7 @@ export function readUrl(name: string, text: string): URL {
 /** Connections that are kept and shared. Idle ones do not keep the process alive. */
 export class Http {
   readonly #ca: string[] | undefined;
-  readonly #agents = new Map<string, Dispatcher>();
+  readonly #agents = new Map<string, Agent>();
 
   /** @param caFile a PEM file with the trusted authorities, in place of Node's */
   constructor(caFile?: string) {
@@ -66,27 +69,37 @@ export class Http {
   async send(base: URL, { method, route, headers, body, signal }: Exchange): Promise<Response> {
     const agent = this.#agent(base);
     const authorization = basic(base);
+    const payload = body && Buffer.from(JSON.stringify(body));
+    const options = {
+      ...endpointOf(base),
+      path: route ? base.pathname.replace(/\/+$/, '') + route : base.pathname + base.search,
+      method,
+      headers: {
+        accept: 'application/json',
+        ...(payload && { 'content-type': 'application/json', 'content-length': payload.length }),
+        ...(authorization && { authorization }),
+        ...headers,
+      },
+      agent,
+      signal,
+      // Node passes every option except `signal` on to the agent.
+      connecting: signal,
+      // Older versions of Bun open the connection themselves.
+      ca: this.#ca,
+    };
     try {
       signal.throwIfAborted();
-      const response = await agent.request({
-        origin: base.origin,
-        path: route ? base.pathname.replace(/\/+$/, '') + route : base.pathname + base.search,
-        method: method as Dispatcher.HttpMethod,
-        headers: {
-          accept: 'application/json',
-          ...(body && { 'content-type': 'application/json' }),
-          ...(authorization && { authorization }),
-          ...headers,
-        },
-        body: body && JSON.stringify(body),
-        // undici would otherwise resend a request by itself after a broken connection.
-        idempotent: false,
-        signal,
+      // Many requests may share one signal, which Node would report as a leak.
+      setMaxListeners(0, signal);
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        protocolOf(base).request(options, resolve).on('error', reject).end(payload);
       });
-      const text = await response.body.text();
+      const bytes = await readBody(response);
+      const text = new TextDecoder().decode(bytes);
       return {
-        status: response.statusCode,
+        status: response.statusCode ?? 0,
         headers: response.headers,
+        bytes,
         text,
         json: parseObject(text) ?? {},
       };
@@ -96,30 +109,39 @@ export class Http {
   }
 
   /** Closes all connections. Later requests open new ones. */
-  async close(): Promise<void> {
-    const agents = [...this.#agents.values()];
+  close(): Promise<void> {
+    this.#agents.forEach((agent) => agent.destroy());
     this.#agents.clear();
-    await Promise.all(agents.map((agent) => agent.destroy()));
+    return Promise.resolve();
   }
 
-  #agent(target: URL): Dispatcher {
+  #agent(target: URL): Agent {
     let agent = this.#agents.get(target.origin);
     if (!agent) {
       const proxy = proxyFor(target);
-      const tls = { ca: this.#ca };
-      const maxResponseSize = MAX_RESPONSE_BYTES;
-      agent = proxy
-        ? new ProxyAgent({
-            uri: proxy.origin,
-            token: basic(proxy),
-            requestTls: tls,
-            maxResponseSize,
-          })
-        : new Agent({ connect: tls, autoSelectFamily: true, maxResponseSize });
+      agent = Object.assign(new (protocolOf(target).Agent)({ keepAlive: true, timeout: IDLE_MS }), {
+        createConnection: (
+          { connecting }: { connecting: AbortSignal },
+          done: (error: Error | null, socket?: Socket) => void,
+        ) => void connect(target, proxy, this.#ca, connecting).then((s) => done(null, s), done),
+      });
       this.#agents.set(target.origin, agent);
     }
     return agent;
   }
+}
+
+async function readBody(response: IncomingMessage): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of response as AsyncIterable<Uint8Array>) {
+    length += chunk.length;
+    if (length > MAX_RESPONSE_BYTES) {
+      throw new NoAnswer(`its response is longer than ${MAX_RESPONSE_BYTES >> 20} MiB`);
+    }
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 }
 
 function readAuthorities(file: string): string[] {
@@ -147,14 +169,11 @@ function proxyFor(target: URL): URL | undefined {
   return readUrl('the proxy in the environment', proxy.includes('://') ? proxy : `http://${proxy}`);
 }
 
-function basic({ username, password }: URL): string | undefined {
-  const credentials = Buffer.from(unescape(`${username}:${password}`));
-  return username || password ? `Basic ${credentials.toString('base64')}` : undefined;
-}
-
-function failure({ code = 'unknown', message }: NodeJS.ErrnoException): NoAnswer {
-  const proxyStatus = /^Proxy response \((\d+)\)/.exec(message)?.[1];
-  if (proxyStatus === '407') {
+function failure(error: NodeJS.ErrnoException): NoAnswer {
+  if (error instanceof NoAnswer) return error;
+  const { code = 'unknown', message } = error;
+  const proxyStatus = error instanceof NotConnected ? error.proxyStatus : undefined;
+  if (proxyStatus === 407) {
     return new NoAnswer(
       "the proxy wants a valid user and password (407); put them in the proxy's URL",
       false,
@@ -172,7 +191,7 @@ function failure({ code = 'unknown', message }: NodeJS.ErrnoException): NoAnswer
       "check the URL, or name the certificate authority with 'caFile' or NOVA_KMS_CLIENT_CA_FILE";
     return new NoAnswer(`its TLS certificate was rejected (${message}); ${advice}`, false, true);
   }
-  return NOT_CONNECTED.test(code)
+  return error instanceof NotConnected
     ? new NoAnswer(`can't connect (${code})`, false)
     : new NoAnswer(`the exchange failed (${code})`);
 }

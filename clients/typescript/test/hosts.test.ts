@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -91,11 +92,11 @@ test('calls to a silent server end at their time limit or when the client closes
   await Promise.all([burst(HOUR, /closed/), kms.close()]);
 });
 
-test('a missing certificate authority is named at once', async (t) => {
+test('certificates are checked, also through a proxy, and a missing authority is named', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'nova-kms-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const make =
-    'req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=test -addext subjectAltName=IP:127.0.0.1';
+    'req -x509 -newkey ed25519 -nodes -keyout key -out cert -subj /CN=test -addext subjectAltName=IP:127.0.0.1,DNS:kms.invalid';
   execFileSync('openssl', make.split(' '), { cwd: folder, stdio: 'ignore' });
   const [key, cert = ''] = ['key', 'cert'].map((name) => readFileSync(join(folder, name), 'utf8'));
   const url = await serve(
@@ -113,6 +114,35 @@ test('a missing certificate authority is named at once', async (t) => {
     /self.signed certificate.*caFile/,
   );
   await assert.rejects(NovaKms.nodes(nodes, { keys, caFile }).get('k'), { code: 'forbidden' });
+
+  const tunnels: unknown[] = [];
+  const proxy = createServer().on('connect', (request, socket) => {
+    tunnels.push(request.url);
+    const node = connect(Number(new URL(url).port), '127.0.0.1');
+    t.after(() => node.destroy());
+    socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    socket.pipe(node).pipe(socket);
+  });
+  const before = process.env;
+  t.after(() => (process.env = before));
+  process.env = { https_proxy: await serve(t, () => {}, proxy) };
+  const through = (host: string) => NovaKms.nodes(nodeAt(`https://${host}`), { keys, caFile });
+
+  await assert.rejects(through('kms.invalid').get('k'), { code: 'forbidden' });
+  assert.deepEqual(tunnels, ['kms.invalid:443']);
+  await assert.rejects(through('other.invalid').get('k'), /certificate was rejected.*altnames/);
+});
+
+test('a response that is cut off or too long is not accepted', async (t) => {
+  const url = await serve(t, (request, response) => {
+    if (request.url?.endsWith('put')) return response.end(Buffer.alloc((64 << 20) + 1));
+    response.writeHead(200, { 'content-length': 99 });
+    response.write('{"success": true}', () => response.destroy());
+  });
+  const kms = NovaKms.capsule({ url });
+
+  await assert.rejects(kms.put('k', 'v'), /longer than 64 MiB.*may still take effect/);
+  await assert.rejects(kms.delete('k'), /exchange failed.*may still take effect/);
 });
 
 test('the proxy gets its password, and a 407 is named', async (t) => {
