@@ -98,9 +98,15 @@ paths:
           description: >-
             The document of AWS Nitro: COSE_Sign1 around CBOR. Its `nonce` is the request's, its
             `public_key` the node's teePubkey as a point, and `eth_addr` in its `user_data` the
-            node's wallet.
+            node's wallet. Trust that key only with `X-KMS-Key-Signature`.
           content: {application/cbor: {schema: {format: binary, type: string}}}
-          headers: *always
+          headers:
+            <<: *always
+            X-KMS-Key-Signature:
+              description: >-
+                The wallet's EIP-191 signature of `NovaKMS:EnclaveKey:` and the hex SHA-256 of the
+                teePubkey
+              schema: {type: string, pattern: "^0x[0-9a-f]{130}$"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404":
           description: This node is in no enclave.
@@ -3077,6 +3083,11 @@ components:
             `NovaKMS:MasterSecret:1:` and the request's `x-kms-signature`, its `public_key` is
             `ecdh_pubkey`
           type: [string, "null"]
+        key_signature:
+          description: >-
+            The wallet's EIP-191 signature of `NovaKMS:HandoverKey:<nonce>:<key>`: the document's
+            nonce and the SHA-256 of `ecdh_pubkey` as a SubjectPublicKeyInfo, both in hex
+          type: [string, "null"]
         candidate:
           $ref: "#/components/schemas/CandidateHash"
           description: Asks for this candidate of a rotation instead of the current secret
@@ -3098,6 +3109,11 @@ components:
             The document of the giver's TEE, in Base64, where the request had one. Its `nonce` is
             the SHA-256 of `NovaKMS:MasterSecretAnswer:1:` and the request's `x-kms-signature`, its
             `public_key` is the `ephemeral_pubkey` of `sealed`
+          type: [string, "null"]
+        key_signature:
+          description: >-
+            The wallet's EIP-191 signature of `NovaKMS:HandoverKey:<nonce>:<key>`: the document's
+            nonce and the SHA-256 of `ephemeral_pubkey` as a SubjectPublicKeyInfo, both in hex
           type: [string, "null"]
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     MajorityView:
@@ -4109,6 +4125,22 @@ components:
         allowed_signer:
           description: PCR 8 of all images that are allowed by their signer
           type: [string, "null"]
+        predecessors:
+          description: The images that may give the master secret, but never receive it
+          type: array
+          items: {type: string}
+        refused_measurements:
+          description: The images that may do neither
+          type: array
+          items: {type: string}
+        legacy_handover:
+          description: Whether an allowed image receives the secret without signing its key
+          type: boolean
+        secret_access:
+          description: >-
+            Who can obtain the master secret, in one line for people. It considers this node's
+            settings, and the members that say that they serve with weaker ones
+          type: string
     StatusResponse.ChainView:
       description: The chain.
       type: object

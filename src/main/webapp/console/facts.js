@@ -125,7 +125,7 @@ function renderAbout(state) {
   put('Boot epoch', node.boot_epoch, 'mono');
   put('Runs', node.in_enclave ? 'in an enclave' : 'outside an enclave');
   put('Image', node.attestation.measurement ?? node.attestation.problem ?? 'not proven', 'mono');
-  put('Secret is shared with', allowed(node.attestation));
+  put('Secret is shared with', node.attestation.secret_access);
   put('Registered', node.is_operator ? 'yes' : 'no');
   put('KMS app', String(cluster.kms_app_id));
   put('NovaAppRegistry', cluster.registry_address, 'mono');
@@ -143,14 +143,6 @@ function renderAbout(state) {
   put('App secrets', `${count(state.secrets.set)} set, ${count(state.secrets.deleted)} deleted`);
   put('Batches', `${count(state.batches.requests)}, with ${some(state.batches.operations, 'operation')}`);
   put('Pages of key lists', count(state.batches.list_pages));
-}
-
-/** Which images may have the master secret. */
-function allowed({ policy, allowed_measurements: images, allowed_signer: signer }) {
-  if (policy === 'observe') return 'every registered node; attestations are logged but not required';
-  const others = [images.length > 0 ? some(images.length, 'further image') : '',
-    signer ? `images signed with ${signer.slice(0, 12)}…` : ''];
-  return ['this image', ...others.filter(Boolean)].join(', ');
 }
 
 /** How much was signed: the node tells nobody what. */

@@ -1,5 +1,7 @@
 package io.novakms.attestation;
 
+import io.novakms.crypto.Keccak;
+import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
 import io.novakms.model.TeePublicKey;
@@ -16,7 +18,8 @@ import java.util.Optional;
  *     is not signed
  * @param at when the document was made, by the clock of the enclave's host
  * @param nonce what the caller of the enclave's API chose; empty where there is none
- * @param publicKey what stands in {@code public_key}; empty where there is none, or no key on P-384
+ * @param publicKey the P-384 key in {@code public_key}, if any. An outsider can choose it, so it
+ *     counts only with the wallet's signature of an {@link EnclaveKey}
  * @param wallet {@code eth_addr} of {@code user_data}, which the Capsule API always sets to the
  *     enclave's wallet; empty where there is none
  */
@@ -36,5 +39,10 @@ public record Attestation(
   @Override
   public Optional<byte[]> nonce() {
     return nonce.map(byte[]::clone);
+  }
+
+  /** Returns the registry's {@code codeMeasurement} of {@code image}: keccak256 of its PCRs. */
+  public static byte[] codeMeasurement(Measurement image) {
+    return Keccak.hash(Hex.decode(image.toString().replace(":", "")));
   }
 }

@@ -3,6 +3,7 @@ package io.novakms.auth;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -34,14 +35,15 @@ public record RateLimits(
         new RateLimiter(settings.nonceRateLimitPerMinute(), ticker),
         new RateLimiter(publicPerMinute, ticker),
         new RateLimiter(Math.max(MIN_PACE_PER_MINUTE, publicPerMinute), ticker),
-        new KnownCallers(ticker),
+        new KnownCallers(settings.operators(), ticker),
         settings.limitsPerWallet() ? Optional.of(WalletRates.standard(ticker)) : Optional.empty());
   }
 
   /** Returns limits that no caller reaches. */
   public static RateLimits unlimited(Ticker ticker) {
     RateLimiter none = new RateLimiter(Integer.MAX_VALUE, ticker);
-    return new RateLimits(none, none, none, none, new KnownCallers(ticker), Optional.empty());
+    return new RateLimits(
+        none, none, none, none, new KnownCallers(List.of(), ticker), Optional.empty());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.novakms.auth;
 
+import io.novakms.attestation.EnclaveKey;
 import io.novakms.model.Wallet;
 import io.novakms.proof.ClusterKeyStatement;
 import io.novakms.proof.NodeKeyStatement;
@@ -18,6 +19,9 @@ public final class ResponseSigner {
 
   /** The last endorsement; null before the first. */
   private volatile Endorsement endorsed;
+
+  /** The wallet's signature of the teePubkey; null until it is first needed. */
+  private volatile String keySignature;
 
   /** Signs with the wallet of {@code tee}. */
   public ResponseSigner(Tee tee) {
@@ -78,13 +82,25 @@ public final class ResponseSigner {
     return last;
   }
 
+  /** An attestation document, and the wallet's signature of this node's {@link EnclaveKey}. */
+  @SuppressWarnings("ArrayRecordComponent")
+  public record AttestedKey(byte[] document, String signature) {}
+
   /**
-   * An attestation document that binds the image which runs here to this node's two keys and to
-   * {@code nonce}; empty outside an enclave.
+   * Proves which image holds this node's two keys, with a document that has {@code nonce}.
    *
-   * @throws io.novakms.tee.TeeException where the TEE makes none
+   * @return empty outside an enclave
+   * @throws io.novakms.tee.TeeException if the TEE fails
    */
-  public Optional<byte[]> attestation(byte[] nonce) {
-    return tee.attest(nonce, tee.publicKey());
+  public Optional<AttestedKey> attestation(byte[] nonce) {
+    return tee.attest(nonce, tee.publicKey())
+        .map(document -> new AttestedKey(document, keySignature()));
+  }
+
+  private String keySignature() {
+    if (keySignature == null) {
+      keySignature = tee.sign(EnclaveKey.registered(tee.publicKey()).text());
+    }
+    return keySignature;
   }
 }

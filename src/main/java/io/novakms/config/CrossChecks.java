@@ -37,6 +37,7 @@ final class CrossChecks {
     checks.files();
     checks.custody();
     checks.attestation();
+    checks.olderImages();
     return checks.faults;
   }
 
@@ -136,6 +137,17 @@ final class CrossChecks {
           required,
           "only `observe` without KMS_PEER_SIGNER or KMS_CUSTODIANS: no node with a"
               + " later image could ever get the master secret");
+    }
+  }
+
+  /** A node that only observes refuses no image, so these lists would promise too much. */
+  private void olderImages() {
+    if (!values.find(Settings.PEER_ATTESTATION).orElse(true)) {
+      String allowed =
+          "no value unless KMS_PEER_ATTESTATION is `require`: with `observe`, any registered node"
+              + " gets the master secret";
+      refuse(Settings.PEER_PREDECESSORS, images -> true, allowed);
+      refuse(Settings.PEER_REFUSED, images -> true, allowed);
     }
   }
 

@@ -214,12 +214,17 @@ public record KmsConfig(
    *     them
    * @param root {@code KMS_ATTESTATION_ROOT}: the SHA-256 of the certificate that every proof has
    *     to end in, in hex; empty: that of AWS's enclaves
+   * @param older the exceptions for older images
    */
   public record PeerAttestation(
-      boolean required, List<Measurement> images, Optional<Pcr> signer, Optional<String> root) {
+      boolean required,
+      List<Measurement> images,
+      Optional<Pcr> signer,
+      Optional<String> root,
+      OlderImages older) {
     /** Copies the list. */
     public PeerAttestation {
-      Checks.present(signer, root);
+      Checks.present(signer, root, older);
       images = List.copyOf(images);
     }
   }

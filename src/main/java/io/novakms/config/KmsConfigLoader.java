@@ -104,7 +104,11 @@ public final class KmsConfigLoader {
                 values.get(Settings.PEER_ATTESTATION),
                 values.find(Settings.PEER_MEASUREMENTS).orElse(List.of()),
                 values.find(Settings.PEER_SIGNER),
-                values.find(Settings.ATTESTATION_ROOT)),
+                values.find(Settings.ATTESTATION_ROOT),
+                new OlderImages(
+                    values.find(Settings.PEER_PREDECESSORS).orElse(List.of()),
+                    values.find(Settings.PEER_REFUSED).orElse(List.of()),
+                    values.get(Settings.PEER_LEGACY_HANDOVER))),
             new KmsConfig.Continuity(
                 values.get(Settings.ASK_FOR_NEW_SECRET), values.find(Settings.SECRET_ORIGIN))),
         new KmsConfig.Tick(

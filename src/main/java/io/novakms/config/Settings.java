@@ -133,6 +133,15 @@ final class Settings {
   static final Setting<Pcr> PEER_SIGNER =
       Setting.of("KMS_PEER_SIGNER", ValueType.IMAGE_SIGNER).orNothing();
 
+  static final Setting<List<Measurement>> PEER_PREDECESSORS =
+      Setting.of("KMS_PEER_PREDECESSORS", ValueType.IMAGES).orNothing();
+
+  static final Setting<List<Measurement>> PEER_REFUSED =
+      Setting.of("KMS_PEER_REFUSED", ValueType.IMAGES).orNothing();
+
+  static final Setting<Boolean> PEER_LEGACY_HANDOVER =
+      Setting.of("KMS_PEER_LEGACY_HANDOVER", ValueType.BOOLEAN).orPackagedDefault();
+
   static final Setting<String> ATTESTATION_ROOT =
       Setting.of("KMS_ATTESTATION_ROOT", ValueType.SHA256).orNothing();
 

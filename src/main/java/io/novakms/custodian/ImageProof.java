@@ -4,6 +4,7 @@ import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.model.Measurement;
 import io.novakms.tool.AttestationCheck;
+import io.novakms.tool.AttestationCheck.Proven;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.ToolException;
 import java.security.SecureRandom;
@@ -36,14 +37,19 @@ final class ImageProof {
   /**
    * Shows what {@code node}, which is {@code reported}, runs.
    *
-   * @return what it proves; empty where it is in no enclave
-   * @throws ToolException where the node does not answer, its proof is none, or it does not run the
-   *     image that is wanted
+   * @return what it proves; empty if it does not prove that an enclave holds both of its keys
+   * @throws ToolException if the node does not answer, its proof is invalid, or it does not prove
+   *     the image that is wanted
    */
   Optional<Attestation> show(NodeClient node, NodeClient.ReportedIdentity reported) {
-    Optional<Attestation> proven = check.ask(node, reported);
-    if (proven.isEmpty()) {
+    Optional<Proven> answer = check.inspect(node, reported);
+    Optional<Attestation> proven = answer.filter(Proven::coversKey).map(Proven::attestation);
+    if (answer.isEmpty()) {
       report.line("image", "NOT PROVEN: the node is not in an enclave, or is too old to prove it");
+    } else if (proven.isEmpty()) {
+      report.line("image", "NOT PROVEN: " + AttestationCheck.UNSIGNED_KEY);
+      report.line(
+          "", "only its wallet is in the image " + answer.get().attestation().measurement());
     } else {
       report.line("image", proven.get().measurement());
       report.line(

@@ -10,12 +10,14 @@ import java.util.function.Function;
  * What this node runs and allows, as operators see it.
  *
  * @param policy which images are allowed beside this node's own
+ * @param access who can obtain the master secret from this node
  * @param image what this node runs; empty where its TEE has not proven it
  * @param problem why that is not known; empty where there is nothing to say
  * @param findings what a member proved when the master secret last went from or to it
  */
 public record HandoverSnapshot(
     KmsConfig.PeerAttestation policy,
+    SecretAccess access,
     Optional<Measurement> image,
     Optional<String> problem,
     Function<Wallet, Optional<ProvenImage>> findings) {

@@ -5,17 +5,20 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationException;
 import io.novakms.attestation.AttestationVerifier;
+import io.novakms.attestation.EnclaveKey;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditEvent;
 import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
+import io.novakms.crypto.Eip191;
 import io.novakms.diagnostics.Counts;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.handover.ImageRules.Decision;
+import io.novakms.handover.ImageRules.Trust;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Measurement;
-import io.novakms.model.Pcr;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
@@ -67,6 +70,9 @@ public final class Handovers {
   public record Terms(HandoverRole side, Wallet wallet, String signature, TeePublicKey key) {}
 
   private final KmsConfig.PeerAttestation policy;
+  private final KmsConfig.Custody custody;
+  private final ImageRules rules;
+  private final Eip191 signatures;
   private final boolean proves;
   private final AttestationVerifier verifier;
   private final OwnImage own;
@@ -89,12 +95,21 @@ public final class Handovers {
    * @param config which images are allowed, and whether others are refused
    * @param tee proves what this node runs
    * @param verifier checks what others prove
+   * @param signatures checks that a wallet signed its key
    * @param audit gets an event for each judgement
    * @param clock stamps findings
    */
   public Handovers(
-      KmsConfig config, Tee tee, AttestationVerifier verifier, AuditLog audit, Clock clock) {
+      KmsConfig config,
+      Tee tee,
+      AttestationVerifier verifier,
+      Eip191 signatures,
+      AuditLog audit,
+      Clock clock) {
     this.policy = config.secret().attestation();
+    this.custody = config.secret().custody();
+    this.rules = new ImageRules(policy);
+    this.signatures = signatures;
     this.proves = config.inEnclave() || policy.required();
     this.verifier = verifier;
     this.own = new OwnImage(tee, verifier, policy);
@@ -111,6 +126,7 @@ public final class Handovers {
   public HandoverSnapshot snapshot() {
     return new HandoverSnapshot(
         policy,
+        new SecretAccess(policy, custody),
         own.known().map(Attestation::measurement),
         Optional.of(own.problem()).filter(problem -> !problem.isEmpty()),
         peer -> Optional.ofNullable(findings.getIfPresent(peer)));
@@ -152,25 +168,37 @@ public final class Handovers {
   }
 
   /**
-   * The proof of what this node runs, in Base64. Takes as long as a call to the TEE may.
+   * The proof of what this node runs. Takes as long as a call to the TEE may.
    *
    * @param side as which this node proves it
    * @param signature {@code x-kms-signature} of the request, as sent
    * @param key the key that this node made for the handover
    * @return empty outside an enclave, and where the TEE fails, which the log says
    */
-  public Optional<String> prove(HandoverRole side, String signature, TeePublicKey key) {
-    return own.document(side.nonce(signature), key).map(Base64.getEncoder()::encodeToString);
+  public Optional<HandoverProof> prove(HandoverRole side, String signature, TeePublicKey key) {
+    return own.proof(side.nonce(signature), key);
   }
 
   /**
-   * Judges a peer's proof of what it runs. Asks nobody.
+   * Judges a peer that asks for a secret, or supplies the one that the chain names. Asks nobody.
    *
-   * @param terms what it has to be bound to
-   * @param attestation as the peer sent it; empty where it sent none
+   * @param terms what its proof has to be bound to
+   * @param proof empty if the peer sent none
    */
-  public ProvenImage judge(Terms terms, Optional<String> attestation) {
-    ProvenImage finding = attestation.map(text -> judge(terms, text)).orElseGet(this::missing);
+  public ProvenImage judge(Terms terms, Optional<HandoverProof> proof) {
+    return judge(terms, proof, terms.side() == HandoverRole.ANSWER ? Trust.SUPPLY : Trust.HOLD);
+  }
+
+  /**
+   * Judges a peer that supplies a rotation's candidate. That peer would know the new generation, so
+   * it must be one to which this node would give the secret.
+   */
+  public ProvenImage judgeCoordinator(Terms terms, Optional<HandoverProof> proof) {
+    return judge(terms, proof, Trust.HOLD);
+  }
+
+  private ProvenImage judge(Terms terms, Optional<HandoverProof> proof, Trust trust) {
+    ProvenImage finding = proof.map(sent -> verify(terms, sent, trust)).orElseGet(this::missing);
     findings.put(terms.wallet(), finding);
     judged.add(new Judged(terms.side(), finding.verdict()));
     audit.write(
@@ -208,10 +236,10 @@ public final class Handovers {
     return finding(Verdict.MISSING, "it sent no attestation", Optional.empty());
   }
 
-  private ProvenImage judge(Terms terms, String text) {
+  private ProvenImage verify(Terms terms, HandoverProof proof, Trust trust) {
     Attestation proven;
     try {
-      proven = verifier.verify(Base64.getDecoder().decode(text));
+      proven = verifier.verify(Base64.getDecoder().decode(proof.document()));
     } catch (IllegalArgumentException e) {
       return invalid("its attestation is not Base64");
     } catch (AttestationException e) {
@@ -227,34 +255,25 @@ public final class Handovers {
     if (!proven.wallet().equals(Optional.of(terms.wallet()))) {
       return invalid("its attestation belongs to another wallet");
     }
-    return judge(proven);
-  }
-
-  private ProvenImage judge(Attestation proven) {
-    Optional<Measurement> image = Optional.of(proven.measurement());
-    if (allows(proven)) {
-      return finding(Verdict.ALLOWED, "", image);
+    Optional<String> signature = proof.keySignature();
+    EnclaveKey statement = EnclaveKey.ofHandover(nonce, terms.key());
+    if (signature.isPresent()
+        && !statement.isSignedBy(terms.wallet(), signature.get(), signatures)) {
+      return invalid("the signature of its key is not that of its wallet");
     }
-    return proves && own.known().isEmpty()
-        ? finding(Verdict.UNKNOWN, "this node's TEE has not attested its own image", image)
-        : finding(
-            Verdict.NOT_ALLOWED,
-            "its image is " + proven.measurement() + signedBy(proven.signer()),
-            image);
+    Decision decision =
+        rules
+            .exclusion(proven.measurement(), trust)
+            .orElseGet(() -> decide(proven, signature.isPresent(), trust));
+    return finding(decision.verdict(), decision.detail(), Optional.of(proven.measurement()));
   }
 
-  private boolean allows(Attestation proven) {
-    return own.known().filter(mine -> isSameImage(mine, proven)).isPresent()
-        || policy.images().contains(proven.measurement())
-        || policy.signer().isPresent() && policy.signer().equals(proven.signer());
-  }
-
-  private static boolean isSameImage(Attestation mine, Attestation other) {
-    return mine.measurement().equals(other.measurement());
-  }
-
-  private static String signedBy(Optional<Pcr> signer) {
-    return signer.map(pcr -> ", signed with PCR 8 " + pcr).orElse(", not signed");
+  private Decision decide(Attestation proven, boolean isKeySigned, Trust trust) {
+    Optional<Measurement> mine = own.known().map(Attestation::measurement);
+    boolean dependsOnOwnImage = !isKeySigned || !rules.isNamed(proven);
+    return proves && mine.isEmpty() && dependsOnOwnImage
+        ? new Decision(Verdict.UNKNOWN, "this node's TEE has not attested its own image")
+        : rules.decide(proven, isKeySigned, trust, mine);
   }
 
   private ProvenImage invalid(String why) {

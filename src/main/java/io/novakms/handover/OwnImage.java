@@ -3,6 +3,7 @@ package io.novakms.handover;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationException;
 import io.novakms.attestation.AttestationVerifier;
+import io.novakms.attestation.EnclaveKey;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.TeePublicKey;
@@ -10,6 +11,7 @@ import io.novakms.tee.Tee;
 import io.novakms.tee.TeeException;
 import java.lang.System.Logger.Level;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Optional;
 
 /**
@@ -58,12 +60,26 @@ final class OwnImage {
   }
 
   /**
-   * A document of this node's TEE, for others. Takes as long as a call to the TEE may.
+   * Returns a document for {@code key}, and the wallet's signature of that key. Takes as long as
+   * two calls to the TEE may.
    *
-   * @return empty outside an enclave, and where the TEE fails or proves nothing: {@link #problem}
-   *     says why then
+   * @return empty outside an enclave, and if the TEE fails: {@link #problem} then says why
    */
-  Optional<byte[]> document(byte[] nonce, TeePublicKey key) {
+  Optional<HandoverProof> proof(byte[] nonce, TeePublicKey key) {
+    try {
+      return document(nonce, key)
+          .map(
+              document ->
+                  new HandoverProof(
+                      Base64.getEncoder().encodeToString(document),
+                      Optional.of(tee.sign(EnclaveKey.ofHandover(nonce, key).text()))));
+    } catch (TeeException e) {
+      failed(e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private Optional<byte[]> document(byte[] nonce, TeePublicKey key) {
     try {
       Optional<byte[]> document = tee.attest(nonce, key);
       if (document.isPresent()) {
@@ -90,7 +106,7 @@ final class OwnImage {
             problems,
             "this image is not signed with the certificate of its KMS_PEER_SIGNER: a node"
                 + " with a signed image accepts the secret from this node only if its"
-                + " KMS_PEER_MEASUREMENTS lists this image");
+                + " KMS_PEER_PREDECESSORS or KMS_PEER_MEASUREMENTS lists this image");
       }
     }
     problem = "";

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum Verdict {
   /** It runs an image that is allowed here. */
   ALLOWED,
-  /** It offers no proof. */
+  /** It offers no proof, or none of its key. */
   MISSING,
   /** What it offers proves nothing: it was altered, or is of another request, key or wallet. */
   INVALID,

@@ -2,6 +2,7 @@ package io.novakms.message;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.handover.HandoverProof;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
@@ -21,13 +22,14 @@ import java.util.Optional;
 public record MasterSecretRequest(
     Optional<Wallet> senderWallet,
     TeePublicKey ecdhPubkey,
-    Optional<String> attestation,
+    Optional<HandoverProof> attestation,
     Optional<SecretHash> candidate) {
   /** The value of {@code type}. */
   public static final String TYPE = "master_secret_request";
 
   static final String ECDH_PUBKEY = "ecdh_pubkey";
-  static final String ATTESTATION = "attestation";
+  private static final String ATTESTATION = "attestation";
+  private static final String KEY_SIGNATURE = "key_signature";
 
   /**
    * Reads a request.
@@ -47,17 +49,26 @@ public record MasterSecretRequest(
     }
   }
 
-  /** The field of that name in a request or an answer; whoever judges it says what is wrong. */
-  static Optional<String> attestation(JsonNode message) {
-    return Optional.of(message.path(ATTESTATION))
-        .filter(field -> !field.isMissingNode() && !field.isNull())
-        .map(JsonNode::asText);
+  /** Reads the proof in a request or a response, without judging its form. */
+  static Optional<HandoverProof> attestation(JsonNode message) {
+    return text(message, ATTESTATION)
+        .map(document -> new HandoverProof(document, text(message, KEY_SIGNATURE)));
+  }
+
+  /** Adds {@code proof} to a request or a response. */
+  static void put(ObjectNode message, HandoverProof proof) {
+    message.put(ATTESTATION, proof.document());
+    proof.keySignature().ifPresent(signature -> message.put(KEY_SIGNATURE, signature));
+  }
+
+  private static Optional<String> text(JsonNode message, String name) {
+    return message.hasNonNull(name) ? Optional.of(message.get(name).asText()) : Optional.empty();
   }
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
     ObjectNode json = SyncJson.request(TYPE, senderWallet).put(ECDH_PUBKEY, ecdhPubkey.hex());
-    attestation.ifPresent(document -> json.put(ATTESTATION, document));
+    attestation.ifPresent(proof -> put(json, proof));
     candidate.ifPresent(hash -> json.put(RotationRequest.CANDIDATE, hash.toString()));
     return json;
   }

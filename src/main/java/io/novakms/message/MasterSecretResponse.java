@@ -3,6 +3,7 @@ package io.novakms.message;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SealedSecret;
+import io.novakms.handover.HandoverProof;
 import java.util.Optional;
 
 /**
@@ -11,7 +12,7 @@ import java.util.Optional;
  * @param sealed opens with the key that the request brought
  * @param attestation proves what the giver runs; empty where the request proved nothing
  */
-public record MasterSecretResponse(SealedSecret sealed, Optional<String> attestation) {
+public record MasterSecretResponse(SealedSecret sealed, Optional<HandoverProof> attestation) {
   static final String SEALED = "sealed";
 
   /**
@@ -28,7 +29,7 @@ public record MasterSecretResponse(SealedSecret sealed, Optional<String> attesta
   public ObjectNode toJson() {
     ObjectNode json = SyncJson.ok();
     json.set(SEALED, sealed.toJson());
-    attestation.ifPresent(document -> json.put(MasterSecretRequest.ATTESTATION, document));
+    attestation.ifPresent(proof -> MasterSecretRequest.put(json, proof));
     return json;
   }
 }

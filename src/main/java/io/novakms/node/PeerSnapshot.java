@@ -38,6 +38,14 @@ public record PeerSnapshot(Peer peer, Optional<Probe> probe) {
     return probe.flatMap(Probe::status).flatMap(reported -> reported.details().image());
   }
 
+  /** Returns whether the peer says that it serves, and does not restrict the master secret. */
+  public boolean exposesSecret() {
+    return probe
+        .flatMap(Probe::status)
+        .filter(reported -> reported.serviceAvailable() && !reported.details().restrictsSecret())
+        .isPresent();
+  }
+
   /** Whether the peer says that it stores what apps write. */
   public boolean takesWrites() {
     return probe

@@ -1,6 +1,7 @@
 package io.novakms.peer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.handover.SecretAccess;
 import io.novakms.model.Measurement;
 import io.novakms.model.Wallet;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.stream.StreamSupport;
  * @param takesWrites {@code node.takes_writes}: whether it stores what apps write; false where it
  *     is not given
  * @param image {@code node.attestation.measurement}: the image that it runs, which proves nothing
+ * @param restrictsSecret whether it says that it gives the master secret only to proven keys
  */
 public record PeerDetails(
     Optional<String> reason,
@@ -33,7 +35,8 @@ public record PeerDetails(
     Optional<Boolean> isCaughtUp,
     OptionalLong keys,
     boolean takesWrites,
-    Optional<Measurement> image) {
+    Optional<Measurement> image,
+    boolean restrictsSecret) {
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
@@ -47,7 +50,8 @@ public record PeerDetails(
           Optional.empty(),
           OptionalLong.empty(),
           false,
-          Optional.empty());
+          Optional.empty(),
+          false);
 
   /** Takes a copy that can't change. */
   public PeerDetails {
@@ -66,7 +70,8 @@ public record PeerDetails(
         Optional.of(node.path("vouches")).filter(JsonNode::isBoolean).map(JsonNode::booleanValue),
         number(status.path("data_store").path("total_keys")),
         node.path("takes_writes").asBoolean(false),
-        image(node.path("attestation").path("measurement")));
+        image(node.path("attestation").path("measurement")),
+        SecretAccess.isRestrictedAt(node));
   }
 
   private static Optional<Measurement> image(JsonNode text) {

@@ -6,6 +6,7 @@ import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SecretSealing;
+import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Terms;
@@ -80,7 +81,10 @@ final class SecretRequest {
       Terms terms =
           new Terms(
               HandoverRole.ANSWER, peer.wallet(), signature, given.sealed().ephemeralPublicKey());
-      ProvenImage finding = handovers.judge(terms, given.attestation());
+      ProvenImage finding =
+          candidate.isPresent()
+              ? handovers.judgeCoordinator(terms, given.attestation())
+              : handovers.judge(terms, given.attestation());
       if (handovers.refuses(finding)) {
         throw PeerException.unproven(
             "this node does not accept a secret from it: " + finding.text());
@@ -120,7 +124,7 @@ final class SecretRequest {
 
   private ObjectNode body(String proof, boolean proves) {
     signature = proof;
-    Optional<String> attestation =
+    Optional<HandoverProof> attestation =
         proves ? handovers.prove(HandoverRole.REQUEST, proof, key.publicKey()) : Optional.empty();
     return new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation, candidate)
         .toJson();

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
+import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Terms;
@@ -52,7 +53,7 @@ public final class MasterSecretHandler implements SyncHandler {
             ? candidates.apply(request.caller(), asked.candidate().get())
             : request.secret().secret();
     SealedSecret sealed = sealing.seal(asked.ecdhPubkey(), secret);
-    Optional<String> proof =
+    Optional<HandoverProof> proof =
         asked
             .attestation()
             .flatMap(

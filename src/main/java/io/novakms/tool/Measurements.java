@@ -1,8 +1,8 @@
 package io.novakms.tool;
 
+import io.novakms.attestation.Attestation;
 import io.novakms.config.ImageMeasurements;
 import io.novakms.config.TypedText;
-import io.novakms.crypto.Keccak;
 import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import java.io.File;
@@ -46,6 +46,6 @@ public final class Measurements {
     if (typed.strip().matches("(0[xX])?\\p{XDigit}{64}")) {
       return Hex.decode(typed.strip(), HASH_BYTES);
     }
-    return Keccak.hash(Hex.decode(image(typed).toString().replace(":", "")));
+    return Attestation.codeMeasurement(image(typed));
   }
 }

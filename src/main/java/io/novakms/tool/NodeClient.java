@@ -49,10 +49,15 @@ public final class NodeClient {
 
   /** What a node answered, which need not be JSON. */
   @SuppressWarnings("ArrayRecordComponent")
-  public record Content(int status, byte[] bytes) {
+  public record Content(PeerHttp.Head head, byte[] bytes) {
+    /** Returns the HTTP status. */
+    public int status() {
+      return head.status();
+    }
+
     /** Whether the node did it. */
     public boolean isGood() {
-      return status == OK;
+      return status() == OK;
     }
   }
 
@@ -138,7 +143,7 @@ public final class NodeClient {
           world
               .scheduler()
               .await(http.send(request, WHOLE, head -> MOST_BYTES), WHOLE.plus(CONNECT));
-      return new Content(answer.status(), answer.body());
+      return new Content(answer.head(), answer.body());
     } catch (ExecutionException e) {
       throw new ToolException(
           base

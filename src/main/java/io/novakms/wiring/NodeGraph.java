@@ -1,7 +1,7 @@
 package io.novakms.wiring;
 
-import io.novakms.attestation.AttestationVerifier;
 import io.novakms.audit.AuditLog;
+import io.novakms.auth.AttestedCallers;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.NonceStore;
@@ -147,6 +147,7 @@ public final class NodeGraph implements AutoCloseable {
   private final ClientAddressResolver clients;
   private final AuditLog audit;
   private final Handovers handovers;
+  private final AttestedCallers attested;
 
   // The other nodes.
   private final PeerCache peers;
@@ -258,18 +259,10 @@ public final class NodeGraph implements AutoCloseable {
     this.limits = RateLimits.of(auth, ticker);
     this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
     this.audit = new AuditLog(auth, world.auditOutput(), clock, ticker);
-    this.handovers =
-        new Handovers(
-            config,
-            tee,
-            config
-                .secret()
-                .attestation()
-                .root()
-                .map(AttestationVerifier::new)
-                .orElseGet(AttestationVerifier::new),
-            audit,
-            clock);
+    AttestationGraph attestation =
+        new AttestationGraph(config, tee, signatures, audit, clock, ticker);
+    this.handovers = attestation.handovers;
+    this.attested = attestation.callers;
 
     this.peers =
         new PeerCache(
@@ -547,6 +540,13 @@ public final class NodeGraph implements AutoCloseable {
   @Singleton
   public Custody custody() {
     return custody;
+  }
+
+  /** The apps' instances that have proven their image. */
+  @Produces
+  @Singleton
+  public AttestedCallers attested() {
+    return attested;
   }
 
   /** Prepares and aborts rotations of the master secret. */

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.Wallet;
 import io.novakms.testing.ManualTicker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class RateLimitsTest {
           new RateLimiter(5, ticker),
           new RateLimiter(5, ticker),
           new RateLimiter(5, ticker),
-          new KnownCallers(ticker),
+          new KnownCallers(List.of(), ticker),
           Optional.empty());
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
+import io.novakms.model.Measurement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,31 @@ class CrossChecksTest {
     assertOneFault("no value, unless KMS_CUSTODIANS", THRESHOLD, "2");
     assertThat(load("KMS_CUSTODIANS", TWO, THRESHOLD, "2").secret().custody().isOn()).isTrue();
     assertThat(load().secret().custody()).isEqualTo(KmsConfig.Custody.NONE);
+  }
+
+  @Test
+  void listsOfOlderImagesNeedRequiredAttestation() {
+    String image = "b2".repeat(3 * 48);
+    String other = "c3".repeat(3 * 48);
+    KmsConfig strict =
+        load(
+            ATTESTATION,
+            "require",
+            "KMS_PEER_SIGNER",
+            "a1".repeat(48),
+            "KMS_PEER_PREDECESSORS",
+            image,
+            "KMS_PEER_REFUSED",
+            other,
+            "KMS_PEER_LEGACY_HANDOVER",
+            "true");
+
+    assertThat(strict.secret().attestation().older())
+        .isEqualTo(
+            new OlderImages(
+                List.of(Measurement.parse(image)), List.of(Measurement.parse(other)), true));
+    assertOneFault("unless KMS_PEER_ATTESTATION is `require`", "KMS_PEER_PREDECESSORS", image);
+    assertOneFault("unless KMS_PEER_ATTESTATION is `require`", "KMS_PEER_REFUSED", image);
   }
 
   @Test

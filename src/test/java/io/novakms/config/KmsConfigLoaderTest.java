@@ -74,7 +74,8 @@ class KmsConfigLoaderTest {
                 Optional.empty(),
                 false,
                 KmsConfig.Custody.NONE,
-                new KmsConfig.PeerAttestation(false, List.of(), Optional.empty(), Optional.empty()),
+                new KmsConfig.PeerAttestation(
+                    false, List.of(), Optional.empty(), Optional.empty(), OlderImages.NONE),
                 KmsConfig.Continuity.DEFAULT));
     assertThat(config.tick())
         .isEqualTo(
@@ -228,7 +229,11 @@ class KmsConfigLoaderTest {
                     true,
                     new KmsConfig.Custody(List.of(Custodian.parse(ANNA), Custodian.parse(BEN)), 2),
                     new KmsConfig.PeerAttestation(
-                        false, List.of(IMAGE), Optional.of(SIGNER), Optional.of(SEED)),
+                        false,
+                        List.of(IMAGE),
+                        Optional.of(SIGNER),
+                        Optional.of(SEED),
+                        OlderImages.NONE),
                     new KmsConfig.Continuity(true, Optional.of(new SecretHash(KEY)))),
                 new KmsConfig.Tick(
                     Duration.ofSeconds(10), Duration.ofSeconds(21), Duration.ofSeconds(22)),

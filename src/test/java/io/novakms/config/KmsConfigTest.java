@@ -62,7 +62,7 @@ class KmsConfigTest {
                     false,
                     KmsConfig.Custody.NONE,
                     new KmsConfig.PeerAttestation(
-                        false, List.of(), Optional.empty(), Optional.empty()),
+                        false, List.of(), Optional.empty(), Optional.empty(), OlderImages.NONE),
                     KmsConfig.Continuity.DEFAULT));
   }
 

@@ -116,7 +116,20 @@ class CapsuleEmulatorTest {
         .contains("public_keyXa" + latin(point(other)));
   }
 
-  /** A genuine document that anyone can get must not vouch for a key of their choice. */
+  /** The runtime's flaw, because of which a document's key needs the wallet's signature. */
+  @Test
+  void auxiliaryApiCertifiesAnOutsidersKeyThatIsSentInAnArray() throws Exception {
+    CapsuleIdentity other = CapsuleIdentity.random();
+    String base64 = Base64.getEncoder().encodeToString(other.teeKeys().getPublic().getEncoded());
+
+    HttpResponse<byte[]> answer =
+        post(capsule.auxiliaryUrl(), "/v1/attestation", "[null,\"" + base64 + "\",null]");
+
+    assertThat(latin(answer.body()))
+        .contains("\"eth_addr\":\"" + capsule.identity().address())
+        .contains("public_keyXa" + latin(point(other)));
+  }
+
   @Test
   void auxiliaryApiPassesOnNonceAndUserDataButNoKey() throws Exception {
     CapsuleIdentity other = CapsuleIdentity.random();

@@ -1,7 +1,10 @@
 package io.novakms.handover;
 
+import io.novakms.attestation.EnclaveKey;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
 import io.novakms.crypto.P384;
+import io.novakms.crypto.WalletKey;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
 import io.novakms.dev.capsule.EnclaveImage;
@@ -9,6 +12,7 @@ import io.novakms.handover.Handovers.Terms;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.TeeIdentity;
+import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,7 +35,11 @@ public enum Forgery {
   OTHER_REQUEST("invalid: its attestation was made for another request"),
   OTHER_SIDE("invalid: its attestation was made for another request"),
   OTHER_WALLET("invalid: its attestation belongs to another wallet"),
-  /** What the API gives that is open to the internet: anyone can have it of a genuine enclave. */
+  /** A genuine enclave's public route certifies an outsider's key, but its wallet signs nothing. */
+  CHOSEN_KEY("missing: its wallet did not sign the key"),
+  KEY_SIGNED_BY_ANOTHER("invalid: the signature of its key is not that of its wallet"),
+  MALFORMED_KEY_SIGNATURE("invalid: the signature of its key is not that of its wallet"),
+  /** The public route's document for a request in the form of an object. */
   AUXILIARY_API("invalid: its attestation does not have the key of this"),
   NO_KEY("invalid: its attestation does not have the key of this"),
   EXPIRED(
@@ -39,6 +47,8 @@ public enum Forgery {
   OTHER_ROOT("invalid: the attestation document does not come from an AWS Nitro enclave");
 
   private static final TeePublicKey ENCLAVES_KEY = freshKey();
+  private static final WalletKey OUTSIDER =
+      TeeKeys.generate(CryptoProviders.available()).walletKey();
   private static final AttestationAuthority STRANGER = AttestationAuthority.create();
   private static final AttestationAuthority FORMER = former();
 
@@ -65,7 +75,25 @@ public enum Forgery {
   }
 
   /** What is offered where {@code terms} are asked for and {@code image} is allowed. */
-  public Optional<String> offer(Terms terms, AttestationAuthority authority, EnclaveImage image) {
+  public Optional<HandoverProof> offer(
+      Terms terms, AttestationAuthority authority, EnclaveImage image) {
+    return document(terms, authority, image)
+        .map(document -> new HandoverProof(document, keySignature(terms)));
+  }
+
+  private Optional<String> keySignature(Terms terms) {
+    String statement =
+        EnclaveKey.ofHandover(terms.side().nonce(terms.signature()), terms.key()).text();
+    return switch (this) {
+      case KEY_SIGNED_BY_ANOTHER ->
+          Optional.of(new Eip191(CryptoProviders.available()).sign(OUTSIDER, statement));
+      case MALFORMED_KEY_SIGNATURE -> Optional.of("0x12");
+      default -> Optional.empty();
+    };
+  }
+
+  private Optional<String> document(
+      Terms terms, AttestationAuthority authority, EnclaveImage image) {
     HandoverRole other =
         terms.side() == HandoverRole.REQUEST ? HandoverRole.ANSWER : HandoverRole.REQUEST;
     byte[] nonce = terms.side().nonce(terms.signature());
@@ -83,6 +111,8 @@ public enum Forgery {
           document(authority, image, wallet, terms.side().nonce("0x" + "00".repeat(65)), key);
       case OTHER_SIDE -> document(authority, image, wallet, other.nonce(terms.signature()), key);
       case OTHER_WALLET -> document(authority, image, Members.wallet(99), nonce, key);
+      case CHOSEN_KEY, KEY_SIGNED_BY_ANOTHER, MALFORMED_KEY_SIGNATURE ->
+          document(authority, image, wallet, nonce, key);
       case AUXILIARY_API -> document(authority, image, wallet, nonce, ENCLAVES_KEY);
       case NO_KEY -> Optional.of(withoutKey(authority, image, wallet, nonce));
       case EXPIRED -> document(FORMER, image, wallet, nonce, key);

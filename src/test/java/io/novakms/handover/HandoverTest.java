@@ -25,8 +25,8 @@ import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
 import io.novakms.tee.CapsuleTee;
 import io.novakms.tee.Tee;
+import io.novakms.tee.TeeKeys;
 import io.novakms.testing.LogLines;
-import io.novakms.testing.Members;
 import io.novakms.testing.NoRotation;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
@@ -39,6 +39,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who gets the master secret from a node, by what is proven of the program that asks. */
 class HandoverTest {
@@ -46,7 +47,10 @@ class HandoverTest {
   private static final AttestationAuthority AUTHORITY = AttestationAuthority.create();
   private static final EnclaveImage IMAGE = EnclaveImage.named("release 1");
   private static final EnclaveImage NEXT = EnclaveImage.named("release 2").signedBy("releases");
-  private static final Wallet CALLER = Members.wallet(2);
+  private static final EnclaveImage OLD = EnclaveImage.named("release 0").signedBy("releases");
+  private static final TeeKeys GIVER = TeeKeys.generate(CryptoProviders.available());
+  private static final TeeKeys TAKER = TeeKeys.generate(CryptoProviders.available());
+  private static final Wallet CALLER = TAKER.walletKey().wallet();
   private static final String SIGNATURE = "0x" + "5a".repeat(65);
 
   private final P384KeyPair key = SEALING.requestKeys();
@@ -111,14 +115,17 @@ class HandoverTest {
     MasterSecretResponse given = MasterSecretResponse.of(answer);
     Terms terms =
         new Terms(
-            HandoverRole.ANSWER, Members.wallet(1), SIGNATURE, given.sealed().ephemeralPublicKey());
+            HandoverRole.ANSWER,
+            GIVER.walletKey().wallet(),
+            SIGNATURE,
+            given.sealed().ephemeralPublicKey());
     assertThat(taker.judge(terms, given.attestation()).verdict()).isEqualTo(Verdict.ALLOWED);
   }
 
   @Test
   void proofIsGoodForOneRequestOnly() {
     Giver giver = new Giver("require", AUTHORITY);
-    Optional<String> proof = proof();
+    Optional<HandoverProof> proof = proof();
     assertGiven(giver.answer(proof));
 
     assertThatThrownBy(() -> giver.answer("0x" + "5b".repeat(65), proof))
@@ -128,12 +135,14 @@ class HandoverTest {
   @Test
   void anyFlippedBitMakesAProofWorthless() {
     Giver giver = new Giver("require", AUTHORITY);
-    byte[] proof = Base64.getDecoder().decode(proof().orElseThrow());
+    HandoverProof genuine = proof().orElseThrow();
+    byte[] proof = Base64.getDecoder().decode(genuine.document());
     for (int i = 0; i < proof.length; i += 7) {
       byte[] altered = proof.clone();
       altered[i] ^= (byte) (1 << i % 8);
+      String document = Base64.getEncoder().encodeToString(altered);
       assertThatThrownBy(
-              () -> giver.answer(Optional.of(Base64.getEncoder().encodeToString(altered))))
+              () -> giver.answer(Optional.of(new HandoverProof(document, genuine.keySignature()))))
           .as("byte %s", i)
           .isInstanceOf(KmsException.class)
           .hasMessageStartingWith("invalid");
@@ -143,7 +152,7 @@ class HandoverTest {
   @Test
   void nextImageIsAllowedByItsSignerOrByItsMeasurement() {
     Handovers taker = taker("observe", NEXT);
-    Optional<String> proof = taker.prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
+    Optional<HandoverProof> proof = taker.prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
 
     assertThatThrownBy(() -> new Giver("require", AUTHORITY).answer(proof))
         .hasMessageStartingWith("not allowed");
@@ -154,10 +163,64 @@ class HandoverTest {
             .answer(proof));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"KMS_PEER_PREDECESSORS", "KMS_PEER_REFUSED"})
+  void olderImageGetsNothingEvenIfItIsSignedAndListed(String setting) {
+    String old = OLD.measurement().toString();
+    Giver giver =
+        new Giver(
+            "require",
+            AUTHORITY,
+            "KMS_PEER_SIGNER",
+            OLD.pcr8().hex(),
+            "KMS_PEER_MEASUREMENTS",
+            old,
+            "KMS_PEER_LEGACY_HANDOVER",
+            "true",
+            setting,
+            old);
+
+    assertThatThrownBy(() -> giver.answer(proofOf(OLD)))
+        .hasMessageStartingWith("not allowed")
+        .hasMessageEndingWith(setting);
+    assertGiven(giver.answer(proofOf(NEXT)));
+  }
+
+  @Test
+  void nodeThatCannotSignItsKeyGetsTheSecretOnlyWithTheLegacyHandover() {
+    Optional<HandoverProof> unsigned = Forgery.CHOSEN_KEY.offer(asked, AUTHORITY, OLD);
+    String signer = OLD.pcr8().hex();
+    Giver strict = new Giver("require", AUTHORITY, "KMS_PEER_SIGNER", signer);
+    Giver legacy =
+        new Giver(
+            "require", AUTHORITY, "KMS_PEER_SIGNER", signer, "KMS_PEER_LEGACY_HANDOVER", "true");
+
+    assertThatThrownBy(() -> strict.answer(unsigned))
+        .hasMessageStartingWith("missing")
+        .hasMessageContaining("KMS_PEER_LEGACY_HANDOVER");
+    assertGiven(legacy.answer(unsigned));
+    assertThatThrownBy(() -> legacy.answer(Forgery.CHOSEN_KEY.offer(asked, AUTHORITY, IMAGE)))
+        .as("its own image can sign")
+        .hasMessageStartingWith("missing");
+  }
+
+  @Test
+  void genuineKeySignatureDoesNotCoverAnotherKey() {
+    Optional<String> forOtherKey =
+        taker("require", IMAGE)
+            .prove(HandoverRole.REQUEST, SIGNATURE, Forgery.freshKey())
+            .flatMap(HandoverProof::keySignature);
+    Optional<HandoverProof> mixed =
+        proof().map(genuine -> new HandoverProof(genuine.document(), forOtherKey));
+
+    assertThatThrownBy(() -> new Giver("require", AUTHORITY).answer(mixed))
+        .hasMessageStartingWith("invalid: the signature of its key");
+  }
+
   @Test
   void nodeWhoseOwnTeeSaysNothingAllowsNobodyAndSaysToTryAgain() {
     Giver giver = new Giver("require", AUTHORITY);
-    Optional<String> proof = proof();
+    Optional<HandoverProof> proof = proof();
     giver.tee.fails = true;
 
     assertThatThrownBy(() -> giver.answer(proof))
@@ -202,7 +265,7 @@ class HandoverTest {
         .isEqualTo(TestSecrets.secret(3));
   }
 
-  private SyncRequest request(String signature, Optional<String> attestation) {
+  private SyncRequest request(String signature, Optional<HandoverProof> attestation) {
     JsonNode inner =
         new MasterSecretRequest(Optional.empty(), key.publicKey(), attestation, Optional.empty())
             .toJson();
@@ -224,13 +287,16 @@ class HandoverTest {
   }
 
   /** That of a node of the giver's image. */
-  private Optional<String> proof() {
-    return taker("require", IMAGE).prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
+  private Optional<HandoverProof> proof() {
+    return proofOf(IMAGE);
+  }
+
+  private Optional<HandoverProof> proofOf(EnclaveImage image) {
+    return taker("require", image).prove(HandoverRole.REQUEST, SIGNATURE, key.publicKey());
   }
 
   private static Handovers taker(String mode, EnclaveImage image) {
-    return TestHandovers.of(
-        mode, AUTHORITY, new TestEnclave(CALLER, Forgery.freshKey(), AUTHORITY, image));
+    return TestHandovers.of(mode, AUTHORITY, new TestEnclave(TAKER, AUTHORITY, image));
   }
 
   /** A node that serves, and runs {@link #IMAGE}. */
@@ -240,16 +306,16 @@ class HandoverTest {
     private final SyncService service;
 
     Giver(String mode, AttestationAuthority trusted, String... more) {
-      this.tee = new TestEnclave(Members.wallet(1), Forgery.freshKey(), trusted, IMAGE);
+      this.tee = new TestEnclave(GIVER, trusted, IMAGE);
       this.handovers = TestHandovers.of(mode, trusted, tee, more);
       this.service = service(handovers);
     }
 
-    ObjectNode answer(Optional<String> attestation) {
+    ObjectNode answer(Optional<HandoverProof> attestation) {
       return answer(SIGNATURE, attestation);
     }
 
-    ObjectNode answer(String signature, Optional<String> attestation) {
+    ObjectNode answer(String signature, Optional<HandoverProof> attestation) {
       return service.answer(request(signature, attestation));
     }
   }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.Sha256;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.testing.RawHttp;
@@ -50,6 +53,10 @@ class AttestationRouteTest extends ServedNode {
     assertThat(proven.nonce()).hasValueSatisfying(nonce -> assertThat(nonce).isEqualTo(NONCE));
     assertThat(proven.wallet()).contains(node.tee.wallet());
     assertThat(proven.publicKey()).contains(node.tee.publicKey());
+    String statement = "NovaKMS:EnclaveKey:" + Sha256.hexOf(node.tee.publicKey().spki());
+    String signature = answer.headers().firstValue("X-KMS-Key-Signature").orElseThrow();
+    assertThat(new Eip191(CryptoProviders.available()).recover(statement, signature))
+        .isEqualTo(node.tee.wallet());
   }
 
   @Test

@@ -264,7 +264,8 @@ class ConsoleRouteTest extends ServedNode {
             Optional.of(true),
             OptionalLong.empty(),
             false,
-            Optional.empty());
+            Optional.empty(),
+            false);
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =
         new PeerStatus(

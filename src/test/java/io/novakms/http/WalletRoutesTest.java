@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,21 @@ class WalletRoutesTest extends ServedApp {
   void nameThatCouldReachAnotherKeyIsRefused(String name) {
     assertThat(send(owner, SET, secret(name)).status()).isEqualTo(400);
     assertThat(storedKeys()).isEmpty();
+  }
+
+  @Test
+  void unknownWalletsBehindASharedFrontCannotLockOutAnOperator() {
+    restart(
+        Map.of(
+            "IN_ENCLAVE", "true",
+            "RATE_LIMIT_PER_MINUTE", "3",
+            "KMS_OPERATORS", OPERATOR.wallet().address()));
+
+    List<Integer> statuses =
+        Stream.generate(() -> send(person(), "/admin/status", object()).status()).limit(4).toList();
+
+    assertThat(statuses).containsExactly(403, 403, 403, 429);
+    assertThat(send(OPERATOR, "/admin/status", object()).status()).isEqualTo(200);
   }
 
   @Test

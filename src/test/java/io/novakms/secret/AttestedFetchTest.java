@@ -1,24 +1,28 @@
 package io.novakms.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.handover.Forgery;
+import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers;
 import io.novakms.handover.Handovers.Terms;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
 import io.novakms.model.KmsException;
-import io.novakms.model.TeePublicKey;
+import io.novakms.model.SecretHash;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerStatus;
@@ -26,8 +30,8 @@ import io.novakms.peer.PeerTransport;
 import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.SyncRequest;
 import io.novakms.sync.SyncService;
+import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
-import io.novakms.testing.NoRotation;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import io.novakms.wiring.server.ExecutorScheduler;
@@ -46,10 +50,15 @@ class AttestedFetchTest {
   private static final AttestationAuthority AUTHORITY = AttestationAuthority.create();
   private static final EnclaveImage IMAGE = EnclaveImage.named("release 1");
   private static final EnclaveImage NEXT = EnclaveImage.named("release 2").signedBy("releases");
-  private static final TeePublicKey KEY = Forgery.freshKey();
-  private static final Peer GIVER = Members.peer(Members.wallet(1), KEY, "https://kms-1.example");
+  private static final TeeKeys GIVERS_KEYS = TeeKeys.generate(CryptoProviders.available());
+  private static final TeeKeys OWN_KEYS = TeeKeys.generate(CryptoProviders.available());
+  private static final Peer GIVER =
+      Members.peer(
+          GIVERS_KEYS.walletKey().wallet(),
+          GIVERS_KEYS.envelopeKeys().publicKey(),
+          "https://kms-1.example");
 
-  private final TestEnclave tee = new TestEnclave(Members.wallet(2), KEY, AUTHORITY, IMAGE);
+  private final TestEnclave tee = ownTee(AUTHORITY);
 
   @ParameterizedTest
   @EnumSource(Forgery.class)
@@ -86,6 +95,37 @@ class AttestedFetchTest {
   }
 
   @Test
+  void predecessorGivesTheSecretButNoCandidate() throws InterruptedException {
+    Wire wire = new Wire(giver("observe", NEXT));
+    Handovers successor = naming("KMS_PEER_PREDECESSORS");
+
+    assertThat(fetch(wire, successor).fetched()).isPresent();
+    assertThatThrownBy(() -> candidate(wire, successor))
+        .hasMessageContaining("KMS_PEER_PREDECESSORS");
+    assertThat(candidate(wire, naming("KMS_PEER_MEASUREMENTS"))).isEqualTo(TestSecrets.secret(4));
+  }
+
+  @Test
+  void refusedImageGivesNothingAlthoughItIsSigned() {
+    Wire wire = new Wire(giver("observe", NEXT));
+
+    SecretFetch.Outcome outcome = fetch(wire, naming("KMS_PEER_REFUSED"));
+
+    assertThat(outcome.fetched()).isEmpty();
+    assertThat(outcome.detail()).contains("KMS_PEER_REFUSED");
+  }
+
+  @Test
+  void nodeThatCannotSignItsKeyGivesTheSecretButNoCandidate() {
+    Wire wire = new Wire(giver("observe", NEXT));
+    wire.offer = terms -> Forgery.CHOSEN_KEY.offer(terms, AUTHORITY, NEXT);
+    Handovers taker = naming("KMS_PEER_MEASUREMENTS");
+
+    assertThat(fetch(wire, taker).fetched()).isPresent();
+    assertThatThrownBy(() -> candidate(wire, taker)).hasMessageContaining("did not sign the key");
+  }
+
+  @Test
   void legacyMemberIsAskedAsEverAndItsSecretIsTakenWhereNothingIsDemanded() {
     Wire wire = new Wire(giver("observe", IMAGE));
     wire.protocol = "[]";
@@ -106,23 +146,42 @@ class AttestedFetchTest {
   }
 
   private TestEnclave ownTee(AttestationAuthority trusted) {
-    return new TestEnclave(Members.wallet(2), KEY, trusted, IMAGE);
+    return new TestEnclave(OWN_KEYS, trusted, IMAGE);
   }
 
   private static Handovers giver(String mode, EnclaveImage image) {
+    return TestHandovers.of(mode, AUTHORITY, new TestEnclave(GIVERS_KEYS, AUTHORITY, image));
+  }
+
+  /** A node that requires attestation, and has {@link #NEXT} in {@code setting}. */
+  private Handovers naming(String setting) {
     return TestHandovers.of(
-        mode, AUTHORITY, new TestEnclave(GIVER.wallet(), KEY, AUTHORITY, image));
+        "require",
+        AUTHORITY,
+        tee,
+        "KMS_PEER_SIGNER",
+        NEXT.pcr8().hex(),
+        setting,
+        NEXT.measurement().toString());
   }
 
   private static SecretFetch.Outcome fetch(Wire wire, Handovers taker) {
+    return fetcher(wire, taker).fetch(TestSecrets.secret(3).hash(), Members.peers(GIVER));
+  }
+
+  private static MasterSecret candidate(Wire wire, Handovers taker) throws InterruptedException {
+    SecretHash hash = TestSecrets.secret(4).hash();
+    return fetcher(wire, taker).fetchCandidate(GIVER, hash);
+  }
+
+  private static SecretFetch fetcher(Wire wire, Handovers taker) {
     return new SecretFetch(
-            wire,
-            SEALING,
-            taker,
-            new ExecutorScheduler(Runnable::run),
-            System::nanoTime,
-            Duration.ofMinutes(1))
-        .fetch(TestSecrets.secret(3).hash(), Members.peers(GIVER));
+        wire,
+        SEALING,
+        taker,
+        new ExecutorScheduler(Runnable::run),
+        System::nanoTime,
+        Duration.ofMinutes(1));
   }
 
   /** Carries requests to a node that serves, and may put another proof into its answers. */
@@ -131,14 +190,15 @@ class AttestedFetchTest {
     private int sent;
     private String protocol = "[\"attested_secret\"]";
     private ObjectNode asked;
-    private Function<Terms, Optional<String>> offer;
+    private Function<Terms, Optional<HandoverProof>> offer;
 
     Wire(Handovers giver) {
       this.service =
           new SyncService(
               Map.of(
                   MasterSecretRequest.TYPE,
-                  new MasterSecretHandler(SEALING, giver, NoRotation::candidate)));
+                  new MasterSecretHandler(
+                      SEALING, giver, (member, hash) -> TestSecrets.secret(4))));
     }
 
     @Override
@@ -161,7 +221,7 @@ class AttestedFetchTest {
       SyncRequest request =
           new SyncRequest(
               TestSecrets.verified(3),
-              Members.wallet(2),
+              OWN_KEYS.walletKey().wallet(),
               signature,
               JsonNodeFactory.instance.objectNode(),
               asked,
@@ -177,14 +237,13 @@ class AttestedFetchTest {
     }
 
     private JsonNode changed(String signature, ObjectNode answer) {
-      if (offer != null) {
-        TeePublicKey key = MasterSecretResponse.of(answer).sealed().ephemeralPublicKey();
-        answer.remove("attestation");
-        offer
-            .apply(new Terms(HandoverRole.ANSWER, GIVER.wallet(), signature, key))
-            .ifPresent(document -> answer.put("attestation", document));
+      if (offer == null) {
+        return answer;
       }
-      return answer;
+      SealedSecret sealed = MasterSecretResponse.of(answer).sealed();
+      Terms terms =
+          new Terms(HandoverRole.ANSWER, GIVER.wallet(), signature, sealed.ephemeralPublicKey());
+      return new MasterSecretResponse(sealed, offer.apply(terms)).toJson();
     }
   }
 }

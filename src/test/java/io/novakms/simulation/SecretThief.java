@@ -8,6 +8,7 @@ import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.handover.Forgery;
+import io.novakms.handover.HandoverProof;
 import io.novakms.handover.HandoverRole;
 import io.novakms.handover.Handovers.Terms;
 import io.novakms.message.MasterSecretRequest;
@@ -117,7 +118,7 @@ final class SecretThief implements Network.Host {
 
   private ObjectNode request(String proof, TeePublicKey key, EnclaveImage image, Forgery forgery) {
     Terms terms = new Terms(HandoverRole.REQUEST, tee.wallet(), proof, key);
-    Optional<String> offer = forgery.offer(terms, SimulatedEnclaves.AUTHORITY, image);
+    Optional<HandoverProof> offer = forgery.offer(terms, SimulatedEnclaves.AUTHORITY, image);
     return new MasterSecretRequest(Optional.empty(), key, offer, Optional.empty()).toJson();
   }
 

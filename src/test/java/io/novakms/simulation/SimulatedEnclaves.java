@@ -57,7 +57,8 @@ final class SimulatedEnclaves {
             secret.seed(),
             secret.generate(),
             secret.custody(),
-            new KmsConfig.PeerAttestation(true, policy.images(), policy.signer(), policy.root()),
+            new KmsConfig.PeerAttestation(
+                true, policy.images(), policy.signer(), policy.root(), policy.older()),
             secret.continuity()),
         config.sync(),
         config.store());

@@ -323,7 +323,8 @@ public final class Replica implements FakeNetwork.Host {
         Optional.empty(),
         OptionalLong.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   private List<String> protocol() {

@@ -3,6 +3,8 @@ package io.novakms.testing;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.handover.Handovers;
 import io.novakms.tee.Tee;
@@ -50,6 +52,7 @@ public final class TestHandovers {
             .root()
             .map(AttestationVerifier::new)
             .orElseGet(AttestationVerifier::new),
+        new Eip191(CryptoProviders.available()),
         new AuditLog(true, clock, System::nanoTime),
         clock);
   }

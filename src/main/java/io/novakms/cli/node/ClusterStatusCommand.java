@@ -36,6 +36,7 @@ final class ClusterStatusCommand extends Subcommand {
     }
     long serving = view.members().stream().filter(MemberReport::serves).count();
     ObjectNode json = Output.object().put("serving", serving).put("majority", view.majority());
+    json.put("secret_access", view.secretAccess());
     ArrayNode members = json.putArray("members");
     view.members().forEach(member -> members.add(json(member)));
     ArrayNode remove = json.putArray("records_to_remove");
@@ -75,6 +76,7 @@ final class ClusterStatusCommand extends Subcommand {
     output().line("");
     String needed = " members serve. A write needs " + json.path("majority") + ".";
     output().line(json.path("serving") + " of " + members.size() + needed);
+    output().line("Who can obtain the master secret: " + json.path("secret_access").asText() + ".");
     for (JsonNode member : members) {
       if (member.hasNonNull("problem")) {
         output().line(member.path("url").asText() + ": " + member.path("problem").asText());

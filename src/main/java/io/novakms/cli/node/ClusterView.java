@@ -1,6 +1,7 @@
 package io.novakms.cli.node;
 
 import io.novakms.cli.ClusterNodes;
+import io.novakms.handover.SecretAccess;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Instance;
@@ -58,6 +59,33 @@ record ClusterView(List<MemberReport> members) {
   /** Returns the member with {@code wallet}. */
   Optional<MemberReport> member(Wallet wallet) {
     return members.stream().filter(member -> member.wallet().equals(wallet)).findFirst();
+  }
+
+  /** Returns who can obtain the master secret from the members that serve, as they report it. */
+  String secretAccess() {
+    List<MemberReport> serving = members.stream().filter(MemberReport::serves).toList();
+    if (serving.isEmpty()) {
+      return "unknown, because no member serves";
+    }
+    Optional<MemberReport> weakest =
+        serving.stream()
+            .filter(member -> !SecretAccess.isRestrictedAt(member.status().path("node")))
+            .findFirst();
+    if (weakest.isPresent()) {
+      return accessAt(weakest.get());
+    }
+    String access =
+        serving.stream().map(ClusterView::accessAt).distinct().collect(Collectors.joining("; or "));
+    return members.stream().allMatch(MemberReport::isRunning)
+        ? access
+        : access + " (unknown for the members that did not answer)";
+  }
+
+  private static String accessAt(MemberReport member) {
+    return member
+        .status()
+        .at("/node/attestation/secret_access")
+        .asText(SecretAccess.through(member.wallet()));
   }
 
   /** Returns the number of members that a write needs. */

@@ -18,6 +18,8 @@ import java.util.Map;
  * the root of its {@link AttestationAuthority}.
  */
 public final class CapsuleAttestation {
+  private static final int FIELDS = 3;
+
   private final AttestationAuthority authority;
   private final EnclaveImage image;
   private final String wallet;
@@ -39,8 +41,15 @@ public final class CapsuleAttestation {
     return document(nonce, key.sec1(), userData(MissingNode.getInstance()));
   }
 
-  /** Answers {@code POST /v1/attestation}. */
+  /**
+   * Answers {@code POST /v1/attestation}. The runtime's parser (serde, in {@code capsule_api.rs})
+   * also accepts the three fields as an array, without their names.
+   */
   byte[] document(JsonNode request) {
+    if (request.isArray() && request.size() == FIELDS) {
+      return document(
+          nonce(request.get(0)), publicKey(request.get(1)).sec1(), userData(request.get(2)));
+    }
     if (!request.isObject()) {
       throw new IllegalArgumentException("a JSON object is needed");
     }

@@ -125,7 +125,10 @@ public final class CapsuleEmulator implements AutoCloseable {
         "POST", ATTESTATION, CBOR, request -> attestation.document(withoutKey(request)));
   }
 
-  /** What the auxiliary API passes on: nobody outside decides on a key that is vouched for. */
+  /**
+   * Returns the request that the auxiliary API passes on. Like the runtime's {@code aux_api.rs}, it
+   * removes {@code public_key} only from an object, so an outsider can choose it in an array.
+   */
   private static JsonNode withoutKey(JsonNode request) {
     if (request.isMissingNode()) {
       return JsonNodeFactory.instance.objectNode();

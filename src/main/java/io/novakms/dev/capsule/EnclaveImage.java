@@ -1,5 +1,6 @@
 package io.novakms.dev.capsule;
 
+import io.novakms.attestation.Attestation;
 import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
@@ -36,6 +37,11 @@ public record EnclaveImage(Pcr pcr0, Pcr pcr1, Pcr pcr2, Pcr pcr8) {
   /** What others see of it; fails for {@link #DEBUG}. */
   public Measurement measurement() {
     return new Measurement(pcr0, pcr1, pcr2);
+  }
+
+  /** Returns keccak256 of PCR 0, 1 and 2 in hex, as {@code callers.attested} lists an image. */
+  public String codeMeasurement() {
+    return Hex.encodePrefixed(Attestation.codeMeasurement(measurement()));
   }
 
   /** All registers, as they stand in a document. */

@@ -1,6 +1,8 @@
 package io.novakms.http.api;
 
+import io.novakms.attestation.EnclaveKey;
 import io.novakms.auth.RateLimitedException;
+import io.novakms.auth.ResponseSigner.AttestedKey;
 import io.novakms.http.guard.BodyLimit;
 import io.novakms.http.guard.InboundRequest;
 import io.novakms.http.guard.PubliclyLimited;
@@ -60,7 +62,10 @@ public class AttestationResource {
         throw new RateLimitedException(
             "this node is busy with other attestation requests", Duration.ofSeconds(1));
       }
-      return Response.ok(document(nonce), CBOR).build();
+      AttestedKey proof = proof(nonce);
+      return Response.ok(proof.document(), CBOR)
+          .header(EnclaveKey.HEADER, proof.signature())
+          .build();
     } finally {
       underWay.decrementAndGet();
     }
@@ -76,7 +81,7 @@ public class AttestationResource {
     return nonce;
   }
 
-  private byte[] document(byte[] nonce) {
+  private AttestedKey proof(byte[] nonce) {
     return guard
         .attestation(nonce)
         .orElseThrow(

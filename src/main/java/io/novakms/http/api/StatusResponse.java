@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** {@code GET /status} (protocol, section 6), and the parts of it that the console shows, too. */
 public final class StatusResponse {
@@ -55,7 +56,7 @@ public final class StatusResponse {
         .with("master_secret", secret(now))
         .with("master_secret_initialized", now.secret().isInitialized())
         .with("journal_rewrite", now.journal().rewrite())
-        .with("attestation", attestation(now.handover()))
+        .with("attestation", attestation(now))
         .with("version", BuildVersion.VERSION)
         .with("boot_epoch", now.bootEpoch())
         .with("life", now.incarnation())
@@ -84,14 +85,28 @@ public final class StatusResponse {
   }
 
   /** What a node runs and allows. */
-  public static Facts attestation(HandoverSnapshot now) {
-    List<String> allowed = now.policy().images().stream().map(Measurement::toString).toList();
+  public static Facts attestation(NodeSnapshot now) {
+    HandoverSnapshot handover = now.handover();
+    KmsConfig.PeerAttestation policy = handover.policy();
+    Optional<Wallet> exposing =
+        now.cluster().peers().stream()
+            .filter(PeerSnapshot::exposesSecret)
+            .map(peer -> peer.peer().wallet())
+            .findFirst();
     return new Facts()
-        .with("policy", now.policy().required() ? "require" : "observe")
-        .with("measurement", now.image().map(Measurement::toString))
-        .with("problem", now.problem())
-        .with("allowed_measurements", allowed)
-        .with("allowed_signer", now.policy().signer().map(Pcr::hex));
+        .with("policy", policy.required() ? "require" : "observe")
+        .with("measurement", handover.image().map(Measurement::toString))
+        .with("problem", handover.problem())
+        .with("allowed_measurements", texts(policy.images()))
+        .with("allowed_signer", policy.signer().map(Pcr::hex))
+        .with("predecessors", texts(policy.older().predecessors()))
+        .with("refused_measurements", texts(policy.older().refused()))
+        .with("legacy_handover", policy.older().legacyHandover())
+        .with("secret_access", handover.access().describe(exposing));
+  }
+
+  private static List<String> texts(List<Measurement> images) {
+    return images.stream().map(Measurement::toString).toList();
   }
 
   private static Facts cluster(NodeSnapshot now, KmsConfig.Chain chain) {

@@ -61,7 +61,7 @@ final class ConsoleResponse {
         .with("boot_epoch", now.bootEpoch())
         .with("is_operator", now.isOperator())
         .with("in_enclave", inEnclave)
-        .with("attestation", StatusResponse.attestation(now.handover()));
+        .with("attestation", StatusResponse.attestation(now));
   }
 
   private static Facts gate(GateSnapshot gate, Duration lease) {

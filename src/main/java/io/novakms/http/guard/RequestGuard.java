@@ -86,7 +86,7 @@ public class RequestGuard {
   }
 
   /** Proves to anyone what this node runs; see {@link ResponseSigner#attestation}. */
-  public Optional<byte[]> attestation(byte[] nonce) {
+  public Optional<ResponseSigner.AttestedKey> attestation(byte[] nonce) {
     return signer.attestation(nonce);
   }
 

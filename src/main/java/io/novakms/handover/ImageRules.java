@@ -1,0 +1,74 @@
+package io.novakms.handover;
+
+import io.novakms.attestation.Attestation;
+import io.novakms.config.KmsConfig;
+import io.novakms.model.Measurement;
+import java.util.Optional;
+
+/**
+ * Decides which proven images take part in a handover. A refused image or a predecessor stays one
+ * even if it is also listed or signed.
+ */
+final class ImageRules {
+  private static final String UNSIGNED = "its wallet did not sign the key of this handover";
+
+  private final KmsConfig.PeerAttestation policy;
+
+  /** What the peer wants to be trusted with. */
+  enum Trust {
+    /** It supplies a secret whose hash is already on the chain. */
+    SUPPLY,
+    /** It receives a secret, or knows one that is not yet in effect. */
+    HOLD
+  }
+
+  /** A verdict with its reason, which is empty if there is nothing to add. */
+  record Decision(Verdict verdict, String detail) {}
+
+  ImageRules(KmsConfig.PeerAttestation policy) {
+    this.policy = policy;
+  }
+
+  /** Returns the refusal that the lists of older images demand, whatever this node runs. */
+  Optional<Decision> exclusion(Measurement image, Trust trust) {
+    if (policy.older().refused().contains(image)) {
+      return Optional.of(notAllowed(image, ", which is in KMS_PEER_REFUSED"));
+    }
+    if (trust == Trust.HOLD && policy.older().predecessors().contains(image)) {
+      return Optional.of(notAllowed(image, ", which is in KMS_PEER_PREDECESSORS"));
+    }
+    return Optional.empty();
+  }
+
+  /** Judges an image that is not excluded, at a node that runs {@code own}. */
+  Decision decide(Attestation peer, boolean isKeySigned, Trust trust, Optional<Measurement> own) {
+    boolean isOwn = own.equals(Optional.of(peer.measurement()));
+    if (!isOwn && !isNamed(peer)) {
+      return notAllowed(
+          peer.measurement(),
+          peer.signer().map(pcr -> ", signed with PCR 8 " + pcr).orElse(", not signed"));
+    }
+    if (isKeySigned) {
+      return new Decision(Verdict.ALLOWED, "");
+    }
+    if (isOwn) {
+      // This image always signs, so the document was fetched by somebody else.
+      return new Decision(Verdict.MISSING, UNSIGNED);
+    }
+    return trust == Trust.SUPPLY || policy.older().legacyHandover()
+        ? new Decision(Verdict.ALLOWED, UNSIGNED + ", like a node of 1.1.0")
+        : new Decision(
+            Verdict.MISSING, UNSIGNED + "; a node of 1.1.0 needs KMS_PEER_LEGACY_HANDOVER here");
+  }
+
+  /** Returns whether the settings name the image or its signer. */
+  boolean isNamed(Attestation peer) {
+    return policy.images().contains(peer.measurement())
+        || policy.older().predecessors().contains(peer.measurement())
+        || policy.signer().isPresent() && policy.signer().equals(peer.signer());
+  }
+
+  private static Decision notAllowed(Measurement image, String why) {
+    return new Decision(Verdict.NOT_ALLOWED, "its image is " + image + why);
+  }
+}

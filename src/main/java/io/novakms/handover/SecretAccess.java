@@ -1,0 +1,74 @@
+package io.novakms.handover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.config.KmsConfig;
+import io.novakms.model.Measurement;
+import io.novakms.model.Wallet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Says in one line who can obtain the master secret under a node's settings. */
+public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody custody) {
+  private static final String ANY_NODE = "any registered node";
+  private static final int SIGNER_DIGITS = 12;
+
+  /**
+   * Returns whether the node whose {@code /status} has this {@code node} object claims to give the
+   * secret only to proven keys. Nodes of 1.1.0 do not, even if they require attestation.
+   */
+  public static boolean isRestrictedAt(JsonNode node) {
+    JsonNode attestation = node.path("attestation");
+    return attestation.path("policy").asText().equals("require")
+        && !attestation.path("legacy_handover").asBoolean(true);
+  }
+
+  /** Returns the line for a cluster in which {@code member} serves without that restriction. */
+  public static String through(Wallet member) {
+    return ANY_NODE + ", through the member " + member;
+  }
+
+  /**
+   * Returns the line.
+   *
+   * @param unrestricted another member that serves and is not {@linkplain #isRestrictedAt
+   *     restricted}, if one is known
+   */
+  public String describe(Optional<Wallet> unrestricted) {
+    String nodes;
+    if (!policy.required()) {
+      nodes = ANY_NODE;
+    } else if (policy.older().legacyHandover()) {
+      nodes = ANY_NODE + ", because KMS_PEER_LEGACY_HANDOVER accepts keys that are not signed";
+    } else {
+      nodes = unrestricted.map(SecretAccess::through).orElseGet(this::images);
+    }
+    int custodians = custody.custodians().size();
+    return custodians == 0
+        ? nodes
+        : nodes + "; " + custody.threshold() + " of " + custodians + " custodians";
+  }
+
+  private String images() {
+    Set<Measurement> excluded =
+        Stream.concat(policy.older().predecessors().stream(), policy.older().refused().stream())
+            .collect(Collectors.toSet());
+    long listed = policy.images().stream().filter(image -> !excluded.contains(image)).count();
+    List<String> parts = new ArrayList<>(List.of("the image of this node"));
+    if (listed > 0) {
+      parts.add(listed + (listed == 1 ? " listed image" : " listed images"));
+    }
+    policy
+        .signer()
+        .ifPresent(
+            signer ->
+                parts.add(
+                    "images signed with "
+                        + signer.hex().substring(0, SIGNER_DIGITS)
+                        + (excluded.isEmpty() ? "" : " except " + excluded.size() + " older")));
+    return String.join(", ", parts);
+  }
+}
