@@ -27,8 +27,8 @@ import java.nio.charset.StandardCharsets;
  * digit. What signs and what interprets a text can so never see two different things in it.
  */
 public final class StrictJson {
-  /** How deep arrays and objects may nest. */
-  public static final int MAX_DEPTH = 32;
+  /** How deep arrays and objects may nest. The deepest policy takes 55 levels in a batch. */
+  public static final int MAX_DEPTH = 64;
 
   private static final int MAX_NUMBER_DIGITS = 100;
   private static final int MAX_NAME_CHARS = 4096;

@@ -3,58 +3,69 @@ package io.novakms.policy;
 import static io.novakms.signing.StrictFields.refused;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.model.Hex;
+import io.novakms.policy.ValueType.Atom;
 import java.math.BigInteger;
-import java.util.OptionalInt;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
-/**
- * A value in a {@code one_of} constraint.
- *
- * @param json its normal form
- * @param word its ABI encoding, which EIP-712 shares, as an unsigned number
- */
-public record AbiValue(JsonNode json, BigInteger word) {
-  private static final Pattern UINT = Pattern.compile("uint([0-9]+)");
-  private static final Pattern BYTES = Pattern.compile("bytes([0-9]+)");
+/** A value in a {@code one_of} constraint. */
+public sealed interface AbiValue {
+  /** Returns the normal form. */
+  JsonNode json();
 
-  static AbiValue parse(String path, JsonNode value, String type) {
-    OptionalInt bits = unsignedBits(type);
-    if (bits.isPresent()) {
-      BigInteger number = PolicyValues.integer(path, value, bits.getAsInt());
-      return new AbiValue(PolicyValues.asText(number), number);
+  /** A value of one word, which is the same in the ABI and in EIP-712, as an unsigned number. */
+  record Word(JsonNode json, BigInteger word) implements AbiValue {}
+
+  /** The content of a {@code bytes} or {@code string}. */
+  record Content(JsonNode json, ByteBuffer bytes) implements AbiValue {}
+
+  /** The key's own address, which depends on the policy and so can't be written in it. */
+  record Self(JsonNode json) implements AbiValue {}
+
+  /** Parses a value of {@code type}. */
+  static AbiValue parse(String path, JsonNode value, ValueType type) {
+    if (type instanceof Atom atom) {
+      switch (atom.kind()) {
+        case UINT:
+          BigInteger number = PolicyValues.integer(path, value, Byte.SIZE * atom.bytes());
+          return new Word(PolicyValues.asText(number), number);
+        case FIXED_BYTES:
+          int padding = PolicyValues.WORD_BYTES - atom.bytes();
+          return ofHex(PolicyValues.hex(path, value, atom.bytes()), padding);
+        case ADDRESS:
+          return "self".equals(value.textValue())
+              ? new Self(value)
+              : ofHex(PolicyValues.address(path, value).address(), 0);
+        case BOOL:
+          return ofBoolean(path, value);
+        case BYTES:
+          String hex = PolicyValues.hex(path, value);
+          return ofContent(PolicyValues.asText(hex), Hex.decode(hex));
+        case STRING:
+          String text = PolicyValues.text(path, value);
+          return ofContent(value, text.getBytes(StandardCharsets.UTF_8));
+        default:
+          break;
+      }
     }
-    OptionalInt bytes = size(BYTES, type);
-    if (bytes.isPresent()) {
-      int padding = PolicyValues.WORD_BYTES - bytes.getAsInt();
-      return ofHex(PolicyValues.hex(path, value, bytes.getAsInt()), padding);
-    }
-    if (type.equals("address")) {
-      return ofHex(PolicyValues.address(path, value).address(), 0);
-    }
-    if (!type.equals("bool")) {
-      throw refused(path, "is not allowed: 'one_of' applies to address, uintN, bytesN and bool");
-    }
+    throw refused(
+        path, "is not allowed: 'one_of' applies to address, uintN, bytesN, bool, bytes and string");
+  }
+
+  private static AbiValue ofBoolean(String path, JsonNode value) {
     if (!value.isBoolean()) {
       throw refused(path, "must be true or false");
     }
-    return new AbiValue(value, value.booleanValue() ? BigInteger.ONE : BigInteger.ZERO);
-  }
-
-  /** Returns N if {@code type} is {@code uintN}. */
-  static OptionalInt unsignedBits(String type) {
-    return size(UINT, type);
-  }
-
-  private static OptionalInt size(Pattern sized, String type) {
-    Matcher matcher = sized.matcher(type);
-    return matcher.matches()
-        ? OptionalInt.of(Integer.parseInt(matcher.group(1)))
-        : OptionalInt.empty();
+    return new Word(value, value.booleanValue() ? BigInteger.ONE : BigInteger.ZERO);
   }
 
   private static AbiValue ofHex(String hex, int rightPaddingBytes) {
     BigInteger word = new BigInteger(hex.substring(2), 16).shiftLeft(Byte.SIZE * rightPaddingBytes);
-    return new AbiValue(PolicyValues.asText(hex), word);
+    return new Word(PolicyValues.asText(hex), word);
+  }
+
+  private static AbiValue ofContent(JsonNode json, byte[] bytes) {
+    return new Content(json, ByteBuffer.wrap(bytes).asReadOnlyBuffer());
   }
 }

@@ -17,35 +17,35 @@ import java.util.Optional;
  * @param minVersion the lowest version id
  * @param minVersionAgeSeconds how long ago the version must have been enrolled
  * @param measurements the allowed code measurements; empty if any is allowed
+ * @param attested the images of which the caller must prove one
  */
 public record Callers(
     Optional<BigInteger> minVersion,
     Optional<BigInteger> minVersionAgeSeconds,
-    List<String> measurements) {
+    List<String> measurements,
+    Optional<Attested> attested) {
   private static final String MIN_VERSION = "min_version";
   private static final String MIN_AGE = "min_version_age_seconds";
   private static final String MEASUREMENTS = "measurements";
+  private static final String ATTESTED = "attested";
 
   static Callers parse(String path, JsonNode json) {
     StrictFields fields =
-        new StrictFields(path, json).only(List.of(MIN_VERSION, MIN_AGE, MEASUREMENTS));
+        new StrictFields(path, json).only(List.of(MIN_VERSION, MIN_AGE, MEASUREMENTS, ATTESTED));
     if (json.isEmpty()) {
       throw refused(path, "must not be empty: add a condition, or omit it");
     }
     return new Callers(
         integer(fields, MIN_VERSION),
         integer(fields, MIN_AGE),
-        fields.has(MEASUREMENTS)
-            ? PolicyValues.set(fields, MEASUREMENTS, Callers::measurement, PolicyValues::asText)
-            : List.of());
+        PolicyValues.hexSet(fields, MEASUREMENTS, PolicyValues.WORD_BYTES),
+        fields.has(ATTESTED)
+            ? Optional.of(Attested.parse(fields.path(ATTESTED), fields.get(ATTESTED)))
+            : Optional.empty());
   }
 
   private static Optional<BigInteger> integer(StrictFields fields, String name) {
     return fields.has(name) ? Optional.of(PolicyValues.integer(fields, name)) : Optional.empty();
-  }
-
-  private static String measurement(String path, JsonNode value) {
-    return PolicyValues.hex(path, value, PolicyValues.WORD_BYTES);
   }
 
   ObjectNode json() {
@@ -55,6 +55,7 @@ public record Callers(
     if (!measurements.isEmpty()) {
       json.set(MEASUREMENTS, PolicyValues.array(measurements, PolicyValues::asText));
     }
+    attested.ifPresent(images -> json.set(ATTESTED, images.json()));
     return json;
   }
 

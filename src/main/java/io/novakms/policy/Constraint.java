@@ -1,81 +1,217 @@
 package io.novakms.policy;
 
-import static io.novakms.signing.StrictFields.refused;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.signing.StrictFields;
+import io.novakms.signing.SignedValue;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * A restriction on one argument of a call or one member of typed data. It is compared with the
- * whole 32-byte word that is signed, so a word with non-canonical padding never satisfies it.
+ * A restriction on an argument of a call, on a member of typed data, or on a part of either. A
+ * value of one word is compared as the whole word, so non-canonical padding never satisfies it.
  */
 public sealed interface Constraint {
-  /** Accepts anything, including a missing word. */
+  /** Accepts anything. */
   record Any() implements Constraint {
     @Override
-    public boolean accepts(Optional<BigInteger> word) {
-      return true;
+    public void check(String field, SignedValue value, Match match) {
+      match.pass();
     }
 
     @Override
     public ObjectNode json() {
       return PolicyValues.object();
     }
+
+    @Override
+    public boolean needsDecoding() {
+      return false;
+    }
   }
 
   /** Accepts the listed values. */
   record OneOf(List<AbiValue> values) implements Constraint {
     @Override
-    public boolean accepts(Optional<BigInteger> word) {
-      return word.isPresent() && values.stream().anyMatch(one -> one.word().equals(word.get()));
+    public void check(String field, SignedValue value, Match match) {
+      match.require(field, isListed(value, match), "the value is not listed");
+    }
+
+    private boolean isListed(SignedValue value, Match match) {
+      if (values.get(0) instanceof AbiValue.Content) {
+        ByteBuffer bytes = ByteBuffer.wrap(value.content());
+        return values.stream().anyMatch(one -> ((AbiValue.Content) one).bytes().equals(bytes));
+      }
+      BigInteger word = value.word();
+      return values.stream()
+          .anyMatch(one -> word.equals(one instanceof AbiValue.Word w ? w.word() : match.self()));
     }
 
     @Override
     public ObjectNode json() {
       return PolicyValues.object().set("one_of", PolicyValues.array(values, AbiValue::json));
     }
+
+    @Override
+    public boolean needsDecoding() {
+      return !values.stream().allMatch(AbiValue.Word.class::isInstance);
+    }
   }
 
-  /** Accepts unsigned integers up to and including {@code max}. */
-  record Max(BigInteger max) implements Constraint {
+  /**
+   * Accepts unsigned integers within inclusive bounds.
+   *
+   * @param charge the names of the budgets that the value is charged to
+   */
+  record Range(Optional<BigInteger> min, Optional<BigInteger> max, List<String> charge)
+      implements Constraint {
     @Override
-    public boolean accepts(Optional<BigInteger> word) {
-      return word.isPresent() && word.get().compareTo(max) <= 0;
+    public void check(String field, SignedValue value, Match match) {
+      BigInteger number = value.word();
+      min.ifPresent(low -> match.require(field, number.compareTo(low) >= 0, "the value is lower"));
+      max.ifPresent(top -> match.require(field, number.compareTo(top) <= 0, "the value is higher"));
+      match.charge(charge, number);
     }
 
     @Override
     public ObjectNode json() {
-      return PolicyValues.object().put("max", max.toString());
+      ObjectNode json = PolicyValues.object();
+      min.ifPresent(low -> json.put("min", low.toString()));
+      max.ifPresent(top -> json.put("max", top.toString()));
+      Budget.writeCharge(charge, json);
+      return json;
+    }
+
+    @Override
+    public boolean needsDecoding() {
+      return min.isPresent() || !charge.isEmpty();
     }
   }
 
-  /** Returns whether the constraint holds for a word, which is empty if the call data lacks it. */
-  boolean accepts(Optional<BigInteger> word);
+  /** Accepts a struct whose listed members satisfy their constraints. */
+  record Fields(List<Member> members) implements Constraint {
+    /** A constraint on the member {@code name}, which has the position {@code index}. */
+    public record Member(String name, int index, Constraint constraint) {}
+
+    /** Returns the constraint on the member {@code name}, which is {@link Any} if it has none. */
+    public Constraint on(String name) {
+      return members.stream()
+          .filter(member -> member.name().equals(name))
+          .map(Member::constraint)
+          .findFirst()
+          .orElseGet(Any::new);
+    }
+
+    @Override
+    public void check(String field, SignedValue value, Match match) {
+      String prefix = field.isEmpty() ? "fields." : field + ".fields.";
+      List<? extends SignedValue> parts = value.parts();
+      for (Member member : members) {
+        member.constraint().check(prefix + member.name(), parts.get(member.index()), match);
+      }
+    }
+
+    @Override
+    public ObjectNode json() {
+      ObjectNode fields = PolicyValues.object();
+      members.forEach(member -> fields.set(member.name(), member.constraint().json()));
+      return PolicyValues.object().set("fields", fields);
+    }
+
+    @Override
+    public List<Constraint> children() {
+      return members.stream().map(Member::constraint).toList();
+    }
+  }
+
+  /** Accepts a tuple or an array with exactly one part for each constraint. */
+  record Items(List<Constraint> children) implements Constraint {
+    @Override
+    public void check(String field, SignedValue value, Match match) {
+      List<? extends SignedValue> parts = value.parts();
+      match.require(field, parts.size() == children.size(), "the number of elements is different");
+      for (int i = 0; i < children.size() && match.holds(); i++) {
+        children.get(i).check(field + ".items[" + i + "]", parts.get(i), match);
+      }
+    }
+
+    @Override
+    public ObjectNode json() {
+      return PolicyValues.object().set("items", PolicyValues.array(children, Constraint::json));
+    }
+  }
+
+  /** Accepts an array whose elements all satisfy {@code element}. */
+  record Each(Constraint element) implements Constraint {
+    @Override
+    public void check(String field, SignedValue value, Match match) {
+      String each = field + ".each";
+      List<? extends SignedValue> parts = value.parts();
+      for (int i = 0; i < parts.size() && match.holds(); i++) {
+        element.check(each, parts.get(i), match);
+      }
+    }
+
+    @Override
+    public ObjectNode json() {
+      return PolicyValues.object().set("each", element.json());
+    }
+
+    @Override
+    public List<Constraint> children() {
+      return List.of(element);
+    }
+  }
+
+  /** Accepts bytes that are canonical call data of {@code call}. */
+  record Call(ContractCall call) implements Constraint {
+    @Override
+    public void check(String field, SignedValue value, Match match) {
+      call.checkDecoded(field + ".call.", value.content(), match);
+    }
+
+    @Override
+    public ObjectNode json() {
+      ObjectNode json = PolicyValues.object();
+      call.writeTo(json.putObject("call"));
+      return json;
+    }
+
+    @Override
+    public List<Constraint> children() {
+      return call.arguments();
+    }
+  }
+
+  /**
+   * Records in {@code match} whether {@code value} satisfies this constraint, and what it costs.
+   *
+   * @param field the constraint's position in its rule, for messages
+   * @param value a value of the type for which the constraint was parsed
+   */
+  void check(String field, SignedValue value, Match match);
 
   /** Returns the normal form. */
   ObjectNode json();
 
-  /** Parses a constraint on a value of the ABI or EIP-712 type {@code type}. */
-  static Constraint parse(String path, JsonNode json, String type) {
-    StrictFields fields = new StrictFields(path, json).only(List.of("one_of", "max"));
-    if (json.size() > 1) {
-      throw refused(path, "must have either 'one_of' or 'max', not both");
-    }
-    if (fields.has("max")) {
-      int bits =
-          AbiValue.unsignedBits(type)
-              .orElseThrow(() -> refused(fields.path("max"), "applies only to uintN types"));
-      return new Max(PolicyValues.integer(fields.path("max"), fields.get("max"), bits));
-    }
-    if (fields.has("one_of")) {
-      return new OneOf(
-          PolicyValues.set(
-              fields, "one_of", (at, value) -> AbiValue.parse(at, value, type), AbiValue::json));
-    }
-    return new Any();
+  /** Returns the constraints on the value's parts. */
+  default List<Constraint> children() {
+    return List.of();
+  }
+
+  /**
+   * Returns whether call data must be decoded completely. The constraints of release 1.1.0 read
+   * only a head word, and must keep accepting what they accepted.
+   */
+  default boolean needsDecoding() {
+    return true;
+  }
+
+  /** Returns the names of the budgets that this constraint or a nested one charges. */
+  default Stream<String> budgets() {
+    return this instanceof Range range
+        ? range.charge().stream()
+        : children().stream().flatMap(Constraint::budgets);
   }
 }

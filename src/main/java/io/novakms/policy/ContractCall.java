@@ -2,73 +2,76 @@ package io.novakms.policy;
 
 import static io.novakms.signing.StrictFields.refused;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.policy.FunctionSignature.Parameter;
 import io.novakms.signing.StrictFields;
-import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * The call data that a {@link TransactionRule} allows.
+ * The call data that a {@link TransactionRule} or a {@link Constraint.Call} allows.
  *
  * @param function the function that must be called
- * @param arguments one constraint per parameter; empty if the rule has no {@code arguments}
+ * @param arguments one constraint per parameter; empty if there are no {@code arguments}
  */
 public record ContractCall(FunctionSignature function, List<Constraint> arguments) {
   /** Parses a rule's {@code function} and {@code arguments}; empty if it has neither. */
   static Optional<ContractCall> parse(StrictFields rule) {
-    if (!rule.has("function")) {
-      if (rule.has("arguments")) {
-        throw refused(rule.path("arguments"), "requires 'function'");
-      }
-      return Optional.empty();
+    if (rule.has("function")) {
+      return Optional.of(ConstraintParser.call(rule, 1));
     }
-    FunctionSignature function =
-        SignatureParser.parse(rule.path("function"), PolicyValues.text(rule, "function"));
-    List<Constraint> arguments =
-        rule.has("arguments")
-            ? constraints(rule.path("arguments"), rule.get("arguments"), function.parameters())
-            : List.of();
-    return Optional.of(new ContractCall(function, arguments));
+    if (rule.has("arguments")) {
+      throw refused(rule.path("arguments"), "requires 'function'");
+    }
+    return Optional.empty();
   }
 
-  private static List<Constraint> constraints(
-      String path, JsonNode array, List<Parameter> parameters) {
-    if (!array.isArray() || array.isEmpty() || array.size() != parameters.size()) {
-      throw refused(
-          path,
-          "must be a non-empty array with one constraint per parameter ({} allows any value)");
-    }
-    List<Constraint> constraints = new ArrayList<>();
-    for (int i = 0; i < array.size(); i++) {
-      constraints.add(
-          Constraint.parse(path + "[" + i + "]", array.get(i), parameters.get(i).type()));
-    }
-    return List.copyOf(constraints);
+  /** Returns the constraint on the parameter {@code index}, also without {@code arguments}. */
+  public Constraint argument(int index) {
+    return arguments.isEmpty() ? new Constraint.Any() : arguments.get(index);
   }
 
-  /** Adds the normal form of both members to {@code rule}. */
-  void writeTo(ObjectNode rule) {
-    rule.put("function", function.text());
+  /** Adds the normal form of both members to {@code json}. */
+  void writeTo(ObjectNode json) {
+    json.put("function", function.text());
     if (!arguments.isEmpty()) {
-      rule.set("arguments", PolicyValues.array(arguments, Constraint::json));
+      json.set("arguments", PolicyValues.array(arguments, Constraint::json));
     }
   }
 
+  /** Checks the data of a transaction. */
   void check(byte[] data, Match match) {
-    match.require("function", function.isCalledBy(data), "the data calls another function");
-    for (int i = 0; i < arguments.size(); i++) {
-      boolean holds = arguments.get(i).accepts(word(data, function.parameters().get(i).offset()));
-      match.require("arguments[" + i + "]", holds, "the argument is missing or not allowed");
+    if (arguments.stream().anyMatch(Constraint::needsDecoding)) {
+      checkDecoded("", data, match);
+      return;
+    }
+    checkSelector("", data, match);
+    for (int i = 0; i < arguments.size() && match.holds(); i++) {
+      String field = "arguments[" + i + "]";
+      Constraint argument = arguments.get(i);
+      Optional<CallValue> head = CallValue.head(function.parameters(), i, data);
+      if (head.isPresent()) {
+        argument.check(field, head.get(), match);
+      } else {
+        match.require(field, argument instanceof Constraint.Any, "the argument is missing");
+      }
     }
   }
 
-  private static Optional<BigInteger> word(byte[] data, long offset) {
-    return offset + PolicyValues.WORD_BYTES <= data.length
-        ? Optional.of(new BigInteger(1, data, (int) offset, PolicyValues.WORD_BYTES))
-        : Optional.empty();
+  /** Checks data that must be canonical. Field names in messages start with {@code prefix}. */
+  void checkDecoded(String prefix, byte[] data, Match match) {
+    checkSelector(prefix, data, match);
+    if (!match.holds()) {
+      return;
+    }
+    Optional<List<CallValue>> values = CallValue.decode(function.parameters(), data);
+    match.require(prefix + "arguments", values.isPresent(), "the encoding is not canonical");
+    for (int i = 0; i < arguments.size() && values.isPresent() && match.holds(); i++) {
+      arguments.get(i).check(prefix + "arguments[" + i + "]", values.get().get(i), match);
+    }
+  }
+
+  private void checkSelector(String prefix, byte[] data, Match match) {
+    match.require(
+        prefix + "function", function.isCalledBy(data), "the data calls another function");
   }
 }

@@ -1,31 +1,30 @@
 package io.novakms.policy;
 
 import io.novakms.crypto.Keccak;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.List;
 
 /**
  * A canonical Solidity ABI signature, such as {@code transfer(address,uint256)}.
  *
  * @param text the signature
- * @param parameters its top-level parameters
+ * @param selector the first four bytes of its hash
  */
-public record FunctionSignature(String text, List<Parameter> parameters) {
+public record FunctionSignature(String text, int selector, ValueType.Tuple parameters) {
   static final int SELECTOR_BYTES = 4;
 
-  /**
-   * A top-level parameter.
-   *
-   * @param type its canonical type
-   * @param offset the position of its head in the call data, in bytes, including the selector
-   */
-  public record Parameter(String type, long offset) {}
+  static FunctionSignature of(String text, ValueType.Tuple parameters) {
+    byte[] hash = Keccak.hash(text.getBytes(StandardCharsets.US_ASCII));
+    return new FunctionSignature(text, ByteBuffer.wrap(hash).getInt(), parameters);
+  }
+
+  /** Returns the function's name, without its parameters. */
+  public String name() {
+    return text.substring(0, text.indexOf('('));
+  }
 
   /** Returns whether {@code data} starts with this function's selector. */
   boolean isCalledBy(byte[] data) {
-    byte[] hash = Keccak.hash(text.getBytes(StandardCharsets.US_ASCII));
-    return data.length >= SELECTOR_BYTES
-        && Arrays.equals(hash, 0, SELECTOR_BYTES, data, 0, SELECTOR_BYTES);
+    return data.length >= SELECTOR_BYTES && ByteBuffer.wrap(data).getInt() == selector;
   }
 }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 
 /** Allows messages (EIP-191) whose bytes start with the UTF-8 bytes of {@code prefix}. */
 public record MessageRule(String path, String prefix) implements Rule {
@@ -21,17 +21,23 @@ public record MessageRule(String path, String prefix) implements Rule {
   }
 
   @Override
-  public Optional<Match> match(Signable signable, Instant blockTime) {
-    if (!(signable instanceof Signable.Message message)) {
-      return Optional.empty();
-    }
-    byte[] bytes = message.bytes();
+  public Set<String> budgets() {
+    return Set.of();
+  }
+
+  @Override
+  public boolean appliesTo(Signable signable) {
+    return signable instanceof Signable.Message;
+  }
+
+  @Override
+  public void check(Signable signable, Instant blockTime, Match match) {
+    byte[] bytes = ((Signable.Message) signable).bytes();
     // Safe and ERC-4337 accounts accept a signed 32-byte message as approval of any action.
     boolean isHash = bytes.length == Signable.DIGEST_BYTES;
-    return Optional.of(
-        new Match()
-            .require("message", !isHash, "a message of exactly 32 bytes is never allowed")
-            .require("prefix", startsWithPrefix(bytes), "the message starts with other text"));
+    match
+        .require("message", !isHash, "a message of exactly 32 bytes is never allowed")
+        .require("prefix", startsWithPrefix(bytes), "the message starts with other text");
   }
 
   private boolean startsWithPrefix(byte[] bytes) {

@@ -10,13 +10,17 @@ import io.novakms.model.AppVersion;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.PolicyHash;
+import io.novakms.model.Wallet;
 import io.novakms.policy.PolicyDeniedException.Part;
 import io.novakms.signing.Signable;
 import io.novakms.signing.StrictFields;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** The restrictions on a key: which app versions may use it, and what it may sign. Immutable. */
 public final class Policy {
@@ -30,11 +34,13 @@ public final class Policy {
 
   private final Optional<Callers> callers;
   private final List<Rule> rules;
+  private final List<Budget> budgets;
   private final PolicyHash hash;
 
-  private Policy(Optional<Callers> callers, List<Rule> rules) {
+  private Policy(Optional<Callers> callers, List<Rule> rules, List<Budget> budgets) {
     this.callers = callers;
     this.rules = rules;
+    this.budgets = budgets;
     byte[] normalForm = CanonicalJson.encode(json());
     if (normalForm.length > MAX_BYTES) {
       throw PolicyValues.tooLarge();
@@ -48,7 +54,8 @@ public final class Policy {
    * @throws KmsException BAD_REQUEST, with the member's path, if it is malformed or over a limit
    */
   public static Policy parse(JsonNode json) {
-    StrictFields fields = new StrictFields(PATH, json).only(List.of("policy", "callers", "allow"));
+    StrictFields fields =
+        new StrictFields(PATH, json).only(List.of("policy", "callers", "allow", "budgets"));
     if (!PolicyValues.integer(fields, "policy").equals(BigInteger.ONE)) {
       throw refused(fields.path("policy"), "must be 1, the only version of the format");
     }
@@ -62,11 +69,34 @@ public final class Policy {
     if (rules.size() > MAX_RULES) {
       throw refused(fields.path("allow"), "must have at most " + MAX_RULES + " rules");
     }
+    List<Budget> budgets =
+        fields.has("budgets")
+            ? Budget.parseAll(fields.path("budgets"), fields.get("budgets"))
+            : List.of();
+    requireChargesMatch(rules, budgets);
     return new Policy(
         fields.has("callers")
             ? Optional.of(Callers.parse(fields.path("callers"), fields.get("callers")))
             : Optional.empty(),
-        rules);
+        rules,
+        budgets);
+  }
+
+  private static void requireChargesMatch(List<Rule> rules, List<Budget> budgets) {
+    List<String> defined = budgets.stream().map(Budget::name).toList();
+    Set<String> charged = new HashSet<>();
+    for (Rule rule : rules) {
+      Set<String> names = rule.budgets();
+      if (!defined.containsAll(names)) {
+        throw refused(rule.path(), "charges a budget that 'policy.budgets' does not define");
+      }
+      charged.addAll(names);
+    }
+    for (String name : defined) {
+      if (!charged.contains(name)) {
+        throw refused(PATH + ".budgets." + name, "limits nothing: name it in a rule's 'charge'");
+      }
+    }
   }
 
   /** Returns the keccak256 of the canonical text of {@link #json}. */
@@ -84,6 +114,16 @@ public final class Policy {
     return rules;
   }
 
+  /** Returns the images of which a caller must prove one; empty if it need not prove any. */
+  public Optional<Attested> attested() {
+    return callers.flatMap(Callers::attested);
+  }
+
+  /** Returns the budgets, sorted by name. */
+  public List<Budget> budgets() {
+    return budgets;
+  }
+
   /** Returns a new copy of the normal form. */
   public ObjectNode json() {
     ObjectNode json = PolicyValues.object().put("policy", "1");
@@ -91,11 +131,13 @@ public final class Policy {
     if (!rules.isEmpty()) {
       json.set("allow", PolicyValues.array(rules, Rule::json));
     }
+    budgets.forEach(one -> json.withObjectProperty("budgets").set(one.name(), one.json()));
     return json;
   }
 
   /**
-   * Checks that an instance of {@code version} may derive the key or sign with it.
+   * Checks that an instance of {@code version} may derive the key or sign with it, according to the
+   * registry. {@link #checkAttested} is a separate check.
    *
    * @param blockTime the timestamp of the newest verified block
    * @throws PolicyDeniedException if it may not
@@ -111,31 +153,70 @@ public final class Policy {
   }
 
   /**
-   * Checks that the key may sign {@code signable}.
+   * Checks that an image which the caller has proved may derive the key or sign with it.
    *
+   * @param measurement keccak256(PCR0 ‖ PCR1 ‖ PCR2), in lower-case hex with {@code 0x}
+   * @param signer PCR8, in the same form
+   * @throws PolicyDeniedException if it may not
+   */
+  public void checkAttested(String measurement, String signer) {
+    if (attested().filter(images -> !images.admits(measurement, signer)).isPresent()) {
+      throw new PolicyDeniedException(
+          Part.CALLERS,
+          "the key's policy does not allow this image of the app; policy.callers fails at"
+              + " 'attested': neither its measurement nor its signer is listed");
+    }
+  }
+
+  /**
+   * Checks that the key may sign {@code signable}, and returns what that costs. The signature must
+   * not be released before the charges are recorded.
+   *
+   * <p>If a matching rule has no charge, nothing is charged. Otherwise the first matching rule in
+   * normal order is.
+   *
+   * @param self returns the key's own address; it is called only if a constraint needs it
    * @param blockTime the timestamp of the newest verified block
+   * @return one charge for each budget that the rule names, sorted by name, even if its amount is 0
    * @throws PolicyDeniedException if it may not; the message names the closest rule
    */
-  public void checkSignable(Signable signable, Instant blockTime) {
+  public List<Charge> checkSignable(Signable signable, Supplier<Wallet> self, Instant blockTime) {
     if (rules.isEmpty()) {
-      return;
+      return List.of();
     }
+    OwnAddress address = new OwnAddress(self);
     String reason = "no rule in policy.allow applies to '" + signable.kind().word() + "'";
     int closeness = -1;
+    List<Charge> first = List.of();
     for (Rule rule : rules) {
-      Optional<Match> match = rule.match(signable, blockTime);
-      if (match.isEmpty()) {
+      if (!rule.appliesTo(signable)) {
         continue;
       }
-      Optional<String> failure = match.get().failure();
-      if (failure.isEmpty()) {
-        return;
-      }
-      if (match.get().closeness() > closeness) {
-        closeness = match.get().closeness();
-        reason = "the closest rule, " + rule.path() + ", fails at " + failure.get();
+      Match match = new Match(address);
+      rule.check(signable, blockTime, match);
+      if (match.holds()) {
+        List<Charge> charges = charges(rule, match);
+        if (charges.isEmpty()) {
+          return charges;
+        }
+        first = first.isEmpty() ? charges : first;
+      } else if (match.closeness() > closeness) {
+        closeness = match.closeness();
+        reason = "the closest rule, " + rule.path() + ", fails at " + match.failure().orElseThrow();
       }
     }
-    throw new PolicyDeniedException(Part.ALLOW, "the key's policy does not allow this; " + reason);
+    if (first.isEmpty()) {
+      throw new PolicyDeniedException(
+          Part.ALLOW, "the key's policy does not allow this; " + reason);
+    }
+    return first;
+  }
+
+  private List<Charge> charges(Rule rule, Match match) {
+    Set<String> names = rule.budgets();
+    return budgets.stream()
+        .filter(budget -> names.contains(budget.name()))
+        .map(budget -> new Charge(budget, match.amount(budget.name())))
+        .toList();
   }
 }

@@ -91,6 +91,22 @@ final class PolicyValues {
     return text.toLowerCase(Locale.ROOT);
   }
 
+  /** Reads any number of bytes, and returns them in lower case with {@code 0x}. */
+  static String hex(String path, JsonNode value) {
+    String text = value.isTextual() ? value.textValue() : "";
+    if (text.length() % 2 != 0 || !HEX.matcher(text).matches()) {
+      throw refused(path, "must be 0x followed by an even number of hex digits");
+    }
+    return text(path, value).toLowerCase(Locale.ROOT);
+  }
+
+  /** Reads the optional set {@code name} of values of {@code bytes} bytes; empty if absent. */
+  static List<String> hexSet(StrictFields fields, String name, int bytes) {
+    return fields.has(name)
+        ? set(fields, name, (path, value) -> hex(path, value, bytes), PolicyValues::asText)
+        : List.of();
+  }
+
   static Wallet address(String path, JsonNode value) {
     Wallet address = new Wallet(hex(path, value, Wallet.BYTES));
     if (Eip55.isWrong(value.textValue())) {
@@ -101,12 +117,20 @@ final class PolicyValues {
 
   /** Reads the required, non-empty text {@code name}. */
   static String text(StrictFields fields, String name) {
-    String text = fields.text(name);
-    if (text.length() > Policy.MAX_BYTES) {
+    if (fields.text(name).isEmpty()) {
+      throw refused(fields.path(name), "must not be empty");
+    }
+    return text(fields.path(name), fields.get(name));
+  }
+
+  /** Reads a text, which may be empty. */
+  static String text(String path, JsonNode value) {
+    String text = value.textValue();
+    if (text != null && text.length() > Policy.MAX_BYTES) {
       throw tooLarge();
     }
-    if (text.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw refused(fields.path(name), "must be non-empty text without lone surrogates");
+    if (text == null || !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+      throw refused(path, "must be text without lone surrogates");
     }
     return text;
   }

@@ -8,7 +8,7 @@ import io.novakms.signing.Signable;
 import io.novakms.signing.StrictFields;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 
 /** One entry of a policy's {@code allow}: something that the key may sign. */
 public sealed interface Rule permits TransactionRule, TypedDataRule, MessageRule {
@@ -18,8 +18,14 @@ public sealed interface Rule permits TransactionRule, TypedDataRule, MessageRule
   /** Returns the normal form. */
   ObjectNode json();
 
-  /** Checks {@code signable} against this rule; empty if the rule is about another kind. */
-  Optional<Match> match(Signable signable, Instant blockTime);
+  /** Returns the names of the budgets that this rule charges; empty if it has no charge. */
+  Set<String> budgets();
+
+  /** Returns whether this rule is about the kind of {@code signable}. */
+  boolean appliesTo(Signable signable);
+
+  /** Records in {@code match} whether this rule allows a signable that it applies to. */
+  void check(Signable signable, Instant blockTime, Match match);
 
   /** Parses an object with exactly one of the members that name a kind of rule. */
   static Rule parse(String path, JsonNode json) {

@@ -3,21 +3,18 @@ package io.novakms.policy;
 import static io.novakms.signing.StrictFields.refused;
 
 import io.novakms.model.KmsException;
-import io.novakms.policy.FunctionSignature.Parameter;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Parses a canonical ABI signature and computes the head offsets of its parameters. */
+/** Parses a canonical ABI signature. */
 final class SignatureParser {
   private static final int MAX_DEPTH = 32;
-
-  /** Sizes are capped at this many words, which is far beyond any transaction's call data. */
-  private static final long MAX_WORDS = 1L << 30;
 
   private static final String BITS =
       IntStream.rangeClosed(1, 32)
@@ -38,12 +35,6 @@ final class SignatureParser {
   private final String text;
   private int position;
 
-  /** The space that a type takes in the head of an encoding. A dynamic type takes one word. */
-  private record Head(long words, boolean isDynamic) {
-    static final Head WORD = new Head(1, false);
-    static final Head POINTER = new Head(1, true);
-  }
-
   private SignatureParser(String path, String text) {
     this.path = path;
     this.text = text;
@@ -60,57 +51,43 @@ final class SignatureParser {
 
   private FunctionSignature signature() {
     require(accept(NAME) && accept('('));
-    List<Parameter> parameters = new ArrayList<>();
-    if (!accept(')')) {
-      long offset = FunctionSignature.SELECTOR_BYTES;
-      do {
-        int start = position;
-        Head head = type(0);
-        parameters.add(new Parameter(text.substring(start, position), offset));
-        offset += head.words() * PolicyValues.WORD_BYTES;
-      } while (accept(','));
-      require(accept(')'));
-    }
+    ValueType.Tuple parameters = accept(')') ? new ValueType.Tuple(List.of()) : tuple(0);
     require(position == text.length());
-    return new FunctionSignature(text, List.copyOf(parameters));
+    return FunctionSignature.of(text, parameters);
   }
 
-  private Head type(int depth) {
-    Head head = accept('(') ? tuple(depth + 1) : elementary();
+  private ValueType type(int depth) {
+    ValueType type = accept('(') ? tuple(depth + 1) : atom();
     while (accept('[')) {
-      int start = position;
-      boolean hasLength = accept(LENGTH);
-      head = hasLength && !head.isDynamic() ? times(head, start) : Head.POINTER;
+      type = new ValueType.Array(type, length());
       require(accept(']'));
     }
-    return head;
+    return type;
   }
 
-  private Head times(Head element, int lengthStart) {
-    BigInteger length = new BigInteger(text.substring(lengthStart, position));
-    BigInteger words = length.multiply(BigInteger.valueOf(element.words()));
-    return new Head(words.min(BigInteger.valueOf(MAX_WORDS)).longValue(), false);
+  private OptionalLong length() {
+    int start = position;
+    if (!accept(LENGTH)) {
+      return OptionalLong.empty();
+    }
+    BigInteger length = new BigInteger(text.substring(start, position));
+    return OptionalLong.of(length.min(BigInteger.valueOf(ValueType.MAX_WORDS)).longValue());
   }
 
-  private Head tuple(int depth) {
+  private ValueType.Tuple tuple(int depth) {
     require(depth <= MAX_DEPTH);
-    long words = 0;
-    boolean isDynamic = false;
+    List<ValueType> components = new ArrayList<>();
     do {
-      Head member = type(depth);
-      words = Math.min(words + member.words(), MAX_WORDS);
-      isDynamic |= member.isDynamic();
+      components.add(type(depth));
     } while (accept(','));
     require(accept(')'));
-    return isDynamic ? Head.POINTER : new Head(words, false);
+    return new ValueType.Tuple(components);
   }
 
-  private Head elementary() {
-    if (accept(DYNAMIC)) {
-      return Head.POINTER;
-    }
-    require(accept(ONE_WORD));
-    return Head.WORD;
+  private ValueType atom() {
+    int start = position;
+    require(accept(DYNAMIC) || accept(ONE_WORD));
+    return ValueType.Atom.named(text.substring(start, position));
   }
 
   private boolean accept(char expected) {

@@ -9,6 +9,7 @@ import io.novakms.signing.TransactionType;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.Set;
  * @param maxValue the most wei that one transaction may send
  * @param maxFee the most wei that one transaction may pay for gas
  * @param call the allowed call; empty if the call data must be empty
+ * @param charge the names of the budgets that the value and the highest fee are charged to
  */
 public record TransactionRule(
     String path,
@@ -27,10 +29,19 @@ public record TransactionRule(
     BigInteger maxValue,
     BigInteger maxFee,
     Optional<ContractCall> call,
-    Optional<NonceLimit> nonceLimit)
+    Optional<NonceLimit> nonceLimit,
+    List<String> charge)
     implements Rule {
   private static final List<String> MEMBERS =
-      List.of("chain_id", "to", "max_value", "max_fee", "function", "arguments", "nonce_limit");
+      List.of(
+          "chain_id",
+          "to",
+          "max_value",
+          "max_fee",
+          "function",
+          "arguments",
+          "nonce_limit",
+          "charge");
 
   /** A type that nodes learn to sign later must not widen the policies of existing keys. */
   private static final Set<TransactionType> TYPES =
@@ -47,7 +58,8 @@ public record TransactionRule(
         ContractCall.parse(rule),
         rule.has("nonce_limit")
             ? Optional.of(NonceLimit.parse(rule.path("nonce_limit"), rule.get("nonce_limit")))
-            : Optional.empty());
+            : Optional.empty(),
+        Budget.parseCharge(rule));
   }
 
   @Override
@@ -60,19 +72,29 @@ public record TransactionRule(
     rule.set("to", PolicyValues.array(to, PolicyValues::asText));
     call.ifPresent(allowed -> allowed.writeTo(rule));
     nonceLimit.ifPresent(limit -> rule.set("nonce_limit", limit.json()));
+    Budget.writeCharge(charge, rule);
     return PolicyValues.object().set("transaction", rule);
   }
 
   @Override
-  public Optional<Match> match(Signable signable, Instant blockTime) {
-    if (!(signable instanceof EthereumTransaction tx)) {
-      return Optional.empty();
-    }
-    Match match =
-        new Match()
-            .require("type", TYPES.contains(tx.type()), "only types 0, 1 and 2 are allowed")
-            .require("chain_id", tx.chainId().equals(chainId), "the chain is different")
-            .require("to", tx.to().filter(to::contains).isPresent(), "the recipient is not listed");
+  public Set<String> budgets() {
+    Set<String> names = new HashSet<>(charge);
+    call.ifPresent(allowed -> new Constraint.Call(allowed).budgets().forEach(names::add));
+    return names;
+  }
+
+  @Override
+  public boolean appliesTo(Signable signable) {
+    return signable instanceof EthereumTransaction;
+  }
+
+  @Override
+  public void check(Signable signable, Instant blockTime, Match match) {
+    EthereumTransaction tx = (EthereumTransaction) signable;
+    match
+        .require("type", TYPES.contains(tx.type()), "only types 0, 1 and 2 are allowed")
+        .require("chain_id", tx.chainId().equals(chainId), "the chain is different")
+        .require("to", tx.to().filter(to::contains).isPresent(), "the recipient is not listed");
     if (call.isPresent()) {
       call.get().check(tx.data(), match);
     } else {
@@ -85,6 +107,6 @@ public record TransactionRule(
         limit ->
             match.require(
                 "nonce_limit", limit.allows(tx.nonce(), blockTime), "the nonce is over the limit"));
-    return Optional.of(match);
+    match.charge(charge, tx.value().add(tx.maxFee()));
   }
 }

@@ -1,8 +1,5 @@
 package io.novakms.policy;
 
-import static io.novakms.signing.StrictFields.refused;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.signing.EncodedType;
@@ -11,23 +8,22 @@ import io.novakms.signing.StrictFields;
 import io.novakms.signing.TypedData;
 import java.math.BigInteger;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Allows typed data (EIP-712) of one type, for one contract on one chain.
  *
- * @param fields the constraints on top-level members, in the order of the type
+ * @param fields the constraints on the message's members; it lists none without {@code fields}
  */
 public record TypedDataRule(
     String path,
     BigInteger chainId,
     Wallet verifyingContract,
     EncodedType type,
-    Map<String, Constraint> fields)
+    Constraint.Fields fields)
     implements Rule {
   static TypedDataRule parse(String path, StrictFields rule) {
     rule.only(List.of("chain_id", "verifying_contract", "type", "fields"));
@@ -37,28 +33,18 @@ public record TypedDataRule(
         PolicyValues.integer(rule, "chain_id"),
         PolicyValues.address(rule.path("verifying_contract"), rule.get("verifying_contract")),
         type,
-        rule.has("fields") ? constraints(rule.path("fields"), rule.get("fields"), type) : Map.of());
+        rule.has("fields")
+            ? ConstraintParser.fields(rule.path("fields"), rule.get("fields"), primary(type), 1)
+            : new Constraint.Fields(List.of()));
   }
 
-  private static Map<String, Constraint> constraints(String path, JsonNode json, EncodedType type) {
-    StrictFields given = new StrictFields(path, json);
-    if (json.isEmpty()) {
-      throw refused(path, "must not be empty: omit it instead");
-    }
-    for (Map.Entry<String, JsonNode> field : json.properties()) {
-      if (!type.members().containsKey(field.getKey())) {
-        throw refused(given.path(field.getKey()), "is not a member of the primary type");
-      }
-    }
-    Map<String, Constraint> constraints = new LinkedHashMap<>();
-    for (Map.Entry<String, String> member : type.members().entrySet()) {
-      String name = member.getKey();
-      if (given.has(name)) {
-        constraints.put(
-            name, Constraint.parse(given.path(name), json.get(name), member.getValue()));
-      }
-    }
-    return Collections.unmodifiableMap(constraints);
+  /** Returns the type of the message. */
+  public ValueType.Struct primary() {
+    return primary(type);
+  }
+
+  private static ValueType.Struct primary(EncodedType type) {
+    return new ValueType.Struct(type.name(), type);
   }
 
   @Override
@@ -68,29 +54,35 @@ public record TypedDataRule(
             .put("chain_id", chainId.toString())
             .put("verifying_contract", verifyingContract.address())
             .put("type", type.text());
-    fields.forEach((name, field) -> rule.withObjectProperty("fields").set(name, field.json()));
+    if (!fields.members().isEmpty()) {
+      rule.setAll(fields.json());
+    }
     return PolicyValues.object().set("typed_data", rule);
   }
 
   @Override
-  public Optional<Match> match(Signable signable, Instant blockTime) {
-    if (!(signable instanceof TypedData data)) {
-      return Optional.empty();
-    }
+  public Set<String> budgets() {
+    return fields.budgets().collect(Collectors.toSet());
+  }
+
+  @Override
+  public boolean appliesTo(Signable signable) {
+    return signable instanceof TypedData;
+  }
+
+  @Override
+  public void check(Signable signable, Instant blockTime, Match match) {
+    TypedData data = (TypedData) signable;
     BigInteger contract = new BigInteger(1, verifyingContract.bytes());
     boolean isChain = data.domainWord("chainId").equals(Optional.of(chainId));
     boolean isContract = data.domainWord("verifyingContract").equals(Optional.of(contract));
-    Match match =
-        new Match()
-            .require("chain_id", isChain, "the domain names another chain, or none")
-            .require("verifying_contract", isContract, "the domain names another contract, or none")
-            .require("type", data.encodedType().equals(type.text()), "the type is different");
-    fields.forEach(
-        (name, field) ->
-            match.require(
-                "fields." + name,
-                field.accepts(data.messageWord(name)),
-                "the value is not allowed"));
-    return Optional.of(match);
+    match
+        .require("chain_id", isChain, "the domain names another chain, or none")
+        .require("verifying_contract", isContract, "the domain names another contract, or none")
+        .require("type", data.encodedType().equals(type.text()), "the type is different");
+    // The constraints can read only a message of their own type.
+    if (match.holds()) {
+      fields.check("", data.message(), match);
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.signing;
 
 import static io.novakms.signing.StrictFields.refused;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,9 +19,9 @@ import java.util.regex.Pattern;
  *
  * @param text the whole string
  * @param name the name of the primary struct
- * @param members the type of each member of the primary struct, by name and in order
+ * @param structs the members of every struct: their types, by name and in order
  */
-public record EncodedType(String text, String name, Map<String, String> members) {
+public record EncodedType(String text, String name, Map<String, Map<String, String>> structs) {
   private static final Pattern STRUCT = Pattern.compile("\\G([^()]++)\\(([^()]*+)\\)");
 
   /**
@@ -43,9 +44,17 @@ public record EncodedType(String text, String name, Map<String, String> members)
     if (!types.encoded(name).equals(text)) {
       throw notCanonical(path);
     }
+    Map<String, Map<String, String>> structs = new LinkedHashMap<>();
+    for (Map.Entry<String, JsonNode> struct : declared.properties()) {
+      structs.put(struct.getKey(), members(types, struct.getKey()));
+    }
+    return new EncodedType(text, name, Collections.unmodifiableMap(structs));
+  }
+
+  private static Map<String, String> members(StructTypes types, String struct) {
     Map<String, String> members = new LinkedHashMap<>();
-    types.members(name).forEach(member -> members.put(member.name(), member.type()));
-    return new EncodedType(text, name, Collections.unmodifiableMap(members));
+    types.members(struct).forEach(member -> members.put(member.name(), member.type()));
+    return Collections.unmodifiableMap(members);
   }
 
   /** Reads leniently; encoding the result again exposes whatever was skipped. */

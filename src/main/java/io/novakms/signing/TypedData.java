@@ -7,12 +7,10 @@ import io.novakms.crypto.Keccak;
 import io.novakms.model.KmsException;
 import io.novakms.signing.StructTypes.Member;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Typed data of EIP-712, as {@code eth_signTypedData_v4} takes it. web3j's encoder is not used: it
@@ -28,8 +26,8 @@ public final class TypedData implements Signable {
 
   private final StructTypes types;
   private final String primaryType;
-  private final Map<String, byte[]> domain;
-  private final Map<String, byte[]> message;
+  private final TypedValue domain;
+  private final TypedValue message;
   private final byte[] digest;
   private int values;
 
@@ -43,10 +41,9 @@ public final class TypedData implements Signable {
     // A misspelled domain member would silently widen the signature, so it is not ignored.
     new StrictFields(fields.path("domain"), given)
         .only(types.members(StructTypes.DOMAIN).stream().map(Member::name).toList());
-    this.domain = words(fields.path("domain"), StructTypes.DOMAIN, given);
-    this.message = words(fields.path("message"), primaryType, fields.get("message"));
-    this.digest =
-        Keccak.hash(PREFIX, struct(StructTypes.DOMAIN, domain), struct(primaryType, message));
+    this.domain = struct(fields.path("domain"), StructTypes.DOMAIN, given);
+    this.message = struct(fields.path("message"), primaryType, fields.get("message"));
+    this.digest = Keccak.hash(PREFIX, domain.encoded(), message.encoded());
   }
 
   /**
@@ -78,43 +75,40 @@ public final class TypedData implements Signable {
 
   /** Returns the 32 bytes that are signed for a member of the domain, if it has that member. */
   public Optional<BigInteger> domainWord(String name) {
-    return Optional.ofNullable(domain.get(name)).map(word -> new BigInteger(1, word));
-  }
-
-  /** Returns the 32 bytes that are signed for a top-level member of the message, if it exists. */
-  public Optional<BigInteger> messageWord(String name) {
-    return Optional.ofNullable(message.get(name)).map(word -> new BigInteger(1, word));
-  }
-
-  /** Returns the encoded members of a struct, in the order of its type. */
-  private Map<String, byte[]> words(String path, String type, JsonNode json) {
-    StrictFields fields = new StrictFields(path, json);
-    Map<String, byte[]> words = new LinkedHashMap<>();
-    for (Member member : types.members(type)) {
-      String name = member.name();
-      words.put(name, word(fields.path(name), member.type(), fields.get(name)));
+    List<Member> members = types.members(StructTypes.DOMAIN);
+    for (int i = 0; i < members.size(); i++) {
+      if (members.get(i).name().equals(name)) {
+        return Optional.of(domain.parts().get(i).word());
+      }
     }
-    return words;
+    return Optional.empty();
   }
 
-  private byte[] struct(String type, Map<String, byte[]> words) {
-    return Keccak.hash(
-        Stream.concat(Stream.of(types.hash(type)), words.values().stream()).toArray(byte[][]::new));
+  /** Returns the message, which is a struct of the primary type. */
+  public SignedValue message() {
+    return message;
   }
 
-  private byte[] word(String path, String type, JsonNode value) {
+  private TypedValue struct(String path, String type, JsonNode json) {
+    StrictFields fields = new StrictFields(path, json);
+    List<TypedValue> members = new ArrayList<>();
+    for (Member member : types.members(type)) {
+      members.add(value(fields.path(member.name()), member.type(), fields.get(member.name())));
+    }
+    return TypedValue.ofStruct(types.hash(type), members);
+  }
+
+  private TypedValue value(String path, String type, JsonNode value) {
     if (++values > MAX_VALUES) {
       throw refused(PATH, "has more than " + MAX_VALUES + " values");
     }
     if (type.endsWith("]")) {
       return array(path, type, value);
     }
-    return types.members(type) != null
-        ? struct(type, words(path, type, value))
-        : atomic(path, type, value);
+    return types.members(type) != null ? struct(path, type, value) : atomic(path, type, value);
   }
 
-  private byte[] array(String path, String type, JsonNode value) {
+  private TypedValue array(String path, String type, JsonNode value) {
     // The last brackets are the outermost: uint8[2][] is an array of pairs.
     int bracket = type.lastIndexOf('[');
     String length = type.substring(bracket + 1, type.length() - 1);
@@ -124,28 +118,28 @@ public final class TypedData implements Signable {
     if (value.size() > MAX_VALUES) {
       throw refused(path, "has more than " + MAX_VALUES + " values");
     }
-    byte[][] words = new byte[value.size()][];
-    for (int i = 0; i < words.length; i++) {
-      words[i] = word(path + "[" + i + "]", type.substring(0, bracket), value.get(i));
+    List<TypedValue> elements = new ArrayList<>();
+    for (int i = 0; i < value.size(); i++) {
+      elements.add(value(path + "[" + i + "]", type.substring(0, bracket), value.get(i)));
     }
-    return Keccak.hash(words);
+    return TypedValue.ofArray(elements);
   }
 
-  private static byte[] atomic(String path, String type, JsonNode value) {
+  private static TypedValue atomic(String path, String type, JsonNode value) {
     switch (type) {
       case "string":
-        return Keccak.hash(Values.text(path, value));
+        return TypedValue.ofContent(Values.text(path, value));
       case "bytes":
-        return Keccak.hash(Values.bytes(path, Values.prefixed(path, value)));
+        return TypedValue.ofContent(Values.bytes(path, Values.prefixed(path, value)));
       case "address":
-        return number(new BigInteger(1, Values.address(path, value).bytes()));
+        return TypedValue.ofWord(number(new BigInteger(1, Values.address(path, value).bytes())));
       case "bool":
         if (!value.isBoolean()) {
           throw refused(path, "has to be true or false");
         }
-        return number(value.booleanValue() ? BigInteger.ONE : BigInteger.ZERO);
+        return TypedValue.ofWord(number(value.booleanValue() ? BigInteger.ONE : BigInteger.ZERO));
       default:
-        return sized(path, type, value);
+        return TypedValue.ofWord(sized(path, type, value));
     }
   }
 

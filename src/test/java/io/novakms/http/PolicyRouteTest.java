@@ -2,6 +2,7 @@ package io.novakms.http;
 
 import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
+import static io.novakms.policy.PolicyVectors.AGENTS;
 import static io.novakms.policy.PolicyVectors.CASES;
 import static io.novakms.policy.PolicyVectors.RELEASED;
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
@@ -61,6 +62,61 @@ class PolicyRouteTest extends ServedApp {
     for (JsonNode vector : RELEASED.get("policies")) {
       assertKeysOf(vector);
     }
+  }
+
+  @Test
+  void keysWithNestedConstraintsAreThoseOfTheSpecification() {
+    restartAsIn(AGENTS);
+
+    for (JsonNode vector : AGENTS.get("policies")) {
+      JsonNode key = app.call("POST", PUBLIC_KEY, with(vector.get("policy")).put("key", "agent"));
+      assertThat(key.get("address")).isEqualTo(vector.get("address"));
+      assertThat(key.get("policy")).isEqualTo(StrictJson.value(vector.get("normal_form").asText()));
+    }
+    assertThat(get("/status").at("/node/protocol").toString()).contains("nested_policies");
+  }
+
+  @Test
+  void selfIsTheAddressOfTheSigningKey() {
+    restartAsIn(AGENTS);
+    JsonNode vector = AGENTS.at("/policies/3");
+    ObjectNode request = with(vector.get("policy"));
+    request.setAll((ObjectNode) vector.at("/requests/0/request"));
+
+    assertOk(app.send("POST", SIGN, request.put("key", "agent")));
+    assertRefused(
+        app.send("POST", SIGN, request.put("key", "other")), 403, "policy_denied", "arguments[3]");
+  }
+
+  @Test
+  void deepestPolicyFitsIntoABatch() {
+    JsonNode constraint = StrictJson.value("{\"one_of\": [\"0x\"]}");
+    for (int depth = 2; depth <= 16; depth++) {
+      ObjectNode outer = object();
+      outer.putObject("call").put("function", "f(bytes)").putArray("arguments").add(constraint);
+      constraint = outer;
+    }
+    ObjectNode policy = AGENTS.at("/policies/8/policy").deepCopy();
+    policy.withArray("/allow/0/transaction/arguments").set(1, constraint);
+    ObjectNode batch = object();
+    batch.putArray("operations").add(with(policy).put("op", "public_key"));
+
+    assertThat(app.call("POST", "/kms/batch", batch).at("/results/0/status").intValue())
+        .isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    DERIVE + ", Policy",
+    SIGN + ", POLICY",
+    PUBLIC_KEY + ", Policy",
+    SIGN + ", Generation"
+  })
+  void memberInAnotherCaseDoesNotSelectAnotherKey(String route, String member) {
+    ObjectNode request = object().put("key", "k").put("path", "disk").put("message", "m");
+
+    assertRefused(
+        app.send("POST", route, request.set(member, TIME_LOCK)), 400, "bad_request", "lower case");
   }
 
   private void assertKeysOf(JsonNode vector) {
@@ -123,7 +179,7 @@ class PolicyRouteTest extends ServedApp {
     assertThat(StrictJson.object(denied.answer().body()).get("message").textValue())
         .isEqualTo(
             "the key's policy does not allow this; the closest rule, policy.allow[1].transaction,"
-                + " fails at 'arguments[1]': the argument is missing or not allowed");
+                + " fails at 'arguments[1]': the value is higher");
     assertSigned(denied);
   }
 

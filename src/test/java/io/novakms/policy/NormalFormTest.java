@@ -1,5 +1,6 @@
 package io.novakms.policy;
 
+import static io.novakms.policy.PolicyVectors.AGENTS;
 import static io.novakms.policy.PolicyVectors.CASES;
 import static io.novakms.policy.PolicyVectors.RELEASED;
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
@@ -24,7 +25,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NormalFormTest {
   static Stream<Named<JsonNode>> valid() {
     return Stream.of(
-            cases(SPECIFIED, "policies"), cases(CASES, "valid"), cases(RELEASED, "policies"))
+            cases(SPECIFIED, "policies"),
+            cases(AGENTS, "policies"),
+            cases(CASES, "valid"),
+            cases(RELEASED, "policies"))
         .flatMap(section -> section);
   }
 
@@ -56,6 +60,16 @@ class NormalFormTest {
     String text = vector.get("policy_json").textValue();
 
     assertRefusedAs(Kind.BAD_REQUEST, () -> Policy.parse(StrictJson.value(text)));
+  }
+
+  static Stream<Named<JsonNode>> invalid() {
+    return cases(AGENTS, "invalid");
+  }
+
+  @ParameterizedTest
+  @MethodSource("invalid")
+  void rejectsInvalidPolicyOfTheSpecification(JsonNode vector) {
+    assertRefusedAs(Kind.BAD_REQUEST, () -> Policy.parse(vector.get("policy")));
   }
 
   @Test

@@ -14,6 +14,9 @@ public final class PolicyVectors {
   /** The known answers of the specification. */
   public static final JsonNode SPECIFIED = load("/vectors/extensions.json");
 
+  /** The specification's known answers for nested constraints, budgets and attested callers. */
+  public static final JsonNode AGENTS = load("/vectors/agents.json");
+
   /** Further valid policies, refused policies and evaluations. */
   public static final JsonNode CASES = load("/vectors/policies.json");
 

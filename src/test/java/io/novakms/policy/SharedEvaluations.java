@@ -2,6 +2,7 @@ package io.novakms.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.model.Wallet;
 import io.novakms.signing.Signable;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -36,7 +37,7 @@ public final class SharedEvaluations implements Supplier<List<String>> {
     Instant blockTime = Instant.ofEpochSecond(example.get("block_time").longValue());
     try {
       policy.checkCaller(PolicyVectors.caller(example), blockTime);
-      policy.checkSignable(signable(example.get("request")), blockTime);
+      policy.checkSignable(signable(example.get("request")), () -> Wallet.NOBODY, blockTime);
       return true;
     } catch (PolicyDeniedException e) {
       return false;

@@ -10,6 +10,7 @@ import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.crypto.SigningKey;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
+import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
 import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
@@ -68,7 +69,7 @@ class WithinPolicyTest {
 
   private static boolean isAllowed(Policy policy, Signable signable, long time) {
     try {
-      policy.checkSignable(signable, Instant.ofEpochSecond(time));
+      policy.checkSignable(signable, () -> Wallet.NOBODY, Instant.ofEpochSecond(time));
       return true;
     } catch (PolicyDeniedException e) {
       return false;

@@ -5,11 +5,13 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.model.Wallet;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyDeniedException;
 import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
 import io.novakms.signing.TypedData;
+import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -43,6 +45,12 @@ final class PolicyCheckCommand extends Subcommand {
       paramLabel = "TIME",
       description = "The chain's time for the test, such as 2027-01-31T12:00:00Z. Default: now.")
   private Instant time;
+
+  @Option(
+      names = "--address",
+      paramLabel = "ADDRESS",
+      description = "The key's own address, for a test of a policy that contains \"self\".")
+  private Wallet address;
 
   /** The request to test. */
   private static final class Request {
@@ -96,9 +104,17 @@ final class PolicyCheckCommand extends Subcommand {
         SigningAlgorithm.SECP256K1, request.message.getBytes(StandardCharsets.UTF_8));
   }
 
+  private Wallet self() {
+    if (address == null) {
+      throw new ToolException(
+          "the policy compares an address with \"self\". Pass the key's address with --address");
+    }
+    return address;
+  }
+
   private Optional<String> denial(Policy policy, Signable signable) {
     try {
-      policy.checkSignable(signable, time == null ? Instant.now() : time);
+      policy.checkSignable(signable, this::self, time == null ? Instant.now() : time);
       return Optional.empty();
     } catch (PolicyDeniedException e) {
       return Optional.of(e.getMessage());

@@ -82,7 +82,7 @@ final class PolicySentences {
 
   private static String arguments(ContractCall call) {
     StringBuilder text = new StringBuilder();
-    for (int i = 0; i < call.function().parameters().size(); i++) {
+    for (int i = 0; i < call.function().parameters().components().size(); i++) {
       Constraint argument =
           call.arguments().isEmpty() ? new Constraint.Any() : call.arguments().get(i);
       text.append(constraint("Argument " + (i + 1), argument));
@@ -106,8 +106,8 @@ final class PolicySentences {
 
   private static String typedData(TypedDataRule rule) {
     StringBuilder fields = new StringBuilder();
-    for (String name : rule.type().members().keySet()) {
-      Constraint field = rule.fields().getOrDefault(name, new Constraint.Any());
+    for (String name : rule.primary().members().keySet()) {
+      Constraint field = rule.fields().on(name);
       fields.append(constraint("'" + name + "'", field));
     }
     return "On chain %s, it may sign any number of %s for the contract %s.%s"
@@ -115,14 +115,16 @@ final class PolicySentences {
   }
 
   private static String constraint(String subject, Constraint constraint) {
-    if (constraint instanceof Constraint.Max max) {
-      return " " + subject + " must be at most " + max.max() + ".";
+    if (constraint instanceof Constraint.Range range && !range.needsDecoding()) {
+      return " " + subject + " must be at most " + range.max().orElseThrow() + ".";
     }
     if (constraint instanceof Constraint.OneOf oneOf) {
       List<String> values = oneOf.values().stream().map(value -> value.json().asText()).toList();
       return " " + subject + " must be " + alternatives(values) + ".";
     }
-    return " " + subject + " can be anything.";
+    return constraint instanceof Constraint.Any
+        ? " " + subject + " can be anything."
+        : " " + subject + " must satisfy " + constraint.json() + ".";
   }
 
   private static String alternatives(List<?> values) {

@@ -86,11 +86,11 @@ final class PolicyWarnings {
     if (rule instanceof TypedDataRule typed) {
       String name = typed.type().name();
       boolean hasSpender =
-          name.startsWith("Permit") || typed.type().members().containsKey("spender");
-      if (hasSpender && !isFixed(typed.fields().get("spender"))) {
+          name.startsWith("Permit") || typed.primary().members().containsKey("spender");
+      if (hasSpender && !isFixed(typed.fields().on("spender"))) {
         return Optional.of(warning(rule, name, "spender"));
       }
-      if (name.endsWith("WithAuthorization") && !isFixed(typed.fields().get("to"))) {
+      if (name.endsWith("WithAuthorization") && !isFixed(typed.fields().on("to"))) {
         return Optional.of(warning(rule, name, "recipient"));
       }
     }

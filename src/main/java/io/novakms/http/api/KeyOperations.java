@@ -14,6 +14,7 @@ import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
+import io.novakms.policy.Charge;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyDeniedException;
 import io.novakms.proof.AppKeyStatement;
@@ -24,8 +25,7 @@ import io.novakms.signing.Signable;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.math.BigInteger;
-import java.time.Instant;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * Derives keys, returns public keys and signs for authenticated callers (protocol, sections 3 and
@@ -54,7 +54,7 @@ public class KeyOperations {
     Target target = Target.path(asked.path());
     request.audit().target(target);
     KeyScope scope = KeyScope.ofDerivedKey(request, target);
-    scope.policy().ifPresent(policy -> enforce(policy, request.caller(), Optional.empty()));
+    scope.policy().ifPresent(policy -> enforce(policy, request.caller()));
     request.reserveTexts(asked.length());
     byte[] key = scope.derive(asked);
     return scope.echoedIn(DeriveResponse.of(app, asked.path(), key));
@@ -95,9 +95,9 @@ public class KeyOperations {
     request.audit().action("sign." + asked.kind().word());
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm());
     Signable signable = asked.signable();
-    scope.policy().ifPresent(policy -> enforce(policy, request.caller(), Optional.of(signable)));
     byte[] signature;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
+      scope.policy().ifPresent(policy -> enforce(policy, request.caller(), signable, key));
       if (signable instanceof EthereumTransaction transaction) {
         transaction.from().ifPresent(from -> requireSender(from, key));
         // The response holds the transaction in hex.
@@ -109,17 +109,38 @@ public class KeyOperations {
     return scope.echoedIn(SignResponse.of(app, asked, signable, signature));
   }
 
-  private void enforce(Policy policy, AppCaller caller, Optional<Signable> signable) {
-    Instant blockTime = chain.newestBlockTime();
+  /** Checks that the caller may use a key that has {@code policy}. */
+  private void enforce(Policy policy, AppCaller caller) {
+    if (policy.attested().isPresent()) {
+      throw new KmsException(Kind.BAD_REQUEST, "this node does not support 'callers.attested'");
+    }
     try {
       if (policy.callers().isPresent()) {
-        policy.checkCaller(caller.version().orElseThrow(KeyOperations::unknownVersion), blockTime);
+        policy.checkCaller(
+            caller.version().orElseThrow(KeyOperations::unknownVersion), chain.newestBlockTime());
       }
-      signable.ifPresent(content -> policy.checkSignable(content, blockTime));
     } catch (PolicyDeniedException e) {
-      metrics.signatures().countDenial(e.part());
-      throw e;
+      throw counted(e);
     }
+  }
+
+  /** Checks that the caller may sign {@code signable} with {@code key}, and returns the charges. */
+  private List<Charge> enforce(Policy policy, AppCaller caller, Signable signable, SigningKey key) {
+    if (!policy.budgets().isEmpty()) {
+      throw new KmsException(Kind.BAD_REQUEST, "this node does not support 'policy.budgets'");
+    }
+    enforce(policy, caller);
+    try {
+      return policy.checkSignable(
+          signable, () -> key.address().orElseThrow(), chain.newestBlockTime());
+    } catch (PolicyDeniedException e) {
+      throw counted(e);
+    }
+  }
+
+  private PolicyDeniedException counted(PolicyDeniedException denial) {
+    metrics.signatures().countDenial(denial.part());
+    return denial;
   }
 
   private Proof prove(AppKeyStatement statement, KeyDerivation keys) {

@@ -17,6 +17,7 @@ import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
 import io.novakms.registry.AppCaller;
 import io.novakms.secret.VerifiedSecret;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -43,6 +44,7 @@ record KeyScope(AppId app, Optional<Policy> policy, VerifiedSecret secret, int g
 
   private static KeyScope of(AuthenticatedRequest<AppCaller> request, Target key) {
     JsonNode body = request.body();
+    body.fieldNames().forEachRemaining(KeyScope::refuseOtherCase);
     VerifiedSecret secret = request.secret();
     int generation =
         (int) new Fields(body).numberOrDigits("generation", 0, 0, MasterSecret.MAX_GENERATION);
@@ -60,6 +62,16 @@ record KeyScope(AppId app, Optional<Policy> policy, VerifiedSecret secret, int g
     // A null policy is refused, because ignoring it would select an unrestricted key.
     Optional<Policy> policy = Optional.ofNullable(body.get("policy")).map(Policy::parse);
     return new KeyScope(request.caller().appId(), policy, secret, generation);
+  }
+
+  /** Unknown members are ignored, so {@code "Policy"} would silently select another key. */
+  private static void refuseOtherCase(String member) {
+    for (String name : List.of("policy", "generation")) {
+      if (member.equalsIgnoreCase(name) && !member.equals(name)) {
+        throw new KmsException(
+            Kind.BAD_REQUEST, "'" + member + "' must be spelled '" + name + "', in lower case");
+      }
+    }
   }
 
   private KeyScope withoutRules() {

@@ -9,7 +9,13 @@ final class ProtocolExtensions {
   /** The extensions that clients use. {@link SyncExtensions} has those between nodes. */
   private static final List<String> FOR_CLIENTS =
       List.of(
-          "paged_list", "batch", "wallet_auth", "key_policies", "key_proofs", "pinned_clusters");
+          "paged_list",
+          "batch",
+          "wallet_auth",
+          "key_policies",
+          "key_proofs",
+          "nested_policies",
+          "pinned_clusters");
 
   /** All extensions of this node. */
   static final List<String> NAMES =

@@ -1,0 +1,81 @@
+package io.novakms.policy;
+
+import static io.novakms.signing.StrictFields.refused;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.signing.StrictFields;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * A limit on the total that a key signs for in a sliding window.
+ *
+ * @param max the highest total, in the unit of the charged values
+ */
+public record Budget(String name, BigInteger max, Duration window) {
+  private static final int MAX_BUDGETS = 8;
+  private static final BigInteger MIN_SECONDS = BigInteger.valueOf(60);
+  private static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
+  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
+  private static final String CHARGE = "charge";
+
+  /** Parses a policy's {@code budgets}, and returns them sorted by name. */
+  static List<Budget> parseAll(String path, JsonNode json) {
+    StrictFields all = new StrictFields(path, json);
+    if (json.isEmpty() || json.size() > MAX_BUDGETS) {
+      throw refused(path, "must have 1 to " + MAX_BUDGETS + " members");
+    }
+    return json.properties().stream()
+        .map(budget -> parse(all.path(budget.getKey()), budget.getKey(), budget.getValue()))
+        .sorted(Comparator.comparing(Budget::name))
+        .toList();
+  }
+
+  private static Budget parse(String path, String name, JsonNode json) {
+    requireName(path, name);
+    StrictFields fields = new StrictFields(path, json).only(List.of("max", "seconds"));
+    BigInteger seconds = PolicyValues.integer(fields, "seconds");
+    if (seconds.compareTo(MIN_SECONDS) < 0 || seconds.compareTo(MAX_SECONDS) > 0) {
+      throw refused(
+          fields.path("seconds"),
+          "must be from " + MIN_SECONDS + " to " + MAX_SECONDS + ", which is 366 days");
+    }
+    return new Budget(
+        name, PolicyValues.positive(fields, "max"), Duration.ofSeconds(seconds.longValue()));
+  }
+
+  /** Reads the optional {@code charge} of a constraint or a rule; empty if there is none. */
+  static List<String> parseCharge(StrictFields fields) {
+    return fields.has(CHARGE)
+        ? PolicyValues.set(
+            fields, CHARGE, (at, name) -> requireName(at, name.textValue()), PolicyValues::asText)
+        : List.of();
+  }
+
+  /** Adds the normal form of a {@code charge} to {@code json}, unless it is empty. */
+  static void writeCharge(List<String> names, ObjectNode json) {
+    if (!names.isEmpty()) {
+      json.set(CHARGE, PolicyValues.array(names, PolicyValues::asText));
+    }
+  }
+
+  private static String requireName(String path, String name) {
+    if (name == null || !NAME.matcher(name).matches()) {
+      throw refused(
+          path,
+          "must be a budget's name: up to 32 lower-case letters, digits and underscores, starting"
+              + " with a letter");
+    }
+    return name;
+  }
+
+  ObjectNode json() {
+    return PolicyValues.object()
+        .put("max", max.toString())
+        .put("seconds", Long.toString(window.toSeconds()));
+  }
+}

@@ -1,0 +1,60 @@
+package io.novakms.signing;
+
+import io.novakms.crypto.Keccak;
+import java.math.BigInteger;
+import java.util.List;
+
+/** A value of typed data, with the 32 bytes that EIP-712 encodes it as. Immutable. */
+final class TypedValue implements SignedValue {
+  private static final byte[] NONE = {};
+
+  private final byte[] encoded;
+  private final byte[] content;
+  private final List<TypedValue> parts;
+
+  private TypedValue(byte[] encoded, byte[] content, List<TypedValue> parts) {
+    this.encoded = encoded;
+    this.content = content;
+    this.parts = parts;
+  }
+
+  static TypedValue ofWord(byte[] word) {
+    return new TypedValue(word, NONE, List.of());
+  }
+
+  static TypedValue ofContent(byte[] content) {
+    return new TypedValue(Keccak.hash(content), content, List.of());
+  }
+
+  static TypedValue ofArray(List<TypedValue> elements) {
+    return ofStruct(NONE, elements);
+  }
+
+  static TypedValue ofStruct(byte[] typeHash, List<TypedValue> members) {
+    byte[][] words = new byte[1 + members.size()][];
+    words[0] = typeHash;
+    for (int i = 0; i < members.size(); i++) {
+      words[1 + i] = members.get(i).encoded;
+    }
+    return new TypedValue(Keccak.hash(words), NONE, List.copyOf(members));
+  }
+
+  byte[] encoded() {
+    return encoded.clone();
+  }
+
+  @Override
+  public BigInteger word() {
+    return new BigInteger(1, encoded);
+  }
+
+  @Override
+  public byte[] content() {
+    return content.clone();
+  }
+
+  @Override
+  public List<TypedValue> parts() {
+    return parts;
+  }
+}

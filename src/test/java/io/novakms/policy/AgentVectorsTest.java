@@ -1,0 +1,105 @@
+package io.novakms.policy;
+
+import static io.novakms.policy.PolicyVectors.AGENTS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.Hex;
+import io.novakms.model.Wallet;
+import io.novakms.policy.PolicyDeniedException.Part;
+import io.novakms.signing.Signable;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The specification's decisions and charges, which an independent evaluator computed. */
+class AgentVectorsTest {
+  private static final String ZERO_SIGNER = "0x" + "00".repeat(48);
+  private static final String OTHER_MEASUREMENT = "0x" + "11".repeat(32);
+
+  static Stream<Arguments> requests() {
+    return PolicyVectors.cases(AGENTS, "policies")
+        .flatMap(
+            vector ->
+                StreamSupport.stream(vector.getPayload().get("requests").spliterator(), false)
+                    .map(one -> Arguments.of(vector, Named.of(one.get("name").asText(), one))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  void decidesAndChargesAsSpecified(JsonNode vector, JsonNode example) {
+    if (!example.get("allowed").booleanValue()) {
+      assertThatExceptionOfType(PolicyDeniedException.class)
+          .isThrownBy(() -> charges(vector, example));
+      return;
+    }
+    ObjectNode amounts = PolicyValues.object();
+    charges(vector, example).stream()
+        .filter(charge -> charge.amount().signum() > 0)
+        .forEach(charge -> amounts.put(charge.budget().name(), charge.amount().toString()));
+
+    assertThat(amounts).isEqualTo(example.get("charges"));
+    assertThat(Hex.encodePrefixed(signable(example).input()))
+        .isEqualTo(example.get("digest").textValue());
+  }
+
+  @Test
+  void chargedRuleReportsAnAmountOfZero() {
+    JsonNode vector = AGENTS.at("/policies/4");
+
+    assertThat(charges(vector, vector.at("/requests/1")))
+        .singleElement()
+        .satisfies(charge -> assertThat(charge.amount()).isZero());
+  }
+
+  @Test
+  void denialNamesTheNestedField() {
+    JsonNode vector = AGENTS.at("/policies/4");
+
+    assertThatExceptionOfType(PolicyDeniedException.class)
+        .isThrownBy(() -> charges(vector, vector.at("/requests/2")))
+        .withMessageContaining("'arguments[1].each.call.arguments[0].items[3]'");
+  }
+
+  @Test
+  void admitsAnImageWithAListedMeasurementOrSigner() {
+    Policy policy = Policy.parse(AGENTS.at("/policies/11/policy"));
+    Attested images = policy.attested().orElseThrow();
+
+    assertThatCode(() -> policy.checkAttested(images.measurements().get(1), ZERO_SIGNER))
+        .doesNotThrowAnyException();
+    assertThatCode(() -> policy.checkAttested(OTHER_MEASUREMENT, images.signers().get(0)))
+        .doesNotThrowAnyException();
+    assertThatExceptionOfType(PolicyDeniedException.class)
+        .isThrownBy(() -> policy.checkAttested(OTHER_MEASUREMENT, "0x" + "11".repeat(48)))
+        .satisfies(denial -> assertThat(denial.part()).isEqualTo(Part.CALLERS));
+  }
+
+  @Test
+  void listedSignerOfZerosAdmitsNoUnsignedImage() {
+    ObjectNode json = PolicyValues.object().put("policy", 1);
+    json.putObject("callers").putObject("attested").putArray("signers").add(ZERO_SIGNER);
+
+    assertThatExceptionOfType(PolicyDeniedException.class)
+        .isThrownBy(() -> Policy.parse(json).checkAttested(OTHER_MEASUREMENT, ZERO_SIGNER));
+  }
+
+  private static List<Charge> charges(JsonNode vector, JsonNode example) {
+    Wallet self = Wallet.parse(vector.get("address").textValue());
+    return Policy.parse(vector.get("policy"))
+        .checkSignable(signable(example), () -> self, Instant.EPOCH);
+  }
+
+  private static Signable signable(JsonNode example) {
+    return SharedEvaluations.signable(example.get("request"));
+  }
+}
