@@ -151,6 +151,10 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
     JsonNode description = cluster.description();
     output().result(description, () -> printScript(description));
+    if (shell().out().checkError()) {
+      // Nobody can use this node. Main reports the failure.
+      return;
+    }
     output().progress("Serving at " + cluster.url() + ". Stop it with Ctrl-C.");
     awaitEnd();
   }
@@ -158,6 +162,7 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
   private int runCommand(DevCluster cluster) {
     ProcessBuilder program = new ProcessBuilder(command);
     Map<String, String> environment = program.environment();
+    Utf8Locale.restore(environment);
     for (Map.Entry<String, JsonNode> variable : cluster.description().path("env").properties()) {
       environment.put(variable.getKey(), variable.getValue().asText());
     }

@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import io.novakms.tool.StandardStreams;
+
 /** The exit codes of {@code nova-kms}. Scripts rely on their numbers. */
 public enum ExitCode {
   OK(0, "The command succeeded."),
@@ -7,7 +9,8 @@ public enum ExitCode {
   FAILED(2, "The command was not carried out, for example because an option or file is wrong."),
   UNAVAILABLE(3, "A node or provider did not answer. A change may or may not have taken effect."),
   NOT_FOUND(4, "The key, secret or policy does not exist."),
-  INTERNAL(70, "An unexpected error occurred in nova-kms.");
+  INTERNAL(70, "An unexpected error occurred in nova-kms."),
+  OUTPUT_LOST(StandardStreams.OUTPUT_LOST, "The command ran, but its output could not be written.");
 
   private final int number;
   private final String meaning;

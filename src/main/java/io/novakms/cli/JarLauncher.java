@@ -21,6 +21,9 @@ public final class JarLauncher {
   /** The system property that tells the command which runnable jar it came from. */
   public static final String JAR_PROPERTY = "nova-kms.jar";
 
+  /** The system property that names the directory of the unpacked libraries. */
+  static final String LIBRARIES_PROPERTY = "nova-kms.libraries";
+
   private static final String SERVER = "fish.payara.micro.PayaraMicro";
   private static final String LIBRARIES = "COMMAND-INF/";
   private static final Set<String> OWN_OPTIONS =
@@ -68,6 +71,7 @@ public final class JarLauncher {
     directory.toFile().deleteOnExit();
     unpack(jar, directory);
     System.setProperty(JAR_PROPERTY, jar.toString());
+    System.setProperty(LIBRARIES_PROPERTY, directory.toString());
     URL[] command = {directory.resolve("nova-kms-command.jar").toUri().toURL()};
     ClassLoader loader = new URLClassLoader(command, ClassLoader.getPlatformClassLoader());
     Thread.currentThread().setContextClassLoader(loader);

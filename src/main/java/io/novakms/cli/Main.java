@@ -7,10 +7,13 @@ import io.novakms.config.TypedUrl;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.tool.ProcessText;
+import io.novakms.tool.StandardStreams;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.io.PrintWriter;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,13 +37,24 @@ public final class Main {
     // Users should see the command's output, and not the log of its libraries.
     LogManager.getLogManager().reset();
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    System.exit(run(Shell.ofProcess(), args));
+    StandardStreams.install();
+    try {
+      System.exit(Utf8Locale.restart(args).orElseGet(() -> runInThisProcess(args)));
+    } catch (ToolException e) {
+      System.exit(failed(e, new PrintWriter(System.err, true, StandardCharsets.UTF_8)));
+    }
+  }
+
+  private static int runInThisProcess(String[] args) {
+    ProcessText.requireIntact(args);
+    return run(Shell.ofProcess(), args);
   }
 
   /** Runs one command in {@code shell} and returns its exit status. */
   public static int run(Shell shell, String... args) {
     CommandLine line = commandLine(shell);
-    return line.execute(withHyphens(line, args));
+    int status = line.execute(withHyphens(line, args));
+    return StandardStreams.checked(status, shell.out(), shell.err());
   }
 
   /**

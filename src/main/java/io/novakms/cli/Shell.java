@@ -1,5 +1,6 @@
 package io.novakms.cli;
 
+import io.novakms.tool.ProcessText;
 import java.io.Console;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -61,9 +62,12 @@ public record Shell(
   }
 
   private static Prompt promptAt(Console console) {
-    return (question, hidden) ->
-        hidden
-            ? Optional.ofNullable(console.readPassword("%s", question)).map(String::new)
-            : Optional.ofNullable(console.readLine("%s", question));
+    return (question, hidden) -> {
+      Optional<String> typed =
+          hidden
+              ? Optional.ofNullable(console.readPassword("%s", question)).map(String::new)
+              : Optional.ofNullable(console.readLine("%s", question));
+      return typed.map(text -> ProcessText.requireIntact(text, "The typed text"));
+    };
   }
 }

@@ -59,10 +59,8 @@ public final class CustodianTool {
     // The custodian is to see what the tool says, and not what its libraries do.
     LogManager.getLogManager().reset();
     System.setProperty("slf4j.internal.verbosity", "ERROR");
-    System.exit(
-        new CustodianTool(
-                new ProcessTerminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"), Clock.systemUTC())
-            .run(args));
+    Terminal terminal = new ProcessTerminal("KMS_CUSTODIAN_PASSWORD", "Give the share?");
+    ProcessTerminal.exitAfter(args, () -> new CustodianTool(terminal, Clock.systemUTC()).run(args));
   }
 
   /** Runs the command in {@code args}, and returns the exit status. */

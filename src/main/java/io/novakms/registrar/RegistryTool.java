@@ -83,7 +83,7 @@ public final class RegistryTool {
     LogManager.getLogManager().reset();
     System.setProperty("slf4j.internal.verbosity", "ERROR");
     Terminal terminal = new ProcessTerminal("KMS_OWNER_PASSWORD", "Send this?");
-    System.exit(new RegistryTool(terminal, System.getenv()).run(args));
+    ProcessTerminal.exitAfter(args, () -> new RegistryTool(terminal, System.getenv()).run(args));
   }
 
   /** Runs the command in {@code args}, and returns the exit status. */

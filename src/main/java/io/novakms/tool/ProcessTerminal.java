@@ -4,9 +4,12 @@ import io.novakms.config.TypedText;
 import java.io.Console;
 import java.io.PrintStream;
 import java.util.Arrays;
+import java.util.function.IntSupplier;
 
 /** The terminal that the process was started from. */
 public final class ProcessTerminal implements Terminal {
+  private static final int NOT_DONE = 2;
+
   private final String variable;
   private final String question;
 
@@ -17,6 +20,18 @@ public final class ProcessTerminal implements Terminal {
   public ProcessTerminal(String variable, String question) {
     this.variable = variable;
     this.question = question;
+  }
+
+  /** Runs {@code tool} as this process, and exits with its status or that of lost output. */
+  public static void exitAfter(String[] args, IntSupplier tool) {
+    StandardStreams.install();
+    try {
+      ProcessText.requireIntact(args);
+    } catch (ToolException e) {
+      System.err.println(e.getMessage());
+      System.exit(NOT_DONE);
+    }
+    System.exit(StandardStreams.checked(tool.getAsInt(), System.out, System.err));
   }
 
   @Override

@@ -35,12 +35,12 @@ class DevCommandIT {
                   test "$CAPSULE_RUNTIME_API_BASE_URL" = "$NOVA_KMS_CLIENT_CAPSULE_URL"
                   test "$ODYN_API_BASE_URL" = "$NOVA_KMS_CLIENT_CAPSULE_URL"
                   printf "|%s" "$NOVA_KMS_CLIENT_VIA" "${LC_ALL-unset}" "$@"
-                  exit 7' sh --port --help -- '' 'a b'
+                  exit 7' sh --port --help -- '' 'a b' \u2013json caf\u00e9
                 """);
 
     assertThat(result.out())
         .as(result.err())
-        .isEqualTo("hello|capsule|unset|--port|--help|--||a b");
+        .isEqualTo("hello|capsule|unset|--port|--help|--||a b|\u2013json|caf\u00e9");
     assertThat(result.status()).isEqualTo(7);
   }
 

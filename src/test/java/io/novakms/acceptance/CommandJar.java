@@ -1,0 +1,54 @@
+package io.novakms.acceptance;
+
+import io.novakms.cli.JarLauncher;
+import io.novakms.testing.BuiltWar;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+
+/**
+ * Packs the command as the runnable jar has it, with the real launcher. Of the server it has only
+ * the main class, whose version the command checks. {@link ReleaseIT} builds the whole jar.
+ */
+final class CommandJar {
+  private static final String SERVER = "fish/payara/micro/PayaraMicro.class";
+
+  private CommandJar() {}
+
+  /** Writes {@code nova-kms.jar} into {@code directory}, and returns its path. */
+  static Path write(Path directory) throws IOException {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, JarLauncher.class.getName());
+    manifest.getMainAttributes().putValue("Enable-Native-Access", "ALL-UNNAMED");
+    String launcher = JarLauncher.class.getName().replace('.', '/') + ".class";
+    Path jar = directory.resolve("nova-kms.jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
+        JarFile payara = new JarFile(System.getProperty("payara.micro.jar"));
+        Stream<Path> libraries = Files.list(BuiltWar.path().resolveSibling("lib"))) {
+      out.setLevel(Deflater.NO_COMPRESSION);
+      add(out, launcher, JarLauncher.class.getResourceAsStream("/" + launcher));
+      add(out, SERVER, payara.getInputStream(payara.getEntry(SERVER)));
+      for (Path library : libraries.toList()) {
+        add(out, "COMMAND-INF/" + library.getFileName(), Files.newInputStream(library));
+      }
+    }
+    return jar;
+  }
+
+  private static void add(JarOutputStream out, String name, InputStream content)
+      throws IOException {
+    try (content) {
+      out.putNextEntry(new JarEntry(name));
+      out.write(content.readAllBytes());
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package io.novakms.acceptance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.acceptance.Launcher.Result;
+import io.novakms.cli.TestShell;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.testing.BuiltWar;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The packaged command under cron, in containers, on full disks and with users' Java options. */
+@Tag("ci")
+@EnabledOnOs(OS.LINUX)
+class LauncherIT {
+  private static final String SCRIPT = "nova-kms";
+  private static final String JAR = "java -XX:TieredStopAtLevel=1 -jar $JAR";
+
+  @TempDir private static Path installation;
+  private static DevCluster cluster;
+  private static Path jar;
+
+  /** Runs commands in this process, where no locale is involved. */
+  private final TestShell reference = new TestShell();
+
+  @TempDir private Path directory;
+  private Launcher launcher;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = DevCluster.start(DevOptions.defaults());
+    jar = CommandJar.write(installation);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void setEnvironment() {
+    launcher = new Launcher(directory).with("JAR", jar).with("LC_ALL", "C");
+    cluster
+        .description()
+        .path("env")
+        .forEachEntry(
+            (name, value) -> {
+              launcher.with(name, value.asText());
+              reference.with(name, value.asText());
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {SCRIPT, JAR})
+  void argumentsVariablesAndFileNamesAreUtf8InTheCLocale(String command) {
+    String message = "pay 5 \u20ac \\0101 %s\n";
+
+    String signed =
+        launcher
+            .run(
+                """
+                mkdir b\u00fcro; cd b\u00fcro
+                cp -R "$NOVA_KMS_APP_KEYS" cl\u00e9s
+                cp "$NOVA_KMS_SETTINGS" r\u00e9glages
+                export NOVA_KMS_APP_KEYS=cl\u00e9s
+                %s sign caf\u00e9 --message '%s' --settings r\u00e9glages
+                """
+                    .formatted(command, message))
+            .ok();
+
+    assertThat(signed)
+        .isEqualTo(reference.run("sign", "caf\u00e9", "--message", message).ok().out().strip());
+  }
+
+  @Test
+  void outputIsUtf8IfTheLocaleIsNotInstalled() {
+    reference.piping("1").run("kv", "put", "caf\u00e8").ok();
+
+    assertThat(launcher.run("LC_ALL= LANG=xx_XX.UTF-8 nova-kms kv list --prefix caf\u00e8").ok())
+        .contains("caf\u00e8");
+  }
+
+  @Test
+  void jarStillReadsAPipeOfTheShell() {
+    String script =
+        "cat $NOVA_KMS_SETTINGS | " + JAR + " derive a --settings=/dev/fd/7 7<&0 < /dev/null";
+
+    assertThat(launcher.run(script).ok())
+        .isEqualTo(reference.run("derive", "a").ok().out().strip());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        SCRIPT + " derive \"$LATIN\"",
+        JAR + " derive \"$LATIN\"",
+        "KMS_CUSTODIAN_PASSWORD=long-enough-$LATIN nova-kms custodian new-key anna anna.pem"
+      })
+  void bytesThatAreNotUtf8AreRefused(String line) {
+    Result result = launcher.run("LATIN=$(printf 'caf\\351')\n" + line);
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).contains("is not valid UTF-8");
+  }
+
+  @Test
+  void keyThatAnEarlierReleaseDerivedFromLostBytesCanStillBeNamed() {
+    String lost = "caf\ufffd\ufffd";
+
+    assertThat(launcher.run("nova-kms derive " + lost).ok())
+        .isEqualTo(reference.run("derive", lost).ok().out().strip());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "nova-kms derive db",
+        "nova-kms derive db --json",
+        "nova-kms kv get full",
+        "nova-kms custodian new-key anna anna.pem",
+        "nova-kms dev --port 0",
+        "java -cp \"$LIB\" io.novakms.custodian.CustodianTool new-key anna anna.pem",
+        "java -cp \"$LIB\" io.novakms.registrar.RegistryTool --version"
+      })
+  void outputThatCannotBeWrittenIsAFailure(String line) {
+    reference.piping("value").run("kv", "put", "full").ok();
+    launcher
+        .with("KMS_CUSTODIAN_PASSWORD", "correct horse battery")
+        .with("LIB", BuiltWar.path().resolveSibling("lib/nova-kms-command.jar"));
+
+    Result result = launcher.run(line + " > /dev/full");
+
+    assertThat(result.status()).as(result.err()).isEqualTo(74);
+    assertThat(result.err()).contains("Standard output can't be written");
+  }
+
+  @Test
+  void closedPipeStaysQuiet() throws IOException {
+    // More than a pipe's buffer, so the write fails whenever the reader leaves.
+    reference.piping("x".repeat(200_000)).run("kv", "put", "large").ok();
+
+    Result result = launcher.run("{ nova-kms kv get large; echo $? > status; } | head -c 1");
+
+    assertThat(result.ok()).isEqualTo("x");
+    assertThat(result.err()).isEmpty();
+    assertThat(Files.readString(directory.resolve("status"), UTF_8)).isEqualTo("0\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "NOVA_KMS_JAVA_OPTIONS"})
+  void collectorOfTheUserWins(String variable) {
+    launcher.with(variable, "-Xlog:gc -XX:+UseG1GC");
+
+    assertThat(launcher.run("nova-kms --version").ok()).contains("Using G1", "nova-kms 1.");
+  }
+
+  @Test
+  void jarLeavesNothingInTheTemporaryDirectory() throws IOException {
+    Path temporary = Files.createDirectory(directory.resolve("tmp"));
+
+    launcher.run("java -Djava.io.tmpdir=tmp -jar $JAR --version").ok();
+
+    try (Stream<Path> left = Files.list(temporary)) {
+      assertThat(left).isEmpty();
+    }
+  }
+}
