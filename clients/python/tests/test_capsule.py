@@ -169,6 +169,7 @@ def test_real_runtime_serves_values_batches_and_secrets(dev: Any, real: NovaKms,
         (400, 'KMS HTTP 400: {"code": "bad_request", "message": "key"}', Refused),
         (400, "KMS HTTP 502: <html>a proxy's page</html>", Unavailable),
         (400, "KMS KV value cannot be empty", Refused),
+        (400, "value must not be empty", Refused),  # the emulator of release 1.1.0
         (400, "KMS integration not configured", Refused),
         (400, "mutual response signature verification failed", Unavailable),
         (503, "registry discovery failed", Unavailable),
@@ -215,3 +216,13 @@ def test_runtime_that_is_away_is_unavailable(kms: NovaKms, runtime: Runtime) -> 
 
     with pytest.raises(Unavailable, match="can't connect"):
         kms.get("k")
+
+
+def test_refusal_names_the_variable_and_the_manifest_entries(
+    kms: NovaKms, runtime: Runtime
+) -> None:
+    runtime.answer = lambda: (200, '{"key": "AAEC"}')
+
+    for call in (kms.address, kms.keys, lambda text: kms.encrypt(text.encode())):
+        with pytest.raises(Refused, match=r"NOVA_KMS_CLIENT_VIA=nodes.*helios_rpc.*egress\.allow"):
+            call("k")

@@ -163,7 +163,8 @@ def test_encryption_uses_the_latest_generation_and_a_new_key(rotated: NovaKms) -
     ciphertext = rotated.encrypt(b"data", "users/é")
     plaintext = rotated.decrypt(ciphertext, "users/é".encode(), min_generation=2)
 
-    assert (plaintext, repr(plaintext)) == (b"data", "<Secret of 4 bytes>")
+    assert plaintext == b"data"
+    assert "<Secret of 4 bytes>" in repr(plaintext)
     assert (ciphertext_generation(ciphertext), len(ciphertext)) == (2, 4 + 53)
     assert rotated.encrypt(b"data", "users/é")[37:] != ciphertext[37:]
     with pytest.raises(InvalidCiphertext, match="at least 2"):

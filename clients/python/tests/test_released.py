@@ -22,7 +22,8 @@ RELEASED = [
 
 def assert_accepts_released_calls(released: Any, current: Any) -> None:
     """A signature may gain optional parameters and accept more types, and nothing else."""
-    assert (current["is_async"], current["returns"]) == (released["is_async"], released["returns"])
+    assert current["is_async"] == released["is_async"]
+    assert released["returns"] in (current["returns"], "NoReturn")
     parameters = {p["name"]: p for p in current["parameters"]}
     for position, old in enumerate(released["parameters"]):
         new = parameters.pop(old["name"])

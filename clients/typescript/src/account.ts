@@ -1,9 +1,11 @@
 // A viem account. It matches viem's LocalAccount by shape, so this package does not need viem.
-import { Refused } from './errors.js';
+import { Refused, Unavailable, UnexpectedKey } from './errors.js';
 import {
+  checksummed,
   prefixed,
   readAddress,
   readBytes,
+  recover,
   splitSignature,
   toHex,
   word,
@@ -17,8 +19,8 @@ import type { Signature, SignedAuthorization } from './values.js';
 
 /**
  * An account for viem's `createWalletClient` and its other functions. It sends the whole
- * transaction or message to the node and has no `sign({ hash })`, so policies and the audit log
- * see what is signed.
+ * transaction or message to the node, so policies and the audit log see what is signed. It rejects
+ * with `UnexpectedKey` rather than return a signature of another address.
  */
 export interface KmsAccount {
   readonly type: 'local';
@@ -29,6 +31,8 @@ export interface KmsAccount {
   signTypedData: (parameters: TypedData) => Promise<Hex>;
   signTransaction: (transaction: object, options?: { serializer?: unknown }) => Promise<Hex>;
   signAuthorization: (authorization: object) => Promise<SignedAuthorization>;
+  /** Signs a bare hash. It exists only with the option `unsafeSignHash`. */
+  sign?: (parameters: { hash: Hex }) => Promise<Hex>;
 }
 
 type Serializer = (transaction: object, signature: object) => Hex | Promise<Hex>;
@@ -37,13 +41,16 @@ type Serializer = (transaction: object, signature: object) => Hex | Promise<Hex>
 export function kmsAccount(
   address: Hex,
   publicKey: Hex,
-  sign: (content: Content) => Promise<Signature>,
+  requestSignature: (content: Content) => Promise<Signature>,
+  signsHashes: boolean,
 ): KmsAccount {
+  const sign = async (content: Content) => checkSigner(address, await requestSignature(content));
   return {
     type: 'local',
     source: 'novaKms',
     address,
     publicKey,
+    ...(signsHashes && { sign: async ({ hash }) => (await sign({ digest: hash })).signature }),
 
     async signMessage({ message }) {
       const content = typeof message === 'string' ? message : readBytes('message.raw', message.raw);
@@ -93,4 +100,15 @@ export function kmsAccount(
       return (await sign({ authorization })).authorization as SignedAuthorization;
     },
   };
+}
+
+function checkSigner(address: Hex, signed: Signature): Signature {
+  const signer = signed.digest && recover(readBytes('digest', signed.digest), signed.signature);
+  if (!signer) throw new Unavailable("the node's response has no valid 'signature'");
+  if (signer !== address.toLowerCase()) {
+    throw new UnexpectedKey(
+      `the cluster signed with ${checksummed(signer)}, but this account is ${address}; the cluster or the app has changed, as after a restart of 'nova-kms dev' without --seed or --data`,
+    );
+  }
+  return signed;
 }

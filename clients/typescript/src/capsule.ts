@@ -15,8 +15,11 @@ const PAUSE_MS = 1000;
 // key's value, and does not notice that.
 const UNREADABLE_KEY = / |(^|\/)\.\.?(\/|$)/;
 
-const NO_VALUE =
-  'the runtime reports no value if any one node or proxy says so; NovaKms.nodes() can tell for sure, and the option trustsAbsence accepts the report';
+/** The way out of each limit of Capsule mode. */
+export const USE_NODES =
+  "To call the nodes directly, set NOVA_KMS_CLIENT_VIA=nodes, NOVA_KMS_CLIENT_RPC_URL, NOVA_KMS_CLIENT_REGISTRY and NOVA_KMS_CLIENT_KMS_APP_ID, or use NovaKms.nodes(). The enclave's manifest then needs 'api', 'helios_rpc', and the nodes' hosts in 'egress.allow'";
+
+const NO_VALUE = `the Capsule runtime found no value, but only a node can prove that there is none. To believe the runtime, set NOVA_KMS_CLIENT_TRUSTS_ABSENCE=true or the option trustsAbsence. ${USE_NODES}`;
 const NOT_CONFIRMED =
   "no node confirmed the request: a node or a proxy answered 404, and the runtime hides the other nodes' errors";
 
@@ -108,12 +111,14 @@ function supported(request: Request): string {
   const missing = OPERATIONS.includes(op)
     ? Object.keys(fields).find((f) => !FIELDS.includes(f))
     : op;
-  if (missing)
-    throw new Refused(`the Capsule runtime has no ${missing}: use NovaKms.nodes()`, 'unsupported');
+  if (missing) {
+    const what = op === 'public_key' || op === 'sign' ? 'signing keys' : missing;
+    throw new Refused(`the Capsule runtime has no ${what}. ${USE_NODES}`, 'unsupported');
+  }
   if (op !== 'delete' && isUnreadable(request)) {
     const problem =
       "the Capsule runtime can't read a key that contains a space, or '.' or '..' between slashes";
-    throw new Refused(`${problem}: choose another key, or use NovaKms.nodes()`, 'unsupported');
+    throw new Refused(`${problem}, so choose another key. ${USE_NODES}`, 'unsupported');
   }
   return op;
 }
@@ -131,6 +136,6 @@ function answerOf(route: string, { status, text, json }: Response): Answer {
   if (ofNode) return { status: Number(ofNode), fields: parseObject(body) ?? { message: body } };
   if (status === 404)
     throw new Unavailable(`the Capsule runtime has no ${route}: check its URL and its manifest`);
-  const isRefused = /reserved|cannot be empty|not (configured|enabled)/.test(text);
+  const isRefused = /reserved|(cannot|must not) be empty|not (configured|enabled)/.test(text);
   return { status: isRefused ? status : 503, fields: { message: text } };
 }

@@ -5,10 +5,11 @@ import { Cluster } from './cluster.js';
 import { Deadline, Session } from './deadline.js';
 import { listed, type Directory, type Node } from './directory.js';
 import { ciphertextGeneration, copyBytes, ROOT_KEY_PATH, seal, unseal } from './encryption.js';
-import { InvalidCiphertext, NovaKmsError } from './errors.js';
-import { fromHex, readAddress, type Hex } from './ethereum.js';
+import { InvalidCiphertext, NovaKmsError, UnexpectedKey } from './errors.js';
+import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
 import { readGeneration } from './generations.js';
 import { Http } from './http.js';
+import { readText } from './json.js';
 import { CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
 import { LatestKeys } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator } from './listing.js';
@@ -62,6 +63,16 @@ export interface EncryptOptions extends CallOptions {
 export interface DecryptOptions extends Omit<EncryptOptions, 'generation'> {
   /** The oldest generation to accept. A thief of a generation can forge its ciphertexts. */
   minGeneration?: number;
+}
+
+export interface AccountOptions extends PolicyOptions, CallOptions {
+  /** The address that the key must have. Otherwise the call rejects with `UnexpectedKey`. */
+  address?: string;
+  /**
+   * Adds `sign({ hash })`, which some smart accounts need from their owner. The audit log can't tell
+   * what a hash stands for, and a key with rules refuses it.
+   */
+  unsafeSignHash?: boolean;
 }
 
 /** For each operation of a batch, its result or its error. */
@@ -288,11 +299,22 @@ export class NovaKms {
   }
 
   /** Returns a viem account. `KmsSigner` from `nova-kms/ethers` turns it into an ethers signer. */
-  async account(key: string, options?: PolicyOptions & CallOptions): Promise<KmsAccount> {
-    checkOptions(options, 'policy', 'generation');
-    const fixed = { ...options, policy: asPolicy(options?.policy) };
+  async account(key: string, options?: AccountOptions): Promise<KmsAccount> {
+    checkOptions(options, 'policy', 'generation', 'address', 'unsafeSignHash');
+    const { address: given, unsafeSignHash, ...rest } = options ?? {};
+    const pin =
+      given === undefined
+        ? undefined
+        : checksummed(readAddress('address', prefixed(readText('address', given).trim())));
+    const fixed = { ...rest, policy: asPolicy(rest.policy) };
     const { address, publicKey } = await this.publicKey(key, fixed);
-    return kmsAccount(address as Hex, publicKey, (content) => this.sign(key, content, fixed));
+    if (pin !== undefined && pin !== address) {
+      throw new UnexpectedKey(
+        `the key '${key}' has the address ${address}, but ${pin} is expected; check the key's name, policy and generation, the app and the cluster`,
+      );
+    }
+    const sign = (content: Content) => this.sign(key, content, fixed);
+    return kmsAccount(address as Hex, publicKey, sign, unsafeSignHash === true);
   }
 
   #deadline(options?: CallOptions): Deadline {

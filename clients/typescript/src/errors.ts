@@ -53,6 +53,13 @@ export class PolicyDenied extends Refused {
   }
 }
 
+/** The cluster's key is not the one that an account expects. The message names both addresses. */
+export class UnexpectedKey extends Refused {
+  constructor(message: string) {
+    super(message, 'unexpected_key');
+  }
+}
+
 /** The app's secret has no value. An admin sets it with `nova-kms secret set`. */
 export class SecretNotSet extends NovaKmsError {}
 

@@ -2,6 +2,7 @@
 export type { KmsAccount } from './account.js';
 export {
   NovaKms,
+  type AccountOptions,
   type BatchResults,
   type CallOptions,
   type CapsuleOptions,

@@ -39,7 +39,10 @@ export function defined(object: object): Json {
 
 /** Checks that `value` is text that UTF-8 can encode. Node would replace a lone surrogate. */
 export function readText(name: string, value: unknown): string {
-  if (typeof value !== 'string' || /\p{Surrogate}/u.test(value)) {
+  if (typeof value !== 'string') {
+    throw new TypeError(`'${name}' must be a string, not ${value === null ? 'null' : typeof value}`);
+  }
+  if (/\p{Surrogate}/u.test(value)) {
     throw new TypeError(`'${name}' must be a string without lone surrogates`);
   }
   return value;

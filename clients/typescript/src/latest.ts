@@ -1,3 +1,4 @@
+import { USE_NODES } from './capsule.js';
 import type { Deadline } from './deadline.js';
 import { Refused } from './errors.js';
 import { generationsOf } from './generations.js';
@@ -27,7 +28,7 @@ export class LatestKeys {
       const response = (await this.#way.ask(derive.request(), deadline)) ?? {};
       if (response.latest_generation === null) {
         throw new Refused(
-          'the Capsule runtime does not report the latest generation: use NovaKms.nodes(), or pass { generation: 0 } to encrypt() and accept that rotations do not protect the data',
+          `the Capsule runtime does not report the latest generation. Pass { generation: 0 } to encrypt() if you accept that rotations do not protect the data. ${USE_NODES}`,
           'unsupported',
         );
       }

@@ -129,6 +129,8 @@ export function wireTransaction(given: object): WireTransaction {
   const fields = new Fields('transaction', isOfLibrary ? libraryFields(given) : given);
   if (fields.rest.get('kind') === 'structured') fields.rest.delete('kind');
   if (fields.rest.get('to') === '' || fields.rest.get('to') === '0x') fields.rest.delete('to');
+  // viem's parseTransaction names the type, and leaves out each fee that is zero.
+  const omittedFee = TYPES.has(fields.rest.get('type')) ? 0n : undefined;
   const type = typeOf(fields);
   const tx: WireTransaction = {
     chain_id: fields.number('chain_id'),
@@ -140,10 +142,13 @@ export function wireTransaction(given: object): WireTransaction {
   };
   if (fields.rest.has('from')) tx.from = fields.address('from');
   if (type <= 1) {
-    tx.gas_price = fields.number('gas_price');
+    tx.gas_price = fields.number('gas_price', omittedFee);
   } else {
-    tx.max_priority_fee_per_gas = fields.number('max_priority_fee_per_gas');
-    tx.max_fee_per_gas = fields.number('max_fee_per_gas');
+    tx.max_priority_fee_per_gas = fields.number(
+      'max_priority_fee_per_gas',
+      isOfLibrary ? 0n : omittedFee,
+    );
+    tx.max_fee_per_gas = fields.number('max_fee_per_gas', omittedFee);
     // Providers that fill a transaction report its effective price too, and libraries keep it.
     if (isOfLibrary) fields.rest.delete('gas_price');
   }

@@ -132,6 +132,10 @@ function convert(types: Types, path: string, type: string, value: unknown, depth
 }
 
 function atom(path: string, type: string, value: unknown): unknown {
+  if (type === 'string' && (typeof value === 'number' || typeof value === 'bigint')) {
+    // viem hashes the number's bytes and contracts hash its digits, so either guess could be wrong.
+    throw new TypeError(`'${path}' is a number, but its type is string; put it in quotes`);
+  }
   if (type === 'string') return readText(path, value);
   if (type === 'address') return readAddress(path, prefixed(value));
   if (type === 'bytes') {

@@ -1,29 +1,55 @@
 // What the client's methods return.
 import type { Hex } from './ethereum.js';
+import { standIn, warnOnce } from './fingerprints.js';
 import type { Json } from './json.js';
 
-/** Bytes that `console.log`, templates and `JSON.stringify` do not show. */
+/** An encoding of `Buffer`. */
+export type Encoding =
+  | 'hex'
+  | 'base64'
+  | 'base64url'
+  | 'utf8'
+  | 'utf-8'
+  | 'latin1'
+  | 'binary'
+  | 'ascii'
+  | 'utf16le'
+  | 'ucs2'
+  | 'ucs-2';
+
+/**
+ * Bytes that `console.log`, templates and `JSON.stringify` do not show. They give a fingerprint that
+ * changes with each process. For a library that needs a key as text, use `toString('hex')`.
+ */
 export class Secret extends Uint8Array {
   /** Returns the bytes as UTF-8 text. */
   text(): string {
     return Buffer.from(this).toString();
   }
 
-  /** Returns `0x` and the bytes in hex. */
+  /**
+   * Returns `0x` and the bytes in hex, as viem and ethers take them. `Buffer.from(key.hex(), 'hex')`
+   * is empty because of the `0x`, so use `toString('hex')` for other libraries.
+   */
   hex(): Hex {
     return `0x${Buffer.from(this).toString('hex')}`;
   }
 
-  override toString(): string {
-    return `<${this.constructor.name} of ${this.length} bytes>`;
+  /** With an encoding, returns the bytes as a `Buffer` does. Otherwise returns a fingerprint. */
+  override toString(encoding?: Encoding, start?: number, end?: number): string {
+    if (encoding) return Buffer.from(this).toString(encoding, start, end);
+    warnOnce();
+    return standIn(this, 'string');
   }
 
+  // Each purpose has its own fingerprint, so that a log does not show what a library took for a key.
   toJSON(): string {
-    return this.toString();
+    warnOnce();
+    return standIn(this, 'json');
   }
 
   [Symbol.for('nodejs.util.inspect.custom')](): string {
-    return this.toString();
+    return standIn(this, 'inspect');
   }
 }
 

@@ -122,7 +122,8 @@ async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     const ciphertext = await encrypt();
     const options = { associatedData: Buffer.from('users/é'), minGeneration: 2 };
     const plaintext = await kms.decrypt(ciphertext, options);
-    assert.deepEqual([plaintext.text(), `${plaintext}`], ['data', '<Secret of 4 bytes>']);
+    assert.equal(plaintext.text(), 'data');
+    assert.match(`${plaintext}`, /<Secret of 4 bytes>/);
     assert.deepEqual([ciphertextGeneration(ciphertext), ciphertext.length], [2, 4 + 53]);
     assert.notDeepEqual((await encrypt()).subarray(37), ciphertext.subarray(37));
     await assert.rejects(

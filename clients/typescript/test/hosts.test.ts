@@ -78,7 +78,20 @@ test('what the runtime cannot do is refused without a request', async (t) => {
     () => kms.account('k'),
     () => kms.derive('p', { policy: { policy: 1, callers: { min_version: 1 } } }),
   ]) {
-    await assert.rejects(call, { name: 'Refused', code: 'unsupported' });
+    await assert.rejects(call, {
+      name: 'Refused',
+      code: 'unsupported',
+      message: /NOVA_KMS_CLIENT_VIA=nodes.*helios_rpc.*egress\.allow/,
+    });
+  }
+});
+
+test('an empty value is refused for certain, also by the emulator of release 1.1.0', async (t) => {
+  for (const text of ['KMS KV value cannot be empty', 'value must not be empty']) {
+    await assert.rejects((await runtime(t, true, [400, text])).put('k', ''), {
+      name: 'Refused',
+      message: /^(?!.*may still)/,
+    });
   }
 });
 

@@ -19,6 +19,7 @@ from .errors import (
     StorageFull,
     Unavailable,
     Undecided,
+    UnexpectedKey,
 )
 from .keys import AppKeys, CapsuleKeys, Keys
 from .listing import AsyncKeyIterator, KeyIterator
@@ -82,6 +83,7 @@ __all__ = [
     "StorageFull",
     "Unavailable",
     "Undecided",
+    "UnexpectedKey",
     "Value",
     "VerifiedKey",
     "WriteConcern",

@@ -13,8 +13,10 @@ from eth_keys.datatypes import Signature as RecoverableSignature
 from eth_typing import ChecksumAddress, HexAddress, HexStr
 from hexbytes import HexBytes
 
-from .errors import Refused
-from .ethereum import checksummed, prefixed, read_address
+from .eip191 import recover
+from .errors import Refused, UnexpectedKey
+from .ethereum import checksummed, keccak256, prefixed, read_address
+from .operations import malformed
 from .transactions import authorization_fields, transaction_fields
 from .typed_data import DOMAIN, hash_parts, typed_data_fields
 from .values import Signature
@@ -29,13 +31,17 @@ class KmsAccount(LocalAccount):
     """An account from :meth:`nova_kms.NovaKms.account`.
 
     It extends ``LocalAccount`` because web3.py's signing middleware accepts nothing else. It sends
-    the whole transaction or message to the node, never just a digest, so policies and the audit
-    log see what is signed. Its methods block, also if an ``AsyncNovaKms`` made it.
+    the whole transaction or message to the node, so policies and the audit log see what is signed.
+    It raises :class:`nova_kms.UnexpectedKey` rather than return a signature of another address.
+    Its methods block, also if an ``AsyncNovaKms`` made it.
     """
 
-    def __init__(self, address: str, sign: Callable[..., Signature]) -> None:
+    def __init__(
+        self, address: str, sign: Callable[..., Signature], *, unsafe_sign_hash: bool = False
+    ) -> None:
         self._address = ChecksumAddress(HexAddress(HexStr(checksummed(address))))
-        self._sign = sign
+        self._request_signature = sign
+        self._signs_hashes = unsafe_sign_hash
 
     def __repr__(self) -> str:
         return f"KmsAccount({self.address})"
@@ -49,13 +55,15 @@ class KmsAccount(LocalAccount):
         """Raises :class:`Refused`, because the private key never leaves the cluster."""
         raise Refused("the private key of a Nova KMS account can't be exported", "unsupported")
 
-    def unsafe_sign_hash(self, message_hash: Any) -> NoReturn:
-        """Raises :class:`Refused`, because a digest could stand for any action."""
-        raise Refused(
-            "an account does not sign bare digests; use sign_typed_data, sign_message or "
-            "sign_transaction, or call kms.sign(name, digest=...) deliberately",
-            "unsupported",
-        )
+    def unsafe_sign_hash(self, message_hash: Any) -> SignedMessage:
+        """Signs a digest, which could stand for any action, if the account was made to allow it."""
+        if not self._signs_hashes:
+            raise Refused(
+                "this account does not sign bare digests; use sign_typed_data, sign_message or "
+                "sign_transaction, or allow it with kms.account(name, unsafe_sign_hash=True)",
+                "unsupported",
+            )
+        return _signed_message(self._sign(digest=message_hash))
 
     def sign_message(self, signable_message: SignableMessage) -> SignedMessage:
         """Signs the result of ``encode_defunct``, or of ``encode_typed_data``.
@@ -63,7 +71,8 @@ class KmsAccount(LocalAccount):
         ``encode_typed_data`` keeps only two hashes. Libraries such as the Hyperliquid SDK call it
         just before this method, so the account looks among its caller's local variables for the
         typed data that has exactly those hashes, and signs a copy of that. So the signature is
-        always for the message that was passed. If there is no such variable, it refuses.
+        always for the message that was passed. If there is no such variable, it refuses, unless
+        the account may sign bare digests.
         """
         version, header, body = map(bytes, signable_message)
         if (version, header) == (_PERSONAL_MESSAGE, b"thereum Signed Message:\n%d" % len(body)):
@@ -72,6 +81,8 @@ class KmsAccount(LocalAccount):
         variables = list(frame.f_back.f_locals.values()) if frame and frame.f_back else []
         del frame
         data = _typed_data_with(header + body, variables) if version == _TYPED_DATA else None
+        if data is None and self._signs_hashes:
+            return self.unsafe_sign_hash(keccak256(b"\x19" + version + header + body))
         if data is None:
             raise Refused(
                 "this message contains only hashes, which an account does not sign, and the "
@@ -129,6 +140,20 @@ class KmsAccount(LocalAccount):
             signature=RecoverableSignature(vrs=(parity, r, s)),
             authorization_hash=HexBytes(signed.digest or ""),
         )
+
+    def _sign(self, *message: bytes, **content: Any) -> Signature:
+        signed = self._request_signature(*message, **content)
+        try:
+            signer = checksummed(recover(HexBytes(signed.digest or ""), signed.signature))
+        except ValueError:
+            raise malformed("signature") from None
+        if signer != self.address:
+            raise UnexpectedKey(
+                f"the cluster signed with {signer}, but this account is {self.address}; the "
+                "cluster or the app has changed, as after a restart of 'nova-kms dev' without "
+                "--seed or --data"
+            )
+        return signed
 
 
 def _as_eth_account_reads(data: Mapping[str, Any]) -> dict[str, Any]:

@@ -387,9 +387,27 @@ class NovaKms:
         generation: int = 0,
         timeout: float | None = None,
     ) -> str:
-        """Returns the Ethereum address of a signing key, in lower case."""
+        """Returns the Ethereum address of a signing key, in lower case.
+
+        web3.py and SIWE refuse that form, so give them :meth:`checksum_address`.
+        """
         return self._run(
             self._client.address(key, policy=policy, generation=generation, timeout=timeout)
+        )
+
+    def checksum_address(
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> str:
+        """Returns the Ethereum address of a signing key, with its EIP-55 checksum."""
+        return self._run(
+            self._client.checksum_address(
+                key, policy=policy, generation=generation, timeout=timeout
+            )
         )
 
     def solana_address(
@@ -454,14 +472,25 @@ class NovaKms:
         *,
         policy: PolicyLike | None = None,
         generation: int = 0,
+        address: str | None = None,
+        unsafe_sign_hash: bool = False,
         timeout: float | None = None,
     ) -> KmsAccount:
         """Returns an eth-account account for web3.py, x402, the Hyperliquid SDK and others.
 
-        It needs the extra ``nova-kms[eth]``.
+        It needs the extra ``nova-kms[eth]``. If the key does not have the given ``address``, this
+        raises :class:`UnexpectedKey`. With ``unsafe_sign_hash``, the account also signs bare
+        digests, which the audit log can't interpret and a key with rules refuses.
         """
         return self._run(
-            self._client.account(key, policy=policy, generation=generation, timeout=timeout)
+            self._client.account(
+                key,
+                policy=policy,
+                generation=generation,
+                address=address,
+                unsafe_sign_hash=unsafe_sign_hash,
+                timeout=timeout,
+            )
         )
 
     @overload

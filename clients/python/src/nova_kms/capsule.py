@@ -18,15 +18,24 @@ _ROUTES = {
     ("PUT", "/kms/data"): "/v1/kms/kv/put",
     ("DELETE", "/kms/data"): "/v1/kms/kv/delete",
 }
+_SIGNING = ("/kms/public-key", "/kms/sign")
 _FIELDS = {"path", "context", "length", "key", "value", "ttl_ms"}
 
 # What a node refused stands in the runtime's own words, whose status is 400 for nearly everything.
 _OF_A_NODE = re.compile(r"KMS HTTP (\d{3}): (.*)", re.DOTALL)
-_OF_THE_RUNTIME = re.compile(r"reserved|cannot be empty|not (configured|enabled)")
+_OF_THE_RUNTIME = re.compile(r"reserved|(cannot|must not) be empty|not (configured|enabled)")
+
+USE_NODES = (
+    "To call the nodes directly, set NOVA_KMS_CLIENT_VIA=nodes, NOVA_KMS_CLIENT_RPC_URL, "
+    "NOVA_KMS_CLIENT_REGISTRY and NOVA_KMS_CLIENT_KMS_APP_ID, or use NovaKms.nodes(). The "
+    "enclave's manifest then needs 'api', 'helios_rpc', and the nodes' hosts in 'egress.allow'"
+)
+"""The way out of each limit of Capsule mode."""
 
 _NO_VALUE = (
-    "the runtime was told that there is no value, by a node that need not have said so; "
-    "NovaKms.nodes() can tell, and capsule(trusts_absence=True) takes its word"
+    "the Capsule runtime found no value, but only a node can prove that there is none. To believe "
+    "the runtime, set NOVA_KMS_CLIENT_TRUSTS_ABSENCE=true or pass trusts_absence=True. "
+    f"{USE_NODES}"
 )
 _FAILED_WRITE = (
     "no node confirmed the {}: a node or a proxy answered 404, and the runtime hides the other "
@@ -110,12 +119,13 @@ def _translate(request: Request) -> tuple[str, dict[str, Any]]:
     route = _ROUTES.get((request.method, request.path))
     beyond = ", ".join(sorted(fields.keys() - _FIELDS))
     if route is None or beyond or not fields:
-        what = "key list" if "limit" in fields else beyond if route else request.path
-        raise Refused(f"the Capsule runtime has no {what}: use NovaKms.nodes()", "unsupported")
+        missing = "signing keys" if request.path in _SIGNING else request.path
+        what = "key list" if "limit" in fields else beyond if route else missing
+        raise Refused(f"the Capsule runtime has no {what}. {USE_NODES}", "unsupported")
     if request.method != "DELETE" and _UNREADABLE_KEY.search(fields.get("key", "")):
         raise Refused(
             "the Capsule runtime can't read a key that contains a space, or '.' or '..' between "
-            "slashes: choose another key, or use NovaKms.nodes()",
+            f"slashes, so choose another key. {USE_NODES}",
             "unsupported",
         )
     return route, fields

@@ -22,8 +22,15 @@ from .encryption import (
     seal,
     unseal,
 )
-from .errors import InvalidCiphertext, NovaKmsError, SecretNotSet, Unavailable, Undecided
-from .ethereum import read_address
+from .errors import (
+    InvalidCiphertext,
+    NovaKmsError,
+    SecretNotSet,
+    Unavailable,
+    Undecided,
+    UnexpectedKey,
+)
+from .ethereum import checksummed, prefixed, read_address
 from .foreign import ForeignDirectory, ForeignKeys
 from .generations import check_generation
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
@@ -331,6 +338,19 @@ class AsyncNovaKms:
             raise malformed("address")
         return address
 
+    async def checksum_address(
+        self,
+        key: str,
+        *,
+        policy: PolicyLike | None = None,
+        generation: int = 0,
+        timeout: float | None = None,
+    ) -> str:
+        """As :meth:`nova_kms.NovaKms.checksum_address`."""
+        return checksummed(
+            await self.address(key, policy=policy, generation=generation, timeout=timeout)
+        )
+
     async def solana_address(
         self,
         key: str,
@@ -379,6 +399,8 @@ class AsyncNovaKms:
         *,
         policy: PolicyLike | None = None,
         generation: int = 0,
+        address: str | None = None,
+        unsafe_sign_hash: bool = False,
         timeout: float | None = None,
     ) -> KmsAccount:
         """As :meth:`nova_kms.NovaKms.account`."""
@@ -387,10 +409,15 @@ class AsyncNovaKms:
         except ImportError as e:
             raise ImportError("account() needs an extra: pip install 'nova-kms[eth]'") from e
         policy = as_policy(policy)
-        address = await self.address(key, policy=policy, generation=generation, timeout=timeout)
-        return KmsAccount(
-            address, self._signer(key, policy=policy, generation=generation, timeout=timeout)
-        )
+        pin = None if address is None else read_address("address", prefixed(address.strip()))
+        found = await self.address(key, policy=policy, generation=generation, timeout=timeout)
+        if pin is not None and pin != found.lower():
+            raise UnexpectedKey(
+                f"the key '{key}' has the address {checksummed(found)}, but {checksummed(pin)} is "
+                "expected; check the key's name, policy and generation, the app and the cluster"
+            )
+        sign = self._signer(key, policy=policy, generation=generation, timeout=timeout)
+        return KmsAccount(found, sign, unsafe_sign_hash=unsafe_sign_hash)
 
     @overload
     async def signing_key(

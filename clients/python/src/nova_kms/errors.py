@@ -70,6 +70,13 @@ class PolicyDenied(Refused):
         super().__init__(message, code)
 
 
+class UnexpectedKey(Refused):
+    """The cluster's key is not the one that an adapter expects. The message names the keys."""
+
+    def __init__(self, message: str, code: str = "unexpected_key") -> None:
+        super().__init__(message, code)
+
+
 class SecretNotSet(NovaKmsError):
     """The app's secret has no value. An admin sets it with ``nova-kms secret set``."""
 

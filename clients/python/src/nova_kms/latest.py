@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from .capsule import USE_NODES
 from .errors import Refused
 from .generations import generations_of
 from .operations import Derive
@@ -27,9 +28,9 @@ class LatestKeys:
             latest = generations_of(response).latest
             if latest is None:
                 raise Refused(
-                    "the Capsule runtime does not report the latest generation: use "
-                    "NovaKms.nodes(), or pass generation=0 to encrypt() and accept that rotations "
-                    "do not protect the data",
+                    "the Capsule runtime does not report the latest generation. Pass "
+                    "generation=0 to encrypt() if you accept that rotations do not protect the "
+                    f"data. {USE_NODES}",
                     "unsupported",
                 )
             if latest == derive.generation:

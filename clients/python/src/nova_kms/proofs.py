@@ -11,7 +11,15 @@ from typing import Any, NamedTuple
 
 from . import eip191
 from .errors import InvalidProof, Unavailable
-from .ethereum import keccak256, prefixed, read_address, read_bytes, read_unsigned, to_hex
+from .ethereum import (
+    checksummed,
+    keccak256,
+    prefixed,
+    read_address,
+    read_bytes,
+    read_unsigned,
+    to_hex,
+)
 from .generations import check_generation
 from .policy import Policy
 from .registry import ClusterState, Registry
@@ -55,6 +63,11 @@ class VerifiedKey:
     policy_hash: str | None
     policy: Policy | None
     generation: int
+
+    @property
+    def checksum_address(self) -> str | None:
+        """The address with its EIP-55 checksum, which web3.py and SIWE require."""
+        return self.address and checksummed(self.address)
 
 
 class _Claim(NamedTuple):

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, NoReturn
 
+from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
-from .errors import Refused
+from .errors import Refused, UnexpectedKey
 from .values import Signature
 
 _BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
@@ -18,11 +19,19 @@ def _refuse_export() -> NoReturn:
     raise Refused("a Nova KMS key only signs; its private half can't be used here", "unsupported")
 
 
+def _unexpected(public_key: bytes) -> UnexpectedKey:
+    return UnexpectedKey(
+        f"the cluster did not sign with the public key {public_key.hex()}; the cluster or the app "
+        "has changed, as after a restart of 'nova-kms dev' without --seed or --data"
+    )
+
+
 class P256Key(ec.EllipticCurvePrivateKey):
     """A P-256 key that signs with ECDSA and SHA-256 (ES256)."""
 
     def __init__(self, public_key: bytes, sign: Callable[[bytes], Signature]) -> None:
         self._public_key = ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), public_key)
+        self._encoded = public_key
         self._sign = sign
 
     @property
@@ -40,7 +49,12 @@ class P256Key(ec.EllipticCurvePrivateKey):
         """Returns the DER signature of ``data``. Prehashed input is refused."""
         if not isinstance(signature_algorithm.algorithm, hashes.SHA256):
             raise Refused("this key signs whole messages with ECDSA(SHA256()) only", "unsupported")
-        return bytes.fromhex(self._sign(bytes(data)).signature[2:])
+        signature = bytes.fromhex(self._sign(bytes(data)).signature[2:])
+        try:
+            self._public_key.verify(signature, bytes(data), ec.ECDSA(hashes.SHA256()))
+        except InvalidSignature:
+            raise _unexpected(self._encoded) from None
+        return signature
 
     def exchange(self, algorithm: ec.ECDH, peer_public_key: ec.EllipticCurvePublicKey) -> NoReturn:
         _refuse_export()
@@ -63,6 +77,7 @@ class Ed25519Key(ed25519.Ed25519PrivateKey):
 
     def __init__(self, public_key: bytes, sign: Callable[[bytes], Signature]) -> None:
         self._public_key = ed25519.Ed25519PublicKey.from_public_bytes(public_key)
+        self._encoded = public_key
         self._sign = sign
 
     def public_key(self) -> ed25519.Ed25519PublicKey:
@@ -70,7 +85,12 @@ class Ed25519Key(ed25519.Ed25519PrivateKey):
 
     def sign(self, data: Any) -> bytes:
         """Returns the 64-byte signature of ``data``."""
-        return bytes.fromhex(self._sign(bytes(data)).signature[2:])
+        signature = bytes.fromhex(self._sign(bytes(data)).signature[2:])
+        try:
+            self._public_key.verify(signature, bytes(data))
+        except InvalidSignature:
+            raise _unexpected(self._encoded) from None
+        return signature
 
     def private_bytes(self, *arguments: Any, **options: Any) -> NoReturn:
         _refuse_export()

@@ -5,14 +5,24 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
+from .ethereum import checksummed
+from .fingerprints import stand_in, warn_once
+
 
 class Secret(bytes):
-    """Bytes that ``repr`` and ``str`` don't show, so that no log or traceback has them."""
+    """Bytes that ``repr`` and ``str`` don't show, so that no log or traceback has them.
+
+    Both give a fingerprint that changes with each process. For a library that needs text, use
+    ``hex()`` for a key, and ``decode()`` for stored text.
+    """
 
     def __repr__(self) -> str:
-        return f"<{type(self).__name__} of {len(self)} bytes>"
+        return stand_in(self, "repr")
 
-    __str__ = __repr__
+    def __str__(self) -> str:
+        warn_once()
+        # This differs from repr, so that a traceback does not show what a library took for a key.
+        return stand_in(self, "str")
 
 
 class Value(Secret):
@@ -58,7 +68,7 @@ class PublicKey:
 
     Attributes:
         public_key: Hex of the uncompressed point; of Ed25519 the 32 bytes.
-        address: The Ethereum address, of secp256k1.
+        address: The Ethereum address of a secp256k1 key, in lower case.
         policy_hash: The hash of the key's policy, if it has one.
         proof: If requested, the JSON object to publish, which ``verify_key_proof`` checks.
         generation: The generation of the master secret that the key comes from.
@@ -71,6 +81,11 @@ class PublicKey:
     proof: dict[str, Any] | None = field(default=None, hash=False)
     generation: int = 0
     latest_generation: int | None = field(default=None, compare=False)
+
+    @property
+    def checksum_address(self) -> str | None:
+        """The address with its EIP-55 checksum, which web3.py and SIWE require."""
+        return self.address and checksummed(self.address)
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,0 +1,148 @@
+// Mistakes with keys and accounts fail, and say what to do.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
+import { PolicyDenied, Secret, Value, type Content, type KmsAccount } from 'nova-kms';
+import { KmsSigner } from 'nova-kms/ethers';
+import { FakeKms } from 'nova-kms/testing';
+import * as viem from 'viem';
+import { getUserOperationHash, toCoinbaseSmartAccount } from 'viem/account-abstraction';
+import { privateKeyToAccount } from 'viem/accounts';
+import { base } from 'viem/chains';
+
+const PAYEE = viem.getAddress(`0x${'1a'.repeat(20)}`);
+const RULES = { policy: 1, allow: [{ message: { prefix: 'a' } }] };
+const TRANSACTION = { chainId: 1, nonce: 0, gas: 21_000n, to: PAYEE };
+const TYPED_DATA = { types: { Vote: [{ name: 'yes', type: 'bool' }] }, message: { yes: true } };
+
+test('the text of a secret hides the content and differs from its start', () => {
+  for (const Kind of [Secret, Value]) {
+    const [one, other] = ['hunter2', 'hunter3'].map((text) => new Kind(Buffer.from(text)));
+    for (const show of [String, inspect, JSON.stringify] as ((value: unknown) => string)[]) {
+      assert.notEqual(show(one).slice(0, 16), show(other).slice(0, 16));
+      assert.doesNotMatch(show(one), /hunter|68756e746572/);
+      assert.match(show(one), new RegExp(`<${Kind.name} of 7 bytes>`));
+    }
+    assert.notEqual(inspect(one), `${one}`);
+    assert.notDeepEqual(Buffer.from(`${one}`, 'hex'), Buffer.from(`${other}`, 'hex'));
+  }
+});
+
+test('with an encoding, a secret is shown as a Buffer is', async () => {
+  const key = await new FakeKms().derive('k');
+  for (const encoding of ['hex', 'base64', 'base64url', 'latin1', 'utf8'] as const) {
+    assert.equal(key.toString(encoding), Buffer.from(key).toString(encoding));
+  }
+  assert.equal(key.toString('hex', 1, 3), key.hex().slice(4, 8));
+  assert.throws(() => key.toString('hx' as 'hex'), /Unknown encoding/);
+});
+
+test('each process has its own text, and warns once', () => {
+  const script = "const k = new (require('nova-kms').Secret)(1); console.log(`${k}\\n${k}`)";
+  const cwd = fileURLToPath(new URL('..', import.meta.url));
+  const run = () => spawnSync(process.execPath, ['-e', script], { cwd, encoding: 'utf8' });
+  const [first, second] = [run(), run()];
+
+  assert.equal(new Set(first.stdout.trim().split('\n')).size, 1);
+  assert.notEqual(first.stdout, second.stdout);
+  assert.equal(first.stderr.match(/toString\('hex'\)/g)?.length, 1);
+});
+
+test('a signature of another key is refused with both addresses', async () => {
+  const [kms, replacement] = [new FakeKms(), new FakeKms('another seed')];
+  const account = await kms.account('k', { unsafeSignHash: true });
+  const signings: ((account: KmsAccount) => unknown)[] = [
+    (a) => a.signTransaction({ ...TRANSACTION, gasPrice: 1n }),
+    (a) => a.signMessage({ message: 'a' }),
+    (a) => a.signTypedData(TYPED_DATA),
+    (a) => a.signAuthorization({ chainId: 1, address: PAYEE, nonce: 0 }),
+    (a) => a.sign?.({ hash: viem.zeroHash }),
+    (a) => new KmsSigner(a).signMessage('a'),
+  ];
+  await Promise.all(signings.map((sign) => sign(account)));
+  kms.sign = (key: string, content: Content) => replacement.sign(key, content);
+
+  const message = new RegExp(`${await replacement.address('k')}.*${account.address}`);
+  for (const sign of signings) {
+    await assert.rejects(async () => sign(account), { name: 'UnexpectedKey', message });
+  }
+});
+
+test('a pinned address is checked before the account exists', async () => {
+  const kms = new FakeKms();
+  const [address, withRules] = [await kms.address('k'), await kms.address('k', { policy: RULES })];
+
+  for (const pin of [address, address.toLowerCase(), ` ${address}\r\n`]) {
+    assert.equal((await kms.account('k', { address: pin })).address, address);
+  }
+  await assert.rejects(kms.account('k', { policy: RULES, address }), {
+    code: 'unexpected_key',
+    message: new RegExp(`${withRules}.*${address}`),
+  });
+  for (const pin of ['', address.slice(0, -1), PAYEE.replace('a', 'A')]) {
+    await assert.rejects(kms.account('k', { address: pin }), /TypeError: 'address'/);
+  }
+});
+
+test('a parsed transaction with fees of zero is signed as viem signs it', async () => {
+  const kms = new FakeKms();
+  const account = await kms.account('k');
+  for (const fees of [
+    { type: 'eip1559', maxFeePerGas: 7n, maxPriorityFeePerGas: 0n },
+    { type: 'eip1559', maxFeePerGas: 0n, maxPriorityFeePerGas: 0n },
+    { type: 'eip2930', gasPrice: 0n },
+    { type: 'legacy', gasPrice: 0n },
+  ] as const) {
+    const unsigned = viem.serializeTransaction({ ...TRANSACTION, ...fees });
+    const transaction = viem.parseTransaction(unsigned);
+    const ofViem = await privateKeyToAccount(viem.keccak256('0x')).signTransaction(transaction);
+
+    const signed = await account.signTransaction(transaction);
+
+    const fields = (raw: viem.Hex) => ({ ...viem.parseTransaction(raw), r: 0, s: 0, v: 0, yParity: 0 });
+    assert.deepEqual(fields(signed), fields(ofViem));
+    assert.equal((await kms.sign('k', { transaction })).rawTransaction, signed);
+  }
+  await assert.doesNotReject(account.signTransaction({ ...TRANSACTION, maxFeePerGas: 7n }));
+  await assert.rejects(account.signTransaction(TRANSACTION), /needs 'maxFeePerGas'/);
+});
+
+test('a numeric domain version is refused with the reason', async () => {
+  const account = await new FakeKms().account('k');
+  await assert.rejects(
+    account.signTypedData({ ...TYPED_DATA, domain: { version: 1 } }),
+    /'typedData.domain.version' is a number.*put it in quotes/,
+  );
+});
+
+test("Coinbase's smart account works on request, unless its owner has rules", async () => {
+  const kms = new FakeKms();
+  const client = viem.createPublicClient({
+    chain: base,
+    transport: viem.custom({ request: () => assert.fail('no chain is needed') }),
+  });
+  const gas = { callGasLimit: 1n, preVerificationGas: 1n, verificationGasLimit: 1n };
+  const fees = { maxFeePerGas: 1n, maxPriorityFeePerGas: 1n };
+  const call = { sender: PAYEE, nonce: 0n, callData: '0x01', signature: '0x' } as const;
+  const userOperation = { ...call, ...gas, ...fees };
+  const smart = (owner: KmsAccount) =>
+    toCoinbaseSmartAccount({ client, owners: [owner], address: PAYEE, version: '1.1' });
+  const owner = await kms.account('k', { unsafeSignHash: true });
+  const account = await smart(owner);
+
+  const wrapped = await account.signUserOperation(userOperation);
+
+  const [[, signature]] = viem.decodeAbiParameters(viem.parseAbiParameters('(uint8,bytes)'), wrapped);
+  const hash = getUserOperationHash({
+    chainId: base.id,
+    entryPointAddress: account.entryPoint.address,
+    entryPointVersion: '0.6',
+    userOperation,
+  });
+  assert.equal(await viem.recoverAddress({ hash, signature }), owner.address);
+  const restricted = await kms.account('k', { policy: RULES, unsafeSignHash: true });
+  await assert.rejects((await smart(restricted)).signUserOperation(userOperation), PolicyDenied);
+  await assert.rejects((await smart(await kms.account('k'))).signUserOperation(userOperation));
+});
