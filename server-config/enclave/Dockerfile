@@ -71,6 +71,10 @@ ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
 # A node closes if its light client shows no newer block than this: see docs/membership.md.
 ENV CHAIN_MAX_AGE_SECONDS=120
 
+# How long nodes keep serving keys and stored values while none of them can read the chain. A
+# majority of hosts can delay a revocation by this long: see docs/registry.md.
+ENV KMS_CHAIN_GRACE_SECONDS=3600
+
 # It opens warm: the first requests of apps would take many times as long as later ones.
 ENV KMS_WARM_UP_SECONDS=10
 

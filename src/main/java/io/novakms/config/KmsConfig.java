@@ -93,6 +93,8 @@ public record KmsConfig(
    * @param confirmations {@code CHAIN_CONFIRMATIONS}: how many blocks behind the head to read
    * @param maxAge {@code CHAIN_MAX_AGE_SECONDS}: how old the newest block may be; zero where that
    *     does not matter
+   * @param grace {@code KMS_CHAIN_GRACE_SECONDS}: how long after its last good reading the node may
+   *     serve while no member reads the chain; zero if it closes when its lease ends
    * @param timeout {@code CHAIN_TIMEOUT_SECONDS}: of one HTTP request
    * @param maxBatch {@code CHAIN_MAX_BATCH_CALLS}: calls in one JSON-RPC batch; more go out as
    *     parallel batches
@@ -108,6 +110,7 @@ public record KmsConfig(
       AppId kmsAppId,
       int confirmations,
       Duration maxAge,
+      Duration grace,
       Duration timeout,
       int maxBatch,
       Duration resubmitAfter,
@@ -121,6 +124,7 @@ public record KmsConfig(
       Checks.that(confirmations >= 0, "confirmations must not be negative");
       Checks.that(
           maxAge != null && !maxAge.isNegative(), "the age of a block must not be negative");
+      Checks.that(grace != null && !grace.isNegative(), "the grace period must not be negative");
       Checks.positive(maxBatch, "the batch limit");
       Checks.positive(timeout, "the chain's time-out");
       Checks.positive(resubmitAfter, "the time until a transaction is sent again");

@@ -83,6 +83,7 @@ public final class KmsConfigLoader {
             values.get(Settings.KMS_APP_ID),
             values.get(Settings.CONFIRMATIONS),
             values.get(Settings.CHAIN_MAX_AGE),
+            values.get(Settings.CHAIN_GRACE),
             values.get(Settings.CHAIN_TIMEOUT),
             values.get(Settings.CHAIN_MAX_BATCH),
             values.get(Settings.RESUBMIT_AFTER),

@@ -67,6 +67,9 @@ final class Settings {
   static final Setting<Duration> CHAIN_MAX_AGE =
       Setting.of("CHAIN_MAX_AGE_SECONDS", seconds(0, DAY)).orPackagedDefault();
 
+  static final Setting<Duration> CHAIN_GRACE =
+      Setting.of("KMS_CHAIN_GRACE_SECONDS", seconds(0, DAY)).orPackagedDefault();
+
   static final Setting<Duration> CHAIN_TIMEOUT =
       Setting.of("CHAIN_TIMEOUT_SECONDS", seconds(1, MINUTE)).orPackagedDefault();
 

@@ -63,6 +63,7 @@ public final class Machine {
         kmsApp,
         0,
         Duration.ZERO,
+        Duration.ZERO,
         TIMEOUT,
         BATCH,
         TIMEOUT,

@@ -94,6 +94,14 @@ class EnclaveFilesTest {
   }
 
   @Test
+  void imageAndSampleSettingsRideOutAnHourWithoutTheChain() throws Exception {
+    assertThat(variables()).containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
+    assertThat(ServerConfig.settings("node.env")).containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
+    assertThat(ServerConfig.settings("kubernetes/base/settings.env"))
+        .containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
+  }
+
+  @Test
   void variablesOfTheImageAreSettingsWithoutSecrets() throws Exception {
     Set<String> known = ServerConfig.knownNames();
     known.addAll(Set.of("HTTP_PORT", "JAVA_HOME", "JAVA_MAX_HEAP", "JAVA_QUICK_START"));

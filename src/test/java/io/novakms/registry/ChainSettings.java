@@ -96,6 +96,7 @@ public final class ChainSettings {
         kmsAppId,
         confirmations,
         maxAge,
+        Duration.ZERO,
         timeout,
         maxBatch,
         RESUBMIT_AFTER,
