@@ -888,7 +888,7 @@ paths:
         "415": {$ref: "#/components/responses/AppNotJson"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
         "500": {$ref: "#/components/responses/AppInternalError"}
-        "503": {$ref: "#/components/responses/AppUnavailable"}
+        "503": {$ref: "#/components/responses/AppUndecided"}
   /kms/sign:
     post:
       tags: [apps]
@@ -920,7 +920,16 @@ paths:
         "415": {$ref: "#/components/responses/AppNotJson"}
         "429": {$ref: "#/components/responses/AppTooManyRequests"}
         "500": {$ref: "#/components/responses/AppInternalError"}
-        "503": {$ref: "#/components/responses/AppUnavailable"}
+        "503": {$ref: "#/components/responses/AppUndecided"}
+        "507":
+          description: The app has 1,000 ledgers, and this key with budgets would need another.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: "#/components/schemas/SealedErrorBody"}
+                  - {properties: {code: {enum: [storage_full]}}}
+          headers: *app-error
   /nodes:
     get:
       tags: [public]
@@ -1376,12 +1385,13 @@ components:
       description: >-
         `unauthorized` and `forbidden`: as on the other routes of apps. `policy_denied`: the key's
         policy forbids the request; the message names the closest rule and the field that failed.
+        `budget_exceeded`: a budget of the policy lacks room, and none was charged.
       content:
         application/json:
           schema:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
-              - {properties: {code: {enum: [forbidden, policy_denied, unauthorized]}}}
+              - {properties: {code: {enum: [budget_exceeded, forbidden, policy_denied, unauthorized]}}}
       headers: *app-error
     AppTooLarge:
       description: The body, or what it holds or asks for, is over a limit.
@@ -1417,7 +1427,7 @@ components:
     AppUndecided:
       description: >-
         This node does not serve now; another may. The message begins with the reason. Or
-        `undecided`: it can't say whether there is a value, which may be on another node; ask again.
+        `undecided`: it can't say whether there is a value, or what a budget has left; ask again.
       content:
         application/json:
           schema:
@@ -1546,6 +1556,10 @@ components:
         <<: *always
         Retry-After: {$ref: "#/components/headers/RetryAfterIfKnown"}
   schemas:
+    Amount:
+      description: An amount of a budget, in decimal.
+      type: string
+      pattern: "^(0|[1-9][0-9]*)$"
     AppIdKey:
       description: The decimal number of an app.
       type: string
@@ -1638,6 +1652,15 @@ components:
             clock.
           type: integer
           minimum: 0
+    BudgetUsage:
+      description: The state of one budget of a key.
+      type: object
+      required: [max, used, remaining]
+      properties:
+        max: {$ref: "#/components/schemas/Amount", description: The limit for one window}
+        used: {$ref: "#/components/schemas/Amount", description: The charges that still count}
+        remaining: {$ref: "#/components/schemas/Amount", description: What can be charged now}
+
     ClaimPageRequest:
       description: >-
         Asks for a page of what a node keeps for claims. Only towards a node that names `claims`
@@ -1653,13 +1676,15 @@ components:
         after:
           description: The last key of the page before; missing at first
           type: object
-          required: [app_id, key]
+          oneOf: [{required: [app_id, key]}, {required: [ledger]}]
           properties:
             app_id:
               description: The number of the app in decimal
               type: string
               pattern: "^(0|[1-9][0-9]{0,77})$"
             key: {description: "The key, any text", type: string}
+            ledger: {$ref: "#/components/schemas/LedgerKey", description: Replaces the other two}
+        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -1702,7 +1727,8 @@ components:
         to accept a proposal (`accept`). Only towards a node that names `claims` under
         `node.protocol`.
       type: object
-      required: [type, life, lives, app_id, key]
+      required: [type, life, lives]
+      oneOf: [{required: [app_id, key]}, {required: [ledger]}]
       properties:
         type: {description: "`claim` or `accept`", type: string, enum: [claim, accept]}
         life: {description: The sender's incarnation, type: integer, format: int64, minimum: 1}
@@ -1714,6 +1740,7 @@ components:
           type: string
           pattern: "^(0|[1-9][0-9]{0,77})$"
         key: {description: "The key, any text", type: string}
+        ledger: {$ref: "#/components/schemas/LedgerKey", description: Replaces `app_id` and `key`}
         promise:
           description: The ballot to promise
           type: string
@@ -2894,6 +2921,13 @@ components:
             What was wrong and what to do, for the reader; never a secret, never the text of a
             foreign exception
           type: string
+        budget: {description: "Of `budget_exceeded`: the budget that lacks room", type: string}
+        remaining: {$ref: "#/components/schemas/Amount", description: What that budget has left}
+        retry_after_seconds:
+          description: "Of `budget_exceeded`: when the amount fits; missing if it never can"
+          type: integer
+          format: int64
+          minimum: 1
         version: {description: "Of a `conflict` with a value: its `version`", type: string}
         updated_at_ms:
           description: "Of a `conflict` with a value: when it was written, in Unix milliseconds"
@@ -2924,13 +2958,15 @@ components:
     KeyClaim:
       description: What a node keeps for one key.
       type: object
-      required: [app_id, key, promised_ms]
+      required: [promised_ms]
+      oneOf: [{required: [app_id, key]}, {required: [ledger]}]
       properties:
         app_id:
           description: The number of the app in decimal
           type: string
           pattern: "^(0|[1-9][0-9]{0,77})$"
         key: {description: "The key, any text", type: string}
+        ledger: {$ref: "#/components/schemas/LedgerKey", description: Replaces `app_id` and `key`}
         promised_ms:
           description: The time of its latest promise, in Unix milliseconds
           type: integer
@@ -3131,6 +3167,13 @@ components:
         available:
           description: Whether those are a majority of every membership that is in force
           type: boolean
+    LedgerKey:
+      description: >-
+        The app and the address of a key with budgets. Its ledger is the record with this key under
+        app 0, and goes only to nodes that list `budgets`.
+      type: string
+      pattern: "^[1-9][0-9]*/0x[0-9a-f]{40}$"
+
     MembersWithoutClaims:
       description: The members that the sender has seen to lack conditional writes; omitted if none.
       type: array
@@ -3500,6 +3543,9 @@ components:
         proof:
           description: Whether to add the cluster key's proof that this key belongs to the app
           type: boolean
+        usage:
+          description: Whether to add `budgets`. If the policy has any, that needs a majority
+          type: boolean
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3531,6 +3577,10 @@ components:
         latest_generation: {$ref: "#/components/schemas/Generation", description: The newest one}
         policy: {$ref: "#/components/schemas/KeyPolicy", description: The policy in normal form}
         proof: {$ref: "#/components/schemas/KeyProof", description: Present on request}
+        budgets:
+          description: The state of each budget of the policy, by name; present on request
+          type: object
+          additionalProperties: {$ref: "#/components/schemas/BudgetUsage"}
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
     Reason:
       description: Why a node does not serve.
@@ -3614,6 +3664,11 @@ components:
           description: What the sender says of each of those
           type: array
           items: {$ref: "#/components/schemas/OfferedRecord"}
+        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
+        ledger_digest:
+          description: The sum of the hashes of the sender's ledgers, which `digest` omits; default 0
+          type: string
+          pattern: "^[0-9a-f]{16}$"
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3671,6 +3726,7 @@ components:
           type: [integer, "null"]
           format: int64
           minimum: 0
+        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Ledgers are compared}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3748,6 +3804,13 @@ components:
             What was wrong and what to do, for the reader; never a secret, never the text of a
             foreign exception
           type: string
+        budget: {description: "Of `budget_exceeded`: the budget that lacks room", type: string}
+        remaining: {$ref: "#/components/schemas/Amount", description: What that budget has left}
+        retry_after_seconds:
+          description: "Of `budget_exceeded`: when the amount fits; missing if it never can"
+          type: integer
+          format: int64
+          minimum: 1
         version: {description: "Of a `conflict` with a value: its `version`", type: string}
         updated_at_ms:
           description: "Of a `conflict` with a value: when it was written, in Unix milliseconds"
@@ -3769,6 +3832,13 @@ components:
             What was wrong and what to do, for the reader; never a secret, never the text of a
             foreign exception
           type: string
+        budget: {description: "Of `budget_exceeded`: the budget that lacks room", type: string}
+        remaining: {$ref: "#/components/schemas/Amount", description: What that budget has left}
+        retry_after_seconds:
+          description: "Of `budget_exceeded`: when the amount fits; missing if it never can"
+          type: integer
+          format: int64
+          minimum: 1
         version: {description: "Of a `conflict` with a value: its `version`", type: string}
         updated_at_ms:
           description: "Of a `conflict` with a value: when it was written, in Unix milliseconds"
@@ -3958,6 +4028,12 @@ components:
             `nonce`, `yParity`, `r` and `s`, all in hex with `0x`
           type: object
           additionalProperties: {type: string, pattern: "^0x[0-9a-f]+$"}
+        charged:
+          description: >-
+            What was charged to each budget, without amounts of zero. Present if the rule that
+            allowed the signature has a `charge`
+          type: object
+          additionalProperties: {$ref: "#/components/schemas/Amount"}
         policy_hash:
           description: The hash of the key's policy; present only if the request had a policy
           type: string
@@ -3993,6 +4069,7 @@ components:
           type: [integer, "null"]
           format: int32
           minimum: 1
+        with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -4469,6 +4546,10 @@ components:
       description: A word in lower case.
       type: string
       pattern: "^[a-z0-9_]+$"
+    WithLedgers:
+      description: Sent by a node that keeps the ledgers of budgets. Older nodes ignore it.
+      type: boolean
+
     WriteName:
       description: Names a write towards other nodes.
       type: object

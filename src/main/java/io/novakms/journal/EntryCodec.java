@@ -4,6 +4,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
+import io.novakms.store.LedgerKeys;
 import io.novakms.store.VectorClock;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** A record of an app, to and from the plaintext of a frame (docs/journal.md). */
 final class EntryCodec {
@@ -22,9 +24,27 @@ final class EntryCodec {
   /** What a record with one counter takes beyond its key and value. */
   private static final int RECORD_BYTES = 96;
 
+  /**
+   * The record that older releases see in place of a ledger. They refuse a journal or backup with a
+   * record of app 0, but ignore what follows a tombstone. This one loses to every real record.
+   */
+  private static final DataRecord LEDGER_COVER =
+      DataRecord.tombstone("budget ledger", VectorClock.EMPTY, 0);
+
   private EntryCodec() {}
 
   static byte[] encode(AppId app, DataRecord record) {
+    byte[] entry = encodePlain(app, record);
+    Optional<AppId> owner =
+        LedgerKeys.isNamespace(app) ? LedgerKeys.owner(record.key()) : Optional.empty();
+    if (owner.isEmpty()) {
+      return entry;
+    }
+    byte[] cover = encodePlain(owner.get(), LEDGER_COVER);
+    return ByteBuffer.allocate(cover.length + entry.length).put(cover).put(entry).array();
+  }
+
+  private static byte[] encodePlain(AppId app, DataRecord record) {
     byte[] id = app.value().toByteArray();
     byte[] key = record.key().getBytes(StandardCharsets.UTF_8);
     byte[] value = record.isTombstone() ? new byte[0] : record.ciphertext();
@@ -58,6 +78,13 @@ final class EntryCodec {
    */
   static Change decode(byte[] plaintext) {
     ByteBuffer buffer = ByteBuffer.wrap(plaintext);
+    Change first = decodePlain(buffer);
+    return buffer.hasRemaining() && first.record().equals(LEDGER_COVER)
+        ? decodePlain(buffer)
+        : first;
+  }
+
+  private static Change decodePlain(ByteBuffer buffer) {
     try {
       byte format = buffer.get();
       byte kind = buffer.get();
@@ -69,8 +96,7 @@ final class EntryCodec {
       long ttlMs = buffer.getLong();
       VectorClock version = clock(buffer);
       String key = new String(take(buffer, buffer.getInt()), StandardCharsets.UTF_8);
-      byte[] value = take(buffer, buffer.remaining());
-      byte[] ciphertext = kind == TOMBSTONE ? null : value;
+      byte[] ciphertext = kind == TOMBSTONE ? null : take(buffer, buffer.remaining());
       return new Change(app, new DataRecord(key, ciphertext, version, updatedAtMs, ttlMs));
     } catch (BufferUnderflowException | NumberFormatException e) {
       throw new IllegalArgumentException("a record that is too short", e);

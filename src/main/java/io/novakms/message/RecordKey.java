@@ -3,6 +3,7 @@ package io.novakms.message;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
+import io.novakms.store.LedgerKeys;
 
 /**
  * The key of a record: an app, and a key of it.
@@ -14,12 +15,28 @@ public record RecordKey(AppId app, String key) {
   private static final String APP_ID = "app_id";
   private static final String KEY = "key";
 
+  /** Names a ledger instead of the other two fields, so that older nodes refuse the message. */
+  private static final String LEDGER = "ledger";
+
+  /** Returns whether this is the key of a ledger. */
+  public boolean isLedger() {
+    return LedgerKeys.isNamespace(app);
+  }
+
+  /** Returns the app that is accountable for the record, which differs from app for a ledger. */
+  public AppId owner() {
+    return isLedger() ? LedgerKeys.owner(key).orElse(app) : app;
+  }
+
   /**
    * Reads one.
    *
    * @throws IllegalArgumentException where it is none
    */
   static RecordKey of(JsonNode json) {
+    if (LedgerKeys.owner(json.path(LEDGER).asText()).isPresent()) {
+      return new RecordKey(LedgerKeys.NAMESPACE, json.get(LEDGER).textValue());
+    }
     if (!json.path(APP_ID).isTextual() || !json.path(KEY).isTextual()) {
       throw new IllegalArgumentException("a key must consist of two strings");
     }
@@ -27,6 +44,10 @@ public record RecordKey(AppId app, String key) {
   }
 
   void writeTo(ObjectNode json) {
-    json.put(APP_ID, app.toString()).put(KEY, key);
+    if (isLedger()) {
+      json.put(LEDGER, key);
+    } else {
+      json.put(APP_ID, app.toString()).put(KEY, key);
+    }
   }
 }

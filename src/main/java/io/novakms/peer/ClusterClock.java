@@ -94,6 +94,15 @@ public final class ClusterClock extends Clock {
 
   @Override
   public long millis() {
+    return millis(maxSkewMs);
+  }
+
+  /** Returns the time of the majority of the known clocks, however wrong this node's clock is. */
+  public long majorityMillis() {
+    return millis(Long.MAX_VALUE);
+  }
+
+  private long millis(long maxCorrectionMs) {
     Range range = majority;
     long before = monotonicMs();
     long own = wall.millis();
@@ -103,7 +112,7 @@ public final class ClusterClock extends Clock {
     // Reading the ticker on both sides keeps a pause of this thread from looking like skew.
     long agreed = Math.min(Math.max(own, before + range.lowMs()), monotonicMs() + range.highMs());
     long error = Math.abs(own - agreed);
-    return error > TOLERANCE_MS && error <= maxSkewMs ? agreed : own;
+    return error > TOLERANCE_MS && error <= maxCorrectionMs ? agreed : own;
   }
 
   @Override

@@ -13,6 +13,10 @@ final class AppUsage {
   private static final System.Logger LOG = LogContext.logger("io.novakms.store");
 
   private final AppId app;
+
+  /** Ledgers have a limit of their own, so that a full store never blocks a payment. */
+  private final boolean isExempt;
+
   private final long maxBytes;
   private final long maxReplicatedBytes;
   private final StoreBudget budget;
@@ -28,6 +32,7 @@ final class AppUsage {
   /** No records. */
   AppUsage(AppId app, StoreLimits limits, StoreBudget budget, StoreTotals totals) {
     this.app = app;
+    this.isExempt = LedgerKeys.isNamespace(app);
     this.maxBytes = limits.maxAppBytes();
     this.maxReplicatedBytes = limits.maxReplicatedAppBytes();
     this.budget = budget;
@@ -54,6 +59,9 @@ final class AppUsage {
    * @throws StoreFullException where there is none
    */
   void reserveForMember(long growth) {
+    if (isExempt) {
+      return;
+    }
     if (isOver(growth, maxReplicatedBytes)) {
       throw StoreFullException.ofAppForMembers();
     }
@@ -64,26 +72,29 @@ final class AppUsage {
 
   /** Gives back what was reserved: the record is counted by itself now, or was not stored. */
   void release(long reserved) {
-    budget.add(-reserved);
+    addToBudget(-reserved);
   }
 
   void added(Entry entry) {
     bytes += entry.chargedBytes;
     records++;
-    budget.add(entry.chargedBytes);
+    addToBudget(entry.chargedBytes);
     totals.added(entry);
   }
 
   void removed(Entry entry, boolean hadExpired) {
     bytes -= entry.chargedBytes;
     records--;
-    budget.add(-entry.chargedBytes);
+    addToBudget(-entry.chargedBytes);
     totals.removed(entry);
     totals.expired(hadExpired ? -1 : 0);
   }
 
   /** Brings the totals up to date after a change. */
   void changed(boolean isEmpty) {
+    if (isExempt) {
+      return;
+    }
     if (hasRecords == isEmpty) {
       hasRecords = !isEmpty;
       totals.namespaces(isEmpty ? -1 : 1);
@@ -128,6 +139,12 @@ final class AppUsage {
   private boolean isFull(long growth) {
     boolean replaces = bytes > maxBytes && growth < RecordCost.BASE_BYTES;
     return isOver(growth, replaces ? maxBytes + records * RecordCost.BASE_BYTES : maxBytes);
+  }
+
+  private void addToBudget(long change) {
+    if (!isExempt) {
+      budget.add(change);
+    }
   }
 
   /** Whether {@code growth} bytes more are too much; what adds nothing never is. */

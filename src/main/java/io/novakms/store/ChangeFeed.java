@@ -159,6 +159,15 @@ public final class ChangeFeed {
    * @throws IllegalArgumentException where {@code position} is negative or was never given out here
    */
   public ChangeBatch after(long position, Predicate<Wallet> leaveOut, BatchLimit limit) {
+    return after(position, leaveOut, true, limit);
+  }
+
+  /**
+   * As above, for a reader that gets either all ledgers or none. A ledger that came from a peer is
+   * not left out, because it may have replaced a charge that waits for acknowledgements.
+   */
+  public ChangeBatch after(
+      long position, Predicate<Wallet> leaveOut, boolean withLedgers, BatchLimit limit) {
     List<Change> changes = new ArrayList<>();
     long at = position;
     long weight = 0;
@@ -166,7 +175,9 @@ public final class ChangeFeed {
     while (examined < MAX_EXAMINED) {
       List<Entry> slice = slice(at);
       for (Entry entry : slice) {
-        if (entry.origin == null || !leaveOut.test(entry.origin)) {
+        if (LedgerKeys.isNamespace(entry.app)
+            ? withLedgers
+            : entry.origin == null || !leaveOut.test(entry.origin)) {
           weight += limit.weigher().applyAsLong(entry.record);
           boolean full = changes.size() == limit.records() || weight > limit.weight();
           if (full && !changes.isEmpty()) {

@@ -33,6 +33,7 @@ import java.util.random.RandomGenerator;
  *   <li>A deletion, and a value that expired, is remembered until every other member has
  *       acknowledged it, and for {@link StoreLimits#tombstoneRetention} at least.
  *   <li>Apps share nothing but the feed.
+ *   <li>{@linkplain LedgerKeys Ledgers} are only ever merged, and count against no limit.
  *   <li>All calls but {@link #keys} and {@link #collect} cost O(log n) or less in the number of
  *       records. Writes to one app wait for each other; reads wait for nothing.
  * </ul>
@@ -167,7 +168,11 @@ public final class DataStore {
     feed.restart();
     SecretHash secret = stored.secret();
     if (secret != null) {
-      long bytes = entries.stream().mapToLong(entry -> entry.chargedBytes).sum();
+      long bytes =
+          entries.stream()
+              .filter(entry -> !LedgerKeys.isNamespace(entry.app))
+              .mapToLong(entry -> entry.chargedBytes)
+              .sum();
       budget.add(-former.add(new FormerStores.Former(secret, entries, bytes, forgetting.millis())));
     }
   }

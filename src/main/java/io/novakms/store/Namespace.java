@@ -180,6 +180,15 @@ final class Namespace {
     return merge(sharing(received), pool.shared(from), forgetMs, log);
   }
 
+  /** See {@link RecordsUnderSecret#passOnAgain}. */
+  synchronized void passOnAgain(String key, long forgetMs) {
+    requireOpen();
+    Entry held = entries.get(key);
+    if (held != null) {
+      store(held, held.record, null, forgetMs, log);
+    }
+  }
+
   /** The log is read anew: until it gives a record back, it is not known to have it. */
   synchronized void beginReplay() {
     entries.values().forEach(entry -> entry.isReplayed = false);

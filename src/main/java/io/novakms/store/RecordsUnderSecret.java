@@ -173,7 +173,13 @@ public final class RecordsUnderSecret {
    * @throws StoreFullException where there is no room for it; nothing has changed then
    */
   public MergeOutcome merge(AppId app, DataRecord record, Wallet from) {
-    return namespace(app).merge(record, from, forgetting.millis());
+    return namespace(app, record).merge(record, from, forgetting.millis());
+  }
+
+  /** Moves the record of {@code key} to the end of the feed, so that all peers get it again. */
+  public void passOnAgain(AppId app, String key) {
+    Optional.ofNullable(namespaces.get(app))
+        .ifPresent(known -> known.passOnAgain(key, forgetting.millis()));
   }
 
   /**
@@ -186,7 +192,7 @@ public final class RecordsUnderSecret {
 
   /** Merges a record that the log of this store gave back, which is not written to it once more. */
   public void replay(AppId app, DataRecord logged) {
-    namespace(app).replay(logged, forgetting.millis());
+    namespace(app, logged).replay(logged, forgetting.millis());
   }
 
   /**
@@ -308,7 +314,7 @@ public final class RecordsUnderSecret {
   /** Stores records that were set aside. */
   void restore(List<Entry> entries) {
     long forget = forgetting.millis();
-    entries.forEach(entry -> namespace(entry.app).restore(entry.record, forget));
+    entries.forEach(entry -> namespace(entry.app, entry.record).restore(entry.record, forget));
   }
 
   static KmsException emptied() {
@@ -321,6 +327,12 @@ public final class RecordsUnderSecret {
     Optional<T> found = Optional.ofNullable(namespaces.get(app)).flatMap(question);
     requireOpen();
     return found;
+  }
+
+  /** Returns the namespace for a record that was made elsewhere, which may be a ledger. */
+  private Namespace namespace(AppId app, DataRecord record) {
+    boolean isLedger = LedgerKeys.isNamespace(app) && LedgerKeys.owner(record.key()).isPresent();
+    return isLedger ? namespaces.computeIfAbsent(app, create) : namespace(app);
   }
 
   private Namespace namespace(AppId app) {

@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -28,7 +30,7 @@ import java.util.function.ToLongFunction;
  * is empty. A rotation changes the hash, so the store then {@linkplain #successor replaces} its
  * digest, and reading the replaced one fails. Thread-safe.
  */
-public final class StoreDigest {
+public final class StoreDigest implements DigestView {
   /** How many buckets there are. */
   public static final int BUCKETS = 1 << 16;
 
@@ -52,6 +54,9 @@ public final class StoreDigest {
   private volatile Tables tables;
   private volatile boolean isReplaced;
 
+  /** The sums of the ledgers, by bucket. They are kept apart because older nodes have none. */
+  private final ConcurrentNavigableMap<Integer, Long> ledgerSums = new ConcurrentSkipListMap<>();
+
   /** What exists only once the hash is known: sums, and the entries of each bucket from 0 on. */
   private record Tables(
       ToLongFunction<byte[]> hash, AtomicLongArray sums, Entry[][] entries, int[] sizes) {}
@@ -71,8 +76,34 @@ public final class StoreDigest {
     Arrays.setAll(locks, i -> new Object());
   }
 
-  /** The sum of the hashes in the buckets {@code from}, inclusive, to {@code to}, exclusive. */
+  /** Returns this digest as a node that keeps no ledgers would compute it. */
+  public DigestView withoutLedgers() {
+    return new DigestView() {
+      @Override
+      public long sum(int from, int to) {
+        return sumOfApps(from, to);
+      }
+
+      @Override
+      public List<Digested> records(int bucket) {
+        return StoreDigest.this.records(bucket).stream()
+            .filter(record -> !LedgerKeys.isNamespace(record.app()))
+            .toList();
+      }
+    };
+  }
+
+  /** Returns the part of {@link #sum} that ledgers contribute. */
+  public long sumOfLedgers(int from, int to) {
+    return ledgerSums.subMap(from, to).values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  @Override
   public long sum(int from, int to) {
+    return sumOfLedgers(from, to) + sumOfApps(from, to);
+  }
+
+  private long sumOfApps(int from, int to) {
     AtomicLongArray sums = tables.sums();
     long sum = 0;
     for (int bucket = from; bucket < to; bucket++) {
@@ -86,6 +117,7 @@ public final class StoreDigest {
    * The records in {@code bucket}, in no order, without those that are about to be forgotten: nodes
    * do that at different moments.
    */
+  @Override
   public List<Digested> records(int bucket) {
     Entry[] entries;
     synchronized (lock(bucket)) {
@@ -147,7 +179,7 @@ public final class StoreDigest {
         now.entries()[entry.bucket] = held;
       }
       held[size] = entry;
-      now.sums().addAndGet(entry.bucket, entry.digest);
+      addToSum(now, entry, entry.digest);
     }
   }
 
@@ -166,7 +198,15 @@ public final class StoreDigest {
       }
       held[at] = held[last];
       held[last] = null;
-      now.sums().addAndGet(entry.bucket, -entry.digest);
+      addToSum(now, entry, -entry.digest);
+    }
+  }
+
+  private void addToSum(Tables now, Entry entry, long hash) {
+    if (LedgerKeys.isNamespace(entry.app)) {
+      ledgerSums.merge(entry.bucket, hash, (sum, more) -> sum + more == 0 ? null : sum + more);
+    } else {
+      now.sums().addAndGet(entry.bucket, hash);
     }
   }
 

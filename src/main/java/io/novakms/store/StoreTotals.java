@@ -45,6 +45,7 @@ public final class StoreTotals {
   private final LongAdder values = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final LongAdder tombstones = new LongAdder();
+  private final LongAdder ledgers = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   // Counts go up only: an app that is no longer as full is counted here.
   private final Counts<Fullness> entered = new Counts<>(List.of(Fullness.values()));
@@ -90,7 +91,7 @@ public final class StoreTotals {
 
   /** All records that are held: expired values and deletions, too. */
   public long records() {
-    return Math.max(0, values.sum() + tombstones.sum());
+    return Math.max(0, values.sum() + tombstones.sum() + ledgers.sum());
   }
 
   /** About how many bytes their keys and stored values have. */
@@ -142,7 +143,8 @@ public final class StoreTotals {
   }
 
   private void count(Entry entry, int many) {
-    (entry.record.isTombstone() ? tombstones : values).add(many);
+    LongAdder ofApps = entry.record.isTombstone() ? tombstones : values;
+    (LedgerKeys.isNamespace(entry.app) ? ledgers : ofApps).add(many);
     bytes.add(many * (long) entry.chargedBytes);
   }
 }

@@ -20,6 +20,7 @@ import io.novakms.registry.RegisteredApps.Standing;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
+import io.novakms.store.LedgerKeys;
 import io.novakms.store.MergeOutcome;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.StoreDigest;
@@ -96,12 +97,16 @@ public final class RecordIntake {
   public MergeStats take(VerifiedSecret secret, RecordData data, Wallet from) {
     Batch batch = new Batch(secret.keys(), store.under(secret.hash()), from);
     Set<AppId> named = new HashSet<>();
-    data.json().fieldNames().forEachRemaining(name -> app(name).ifPresent(named::add));
+    data.json().fieldNames().forEachRemaining(name -> RecordData.app(name).ifPresent(named::add));
+    named.remove(LedgerKeys.NAMESPACE);
     Map<AppId, Standing> standings = apps.of(named, from);
     try {
       for (Map.Entry<String, JsonNode> records : data.json().properties()) {
-        Optional<AppId> app = app(records.getKey());
-        batch.take(app, app.flatMap(known -> refusal(standings.get(known))), records.getValue());
+        Optional<AppId> app = RecordData.app(records.getKey());
+        batch.take(
+            app,
+            app.filter(named::contains).flatMap(known -> refusal(standings.get(known))),
+            records.getValue());
       }
     } finally {
       batch.stats.addTo(outcomes);
@@ -128,11 +133,7 @@ public final class RecordIntake {
    */
   public DataRecord read(VerifiedSecret secret, AppId app, JsonNode json) {
     try {
-      return checked(
-          new RecordReader(maxValueBytes),
-          secret.keys().dataKey(app),
-          json,
-          clock.millis() + maxSkewMs);
+      return checked(reader(app), secret.keys().dataKey(app), json, clock.millis() + maxSkewMs);
     } catch (RejectedException e) {
       throw new KmsException(Kind.BAD_REQUEST, "the record is refused: " + e.rejection().code(), e);
     }
@@ -206,8 +207,9 @@ public final class RecordIntake {
     };
   }
 
-  private static Optional<AppId> app(String text) {
-    return RecordData.app(text).filter(app -> !app.equals(AppId.CLUSTER));
+  private RecordReader reader(AppId app) {
+    return new RecordReader(
+        LedgerKeys.isNamespace(app) ? LedgerKeys.MAX_VALUE_BYTES : maxValueBytes);
   }
 
   private final class Batch {
@@ -215,7 +217,7 @@ public final class RecordIntake {
     private final RecordsUnderSecret stored;
     private final Wallet from;
     private final long latest = clock.millis() + maxSkewMs;
-    private final RecordReader reader = new RecordReader(maxValueBytes);
+
     private final MergeStats stats = new MergeStats();
 
     Batch(KeyDerivation keys, RecordsUnderSecret stored, Wallet from) {
@@ -230,16 +232,21 @@ public final class RecordIntake {
         return;
       }
       DataKey key = keys.dataKey(app.get());
+      RecordReader reader = reader(app.get());
       for (JsonNode json : records) {
         try {
-          stats.count(merge(app.get(), key, json));
+          stats.count(merge(app.get(), reader, key, json));
         } catch (RejectedException e) {
           stats.count(e.rejection());
         }
       }
     }
 
-    private MergeOutcome merge(AppId app, DataKey key, JsonNode json) throws RejectedException {
+    private MergeOutcome merge(AppId app, RecordReader reader, DataKey key, JsonNode json)
+        throws RejectedException {
+      if (LedgerKeys.isNamespace(app) && LedgerKeys.owner(json.path("key").asText()).isEmpty()) {
+        throw new RejectedException(Rejection.BAD_APP_ID);
+      }
       DataRecord record = checked(reader, key, json, latest);
       try {
         return stored.merge(app, record, from);

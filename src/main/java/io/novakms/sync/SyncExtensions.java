@@ -3,6 +3,7 @@ package io.novakms.sync;
 import io.novakms.handover.Handovers;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
+import io.novakms.message.LedgerJson;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipJson;
 import io.novakms.message.RepairRequest;
@@ -70,7 +71,8 @@ public final class SyncExtensions {
           ATTESTED_SECRET,
           MembershipJson.EXTENSION,
           ONCE,
-          RotationRequest.EXTENSION);
+          RotationRequest.EXTENSION,
+          LedgerJson.EXTENSION);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -35,6 +35,7 @@ import io.novakms.sync.claim.ClaimCapableMembers;
 import io.novakms.sync.claim.ClaimedWrites;
 import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.CreateOnlyKeys;
+import io.novakms.sync.claim.LedgerRegisters;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.LookupHandler;
@@ -88,6 +89,7 @@ public final class ReplicationGraph {
   final ReplicatedWrites writes;
   final Claims keptClaims;
   final ClaimedWrites claims;
+  final LedgerRegisters ledgers;
   final CreateOnlyKeys createOnly;
   final Repair repair;
   final MembershipChange membership;
@@ -168,6 +170,8 @@ public final class ReplicationGraph {
             config);
     this.claims = new ClaimedWrites(keptClaims, writes, local.hasDisk(), config.writes());
     this.createOnly = new CreateOnlyKeys(config.writes(), claims);
+    this.ledgers =
+        new LedgerRegisters(keptClaims, writes, local.hasDisk(), config.writes().timeout());
     writes.heed(claims);
 
     // Membership changes.

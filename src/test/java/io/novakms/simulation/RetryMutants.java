@@ -53,7 +53,7 @@ public final class RetryMutants implements Callable<String> {
         mutant(
             "clocks: each node goes by its own clock",
             "peer/ClusterClock.java",
-            "error > TOLERANCE_MS && error <= maxSkewMs",
+            "error > TOLERANCE_MS && error <= maxCorrectionMs",
             "false"));
   }
 

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** What an operation wants of a key, and what follows from what a majority has. Immutable. */
-sealed interface ChangeFunction {
+/** What an operation wants of a key, and what follows from what a majority has. */
+interface ChangeFunction {
   /** What is to be done next. */
   sealed interface Step {}
 

@@ -101,7 +101,11 @@ final class ClaimMember {
   ClaimResponse answer(VerifiedSecret secret, ClaimRequest request) {
     RecordsUnderSecret stored = current(secret);
     incarnations.learn(request.view());
-    if (!recovery.state().isCaughtUp() || records.caughtUpView(secret.hash()).isEmpty()) {
+    boolean hasClaims =
+        request.recordKey().isLedger()
+            ? recovery.hasClaimsOfLedgers()
+            : recovery.state().isCaughtUp();
+    if (!hasClaims || records.caughtUpView(secret.hash()).isEmpty()) {
       throw new KmsException(Kind.UNAVAILABLE, "this node has not caught up with the others yet");
     }
     return request.proposal().isPresent()
@@ -194,12 +198,12 @@ final class ClaimMember {
   }
 
   /** Answers a member without memory with a page of what is kept here. */
-  ClaimPageResponse page(VerifiedSecret secret, ClaimPageRequest request) {
+  ClaimPageResponse page(VerifiedSecret secret, ClaimPageRequest request, boolean withLedgers) {
     RecordsUnderSecret stored = current(secret);
     incarnations.learn(request.view());
     // Before the claims are read: what lets this node catch up is in them first.
     MemoryState state = recovery.state();
-    List<Map.Entry<RecordKey, Kept>> kept = memory.after(request.after(), PAGE_KEYS);
+    List<Map.Entry<RecordKey, Kept>> kept = memory.after(request.after(), PAGE_KEYS, withLedgers);
     List<KeyClaim> page = new ArrayList<>();
     long bytes = 0;
     for (Map.Entry<RecordKey, Kept> one : kept) {

@@ -47,7 +47,7 @@ final class ClaimMemory {
   private final ConcurrentNavigableMap<RecordKey, Kept> claims = new ConcurrentSkipListMap<>(ORDER);
 
   // Guarded by the lock of this object, which also orders all changes.
-  private final Map<AppId, Usage> apps = new HashMap<>();
+  private final Map<Account, Usage> apps = new HashMap<>();
   private long bytes;
 
   /**
@@ -63,6 +63,13 @@ final class ClaimMemory {
           + 2L * recordKey.key().length()
           + (long) EFFECT_BYTES * accepted.past().writes().size()
           + accepted.record().map(DataRecord::chargedBytes).orElse(0);
+    }
+  }
+
+  /** An app's ledgers have their own share, so that its other claims never block a payment. */
+  private record Account(AppId owner, boolean isLedgers) {
+    static Account of(RecordKey recordKey) {
+      return new Account(recordKey.owner(), recordKey.isLedger());
     }
   }
 
@@ -164,10 +171,13 @@ final class ClaimMemory {
   }
 
   /** Up to {@code most} keys with what is kept for them, in their order. */
-  List<Map.Entry<RecordKey, Kept>> after(Optional<RecordKey> last, int most) {
+  List<Map.Entry<RecordKey, Kept>> after(Optional<RecordKey> last, int most, boolean withLedgers) {
     Collection<Map.Entry<RecordKey, Kept>> rest =
         last.map(recordKey -> claims.tailMap(recordKey, false)).orElse(claims).entrySet();
-    return rest.stream().limit(most).toList();
+    return rest.stream()
+        .filter(kept -> withLedgers || !kept.getKey().isLedger())
+        .limit(most)
+        .toList();
   }
 
   /**
@@ -209,7 +219,7 @@ final class ClaimMemory {
     Kept former = claims.get(recordKey);
     int keys = former == null ? 1 : 0;
     long growth = next.bytes(recordKey) - (former == null ? 0 : former.bytes(recordKey));
-    Usage after = apps.getOrDefault(recordKey.app(), Usage.NONE).plus(keys, growth);
+    Usage after = apps.getOrDefault(Account.of(recordKey), Usage.NONE).plus(keys, growth);
     boolean hasKeys = keys == 0 || after.keys() <= MOST_KEYS - claims.size() - keys;
     boolean hasBytes = growth <= 0 || after.bytes() <= MOST_BYTES - bytes - growth;
     if (!hasKeys || !hasBytes) {
@@ -230,7 +240,7 @@ final class ClaimMemory {
   private void count(RecordKey recordKey, int keys, long growth) {
     bytes += growth;
     apps.compute(
-        recordKey.app(),
+        Account.of(recordKey),
         (app, usage) -> {
           Usage now = (usage == null ? Usage.NONE : usage).plus(keys, growth);
           return now.keys() == 0 ? null : now;

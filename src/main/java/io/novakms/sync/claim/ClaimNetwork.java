@@ -50,6 +50,7 @@ final class ClaimNetwork implements Operation.Network {
   private final ClaimMemory memory;
   private final KnownIncarnations incarnations;
   private final Supplier<PeerSet> peers;
+  private final LedgerMembers ledgerMembers;
   private final Duration timeout;
   private final Clock clock;
   private final RandomGenerator random;
@@ -68,6 +69,7 @@ final class ClaimNetwork implements Operation.Network {
       ClaimMemory memory,
       KnownIncarnations incarnations,
       Supplier<PeerSet> peers,
+      LedgerMembers ledgerMembers,
       Duration timeout,
       Clock clock,
       RandomGenerator random) {
@@ -76,6 +78,7 @@ final class ClaimNetwork implements Operation.Network {
     this.memory = memory;
     this.incarnations = incarnations;
     this.peers = peers;
+    this.ledgerMembers = ledgerMembers;
     this.timeout = timeout;
     this.clock = clock;
     this.random = random;
@@ -152,7 +155,7 @@ final class ClaimNetwork implements Operation.Network {
       ObjectNode body = request.toJson();
       now.peers().stream()
           .filter(peer -> members.contains(peer.wallet()))
-          .forEach(peer -> submit(operation, round, peer, body));
+          .forEach(peer -> submit(operation, round, peer, body, proposal.isPresent()));
       now.unknown().keySet().forEach(wallet -> operation.failed(round, wallet));
       context.scheduler().after(timeout.dividedBy(ROUNDS), () -> operation.expired(round));
     }
@@ -167,11 +170,16 @@ final class ClaimNetwork implements Operation.Network {
     }
   }
 
-  private void submit(Operation operation, Round round, Peer peer, ObjectNode body) {
+  private void submit(
+      Operation operation, Round round, Peer peer, ObjectNode body, boolean isProposal) {
+    if (operation.recordKey().isLedger() && !ledgerMembers.takes(peer.wallet(), isProposal)) {
+      operation.failed(round, peer.wallet());
+      return;
+    }
     ClaimLane lane = lanes.computeIfAbsent(peer.wallet(), none -> new ClaimLane());
     lane.submit(
         new ClaimLane.Request(
-            operation.recordKey().app(),
+            operation.recordKey().owner(),
             round,
             () -> operation.isOver(round),
             () ->
@@ -189,6 +197,9 @@ final class ClaimNetwork implements Operation.Network {
                 }
                 ClaimResponse answer = ClaimResponse.of(reported, peer.wallet());
                 incarnations.learn(answer.view());
+                if (operation.recordKey().isLedger()) {
+                  ledgerMembers.responded(peer.wallet());
+                }
                 take(operation, round, peer.wallet(), answer);
               } catch (RuntimeException e) {
                 String why = PushFailure.of(failure == null ? e : failure).detail();

@@ -36,6 +36,7 @@ final class ClaimRecovery {
   private final Map<Wallet, Long> left = new HashMap<>();
   private final Set<Wallet> merged = new HashSet<>();
   private Set<Wallet> others = Set.of();
+  private Set<Wallet> withoutClaims = Set.of();
   private MemoryRecovery recovery = new MemoryRecovery();
   private boolean isKnown;
   private boolean needsAll;
@@ -84,6 +85,24 @@ final class ClaimRecovery {
       needsAll = true;
     }
     settle();
+  }
+
+  /** Notes the members that this process has itself seen to run a release without claims. */
+  synchronized void knowWithoutClaims(Set<Wallet> members) {
+    withoutClaims = Set.copyOf(members);
+  }
+
+  /**
+   * Returns whether this member has forgotten no claim of a ledger. Ledgers also work beside
+   * members without claims, which have none to hand over and are therefore not awaited.
+   */
+  synchronized boolean hasClaimsOfLedgers() {
+    settle();
+    if (isCaughtUp || withoutClaims.isEmpty()) {
+      return isCaughtUp;
+    }
+    return withoutClaims.containsAll(
+        needsAll ? missing() : recovery.waitingFor(incarnations.own(), others));
   }
 
   /** Whether the members were told. */

@@ -232,7 +232,8 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
         }
         // Most of those that start together lose, and can be told so together.
         Operation look = look(secret, recordKey, before);
-        Decided seen = waiting.await(look.result(), left(begun)).orElseThrow(() -> lost(why(look)));
+        Decided seen =
+            waiting.await(look.result(), left(begun)).orElseThrow(() -> lost(look.whyUndecided()));
         Optional<Result> answer = change.answer((Seen) seen.result());
         if (answer.isPresent()) {
           waiting.answered();
@@ -248,7 +249,9 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
           operation.claim();
         }
         Decided decided =
-            waiting.await(operation.result(), left(begun)).orElseThrow(() -> lost(why(operation)));
+            waiting
+                .await(operation.result(), left(begun))
+                .orElseThrow(() -> lost(operation.whyUndecided()));
         waiting.answered();
         return decided;
       } finally {
@@ -284,15 +287,6 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
         },
         context.scheduler());
     return look;
-  }
-
-  private static String why(Operation operation) {
-    if (operation.isAhead()) {
-      return "this node's clock is too far ahead of another member's; correct the nodes' clocks";
-    }
-    return operation.isFull()
-        ? "members keep claims of too many keys; try again in a few minutes"
-        : "too few members agreed in time; missing: " + operation.missing();
   }
 
   private UndecidedException lost(String why) {

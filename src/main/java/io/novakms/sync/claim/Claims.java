@@ -5,6 +5,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
+import io.novakms.message.LedgerJson;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.LookupResponse;
 import io.novakms.message.Predecessor;
@@ -58,6 +59,7 @@ public final class Claims {
   final ClaimMember member;
   final ClaimNetwork network;
   final ClaimCapableMembers able;
+  final LedgerMembers ledgerMembers;
 
   private final DataStore store;
   private final DeltaPush push;
@@ -113,6 +115,7 @@ public final class Claims {
     this.member =
         new ClaimMember(
             store, intake, context.catchUp(), incarnations, memory, recovery, clock, ahead);
+    this.ledgerMembers = new LedgerMembers(around.lastProbe());
     this.network =
         new ClaimNetwork(
             context,
@@ -120,6 +123,7 @@ public final class Claims {
             memory,
             incarnations,
             around.peers(),
+            ledgerMembers,
             config.writes().timeout(),
             clock,
             around.random());
@@ -143,7 +147,10 @@ public final class Claims {
         ClaimPageRequest.TYPE,
         request ->
             member
-                .page(request.secret(), ClaimPageRequest.of(request.inner(), request.caller()))
+                .page(
+                    request.secret(),
+                    ClaimPageRequest.of(request.inner(), request.caller()),
+                    LedgerJson.isMarked(request.inner()))
                 .toJson());
   }
 
@@ -181,6 +188,7 @@ public final class Claims {
   public void tick(VerifiedSecret secret, PeerSet members) {
     latest = Optional.of(secret);
     areAllAble = able.lacking(members).isEmpty();
+    recovery.knowWithoutClaims(able.seenLacking());
     recovery.know(members, context.self().get());
     try {
       RecordsUnderSecret stored = member.current(secret);
@@ -190,7 +198,7 @@ public final class Claims {
           .sweep(recordKey -> stored.record(recordKey.app(), recordKey.key()), STALE.toNanos())
           .stream()
           .limit(MOST_AT_ONCE)
-          .forEach(recordKey -> finish(secret, recordKey));
+          .forEach(recordKey -> start(secret, recordKey, new ChangeFunction.Read()));
     } catch (KmsException e) {
       // The store is still that of a former secret: this tick changes that, and the next goes on.
       LOG.log(Level.DEBUG, "no upkeep of claims at this tick: {0}", e.getMessage());
@@ -215,8 +223,9 @@ public final class Claims {
     }
   }
 
-  private void finish(VerifiedSecret secret, RecordKey recordKey) {
-    Operation operation = new Operation(secret, recordKey, new ChangeFunction.Read(), network);
+  /** Starts an operation that nobody waits for, and stores what it decides. */
+  void start(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
+    Operation operation = new Operation(secret, recordKey, change, network);
     operation
         .result()
         .thenAcceptAsync(
@@ -229,10 +238,11 @@ public final class Claims {
   /**
    * Stores a decided record, where there is nothing later, and pushes it at once.
    *
+   * @return whether it was stored
    * @throws io.novakms.model.KmsException UNAVAILABLE where the cluster has another master secret
    *     by now; STORAGE_FULL where there is no room for it
    */
-  void commit(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+  boolean commit(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
     RecordsUnderSecret stored = store.under(secret.hash());
     boolean isNew =
         stored
@@ -244,6 +254,7 @@ public final class Claims {
       push.pushSoon();
     }
     memory.settle(recordKey, stored.record(recordKey.app(), recordKey.key()));
+    return isNew;
   }
 
   /** Whether the latest tick found that all members take part. */

@@ -47,6 +47,7 @@ final class Operation {
   private long lastSentMs;
   private int attempts;
   private boolean isFull;
+  private boolean wasOvertaken;
   private Set<Wallet> against = Set.of();
 
   /**
@@ -192,6 +193,21 @@ final class Operation {
     return mostMs != Long.MAX_VALUE;
   }
 
+  /** Returns whether a member refused a ballot because another operation had a later one. */
+  synchronized boolean wasOvertaken() {
+    return wasOvertaken;
+  }
+
+  /** Explains to a client why there is no decision. */
+  String whyUndecided() {
+    if (isAhead()) {
+      return "this node's clock is too far ahead of another member's; correct the nodes' clocks";
+    }
+    return isFull()
+        ? "members keep claims of too many keys; try again in a few minutes"
+        : "too few members agreed in time; missing: " + missing();
+  }
+
   /** Asks what there is, and promises nothing: enough where all have the same. */
   void look() {
     begin(Optional.empty(), Optional.empty(), null);
@@ -240,6 +256,7 @@ final class Operation {
         } else {
           latestMs = Math.max(latestMs, reply.latestMs());
           asked.isOvertaken = true;
+          wasOvertaken = true;
         }
         isFull |= reply.verdict() == Verdict.FULL;
       }

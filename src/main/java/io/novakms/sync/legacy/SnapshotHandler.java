@@ -79,7 +79,7 @@ final class SnapshotHandler implements SyncHandler {
     ChangeBatch slice = new ChangeBatch(List.of(), ChangeFeed.START, true);
     // To the current end, not to the first one: a record that changes moves to the end.
     while (slice.more()) {
-      slice = feed.after(slice.position(), limit);
+      slice = feed.after(slice.position(), origin -> false, false, limit);
       List<Change> live =
           slice.changes().stream().filter(change -> !change.record().isExpired(now)).toList();
       bytes += live.stream().mapToLong(c -> Payload.maxBytes(c.record())).sum();

@@ -48,6 +48,7 @@ final class BatchPush {
    * @param tellEpoch whether to ask for the peer's epoch
    * @param reportIncarnation whether to tell the incarnation of this node, and to ask for the
    *     peer's
+   * @param withLedgers whether the peer is known to keep ledgers
    */
   record Order(
       Peer peer,
@@ -57,7 +58,8 @@ final class BatchPush {
       boolean legacy,
       boolean forgets,
       boolean tellEpoch,
-      boolean reportIncarnation) {}
+      boolean reportIncarnation,
+      boolean withLedgers) {}
 
   /**
    * What every push needs.
@@ -154,7 +156,8 @@ final class BatchPush {
     // Every change up to here can be read, or is collected, so no change is missed by going on
     // from here where the feed has no more.
     long head = tools.feed().head();
-    ChangeBatch batch = tools.feed().after(order.from(), this::isLeftOut, order.limit());
+    ChangeBatch batch =
+        tools.feed().after(order.from(), this::isLeftOut, order.withLedgers(), order.limit());
     if (!tools.feed().epoch().equals(signer.epoch())) {
       throw new KmsException(
           Kind.UNAVAILABLE,

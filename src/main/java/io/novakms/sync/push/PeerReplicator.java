@@ -1,6 +1,7 @@
 package io.novakms.sync.push;
 
 import io.novakms.message.DeltaResponse;
+import io.novakms.message.LedgerJson;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
@@ -168,7 +169,8 @@ final class PeerReplicator {
             protocol.filter(SyncExtensions::isLegacy).isPresent(),
             protocol.filter(SyncExtensions::forgets).isPresent(),
             supports(SyncExtensions.DELTA_EPOCH),
-            supports(SyncExtensions.INCARNATIONS));
+            supports(SyncExtensions.INCARNATIONS),
+            supports(LedgerJson.EXTENSION));
     batch = new BatchPush(order, tools, signer, now);
     return batch;
   }

@@ -11,6 +11,7 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
 import io.novakms.store.DataRecord;
+import io.novakms.store.LedgerKeys;
 import io.novakms.sync.ClaimedKeys;
 import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.Payload;
@@ -203,7 +204,11 @@ public final class ReplicatedWrites {
     Started(Write write, boolean isDecided, long begun) {
       this.write = write;
       this.begun = begun;
-      this.concern = settings.concern().atLeast(write.asked());
+      // Not every member keeps ledgers, so the configured concern does not apply to them.
+      this.concern =
+          LedgerKeys.isNamespace(write.app())
+              ? write.asked()
+              : settings.concern().atLeast(write.asked());
       // A write that need not be held by a majority can't heed what one has promised.
       this.heeds =
           !isDecided

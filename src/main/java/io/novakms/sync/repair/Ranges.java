@@ -2,6 +2,7 @@ package io.novakms.sync.repair;
 
 import io.novakms.message.Hashes;
 import io.novakms.message.RepairRequest;
+import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,12 +18,12 @@ final class Ranges {
   private Ranges() {}
 
   /** The sum of everything. */
-  static long total(StoreDigest digest) {
+  static long total(DigestView digest) {
     return digest.sum(0, StoreDigest.BUCKETS);
   }
 
   /** The sum of each range. */
-  static Hashes sums(StoreDigest digest) {
+  static Hashes sums(DigestView digest) {
     List<Long> sums = new ArrayList<>(RepairRequest.RANGES);
     for (int range = 0; range < RepairRequest.RANGES; range++) {
       sums.add(digest.sum(range * BUCKETS, (range + 1) * BUCKETS));
@@ -31,7 +32,7 @@ final class Ranges {
   }
 
   /** The sum of each bucket of {@code range}. */
-  static Hashes sums(StoreDigest digest, int range) {
+  static Hashes sums(DigestView digest, int range) {
     List<Long> sums = new ArrayList<>(BUCKETS);
     for (int bucket = range * BUCKETS; bucket < (range + 1) * BUCKETS; bucket++) {
       sums.add(digest.sum(bucket, bucket + 1));

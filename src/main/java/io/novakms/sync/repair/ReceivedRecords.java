@@ -4,6 +4,7 @@ import io.novakms.message.OfferedRecord;
 import io.novakms.message.RecordData;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.sync.MergeStats;
@@ -78,7 +79,7 @@ public final class ReceivedRecords {
   }
 
   /** The hashes of the records in {@code bucket}. */
-  static Set<Long> hashes(StoreDigest digest, int bucket) {
+  static Set<Long> hashes(DigestView digest, int bucket) {
     return digest.records(bucket).stream().map(Digested::hash).collect(Collectors.toSet());
   }
 }

@@ -3,6 +3,7 @@ package io.novakms.sync.repair;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.message.Hashes;
+import io.novakms.message.LedgerJson;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.RepairResponse;
 import io.novakms.message.RepairResponse.Comparison;
@@ -11,6 +12,7 @@ import io.novakms.model.Wallet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.MemoryState;
 import io.novakms.store.ChangeFeed;
+import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.sync.MergeStats;
@@ -74,18 +76,21 @@ public final class RepairHandler implements SyncHandler {
   public ObjectNode answer(SyncRequest request) {
     ObjectNode answer = answerNow(request).toJson();
     received.awaitDurable();
-    return answer;
+    return LedgerJson.isMarked(request.inner()) ? LedgerJson.mark(answer) : answer;
   }
 
   private RepairResponse answerNow(SyncRequest request) {
     RepairRequest asked = RepairRequest.of(request.inner(), request.caller());
-    StoreDigest digest = received.digest(request.secret());
+    StoreDigest all = received.digest(request.secret());
+    DigestView digest = LedgerJson.isMarked(request.inner()) ? all : all.withoutLedgers();
     if (asked.digest().isPresent()) {
       RepairRequest.Digest theirs = asked.digest().get();
       theirs.view().ifPresent(catchUp::learn);
       // Before the sum is read: what comes meanwhile is in it, too.
       MemoryState memory = catchUp.durableState(request.secret().hash());
-      return compare(digest, theirs, request.caller(), memory);
+      long sum = theirs.sum() + LedgerJson.digest(request.inner());
+      return compare(
+          digest, new RepairRequest.Digest(sum, theirs.view()), request.caller(), memory);
     }
     if (!asked.buckets().isEmpty()) {
       return RepairResponse.of(exchange(digest, asked.buckets(), asked.held()));
@@ -100,7 +105,7 @@ public final class RepairHandler implements SyncHandler {
   }
 
   private RepairResponse compare(
-      StoreDigest digest, RepairRequest.Digest theirs, Wallet peer, MemoryState memory) {
+      DigestView digest, RepairRequest.Digest theirs, Wallet peer, MemoryState memory) {
     // Read before the sum: what is changed meanwhile is not known to be there.
     long head = feed.head();
     boolean isEqual = Ranges.total(digest) == theirs.sum();
@@ -119,7 +124,7 @@ public final class RepairHandler implements SyncHandler {
             memory.isCaughtUp()));
   }
 
-  private Exchange exchange(StoreDigest digest, List<Integer> buckets, List<Hashes> held) {
+  private Exchange exchange(DigestView digest, List<Integer> buckets, List<Hashes> held) {
     Offer offer = new Offer(Payload.batch(settings.batchSize(), settings.maxPayloadBytes()));
     Set<Long> wanted = new HashSet<>();
     int refused = 0;

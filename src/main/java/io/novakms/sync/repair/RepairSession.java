@@ -1,8 +1,10 @@
 package io.novakms.sync.repair;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.message.Hashes;
+import io.novakms.message.LedgerJson;
 import io.novakms.message.OfferedRecord;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.RepairResponse;
@@ -12,6 +14,7 @@ import io.novakms.peer.Peer;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DigestView;
 import io.novakms.store.StoreDigest;
 import io.novakms.store.StoreDigest.Digested;
 import io.novakms.sync.MergeStats;
@@ -47,15 +50,17 @@ final class RepairSession {
   private final ReceivedRecords received;
   private final Peer peer;
   private final VerifiedSecret secret;
-  private final StoreDigest digest;
+  private final StoreDigest all;
   private final long incarnation;
 
   // Read and written by one step after the other.
   private final Deque<Integer> ranges = new ArrayDeque<>();
   private final Deque<Integer> buckets = new ArrayDeque<>();
   private final Deque<ToSend> toSend = new ArrayDeque<>();
+  private DigestView digest;
   private int requests;
   private int differing;
+  private long ledgerSum;
   private MemoryState memory;
   private boolean isCaughtUp;
   private boolean mayLack;
@@ -86,7 +91,8 @@ final class RepairSession {
     this.received = received;
     this.peer = peer;
     this.secret = secret;
-    this.digest = received.digest(secret);
+    this.all = received.digest(secret);
+    this.digest = all.withoutLedgers();
     this.incarnation = context.catchUp().incarnation();
     this.memory = MemoryState.unknown(peer.wallet());
   }
@@ -108,6 +114,7 @@ final class RepairSession {
     MemoryState own = context.catchUp().state(secret.hash());
     Optional<IncarnationView> view = Optional.of(own.view()).filter(reported -> !own.isCaughtUp());
     RepairRequest request = RepairRequest.ofDigest(Ranges.total(digest), view);
+    ledgerSum = all.sumOfLedgers(0, StoreDigest.BUCKETS);
     received.awaitDurable();
     return new Step(request, this::compareRanges);
   }
@@ -131,13 +138,19 @@ final class RepairSession {
   private CompletableFuture<Result> ask(Step step) {
     requests++;
     askedAt = context.ticker().nanos();
-    CompletableFuture<JsonNode> answer = context.ask(peer, step.request().toJson(), secret);
+    ObjectNode request = LedgerJson.mark(step.request().toJson());
+    if (step.request().digest().isPresent()) {
+      LedgerJson.writeDigest(request, ledgerSum);
+    }
+    CompletableFuture<JsonNode> answer = context.ask(peer, request, secret);
     call = answer;
     if (cancelled) {
       answer.cancel(true);
     }
     return answer.thenComposeAsync(
         json -> {
+          // The response tells whether the peer keeps ledgers.
+          digest = LedgerJson.isMarked(json) ? all : digest;
           step.answered().accept(RepairResponse.of(json, step.request(), peer.wallet()));
           return next();
         },

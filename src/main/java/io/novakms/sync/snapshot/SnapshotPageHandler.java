@@ -2,6 +2,7 @@ package io.novakms.sync.snapshot;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
+import io.novakms.message.LedgerJson;
 import io.novakms.message.RecordData;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotPageResponse;
@@ -12,12 +13,14 @@ import io.novakms.model.SecretHash;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeBatch;
 import io.novakms.store.ChangeFeed;
 import io.novakms.sync.Payload;
 import io.novakms.sync.SyncExtensions;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -60,7 +63,9 @@ public final class SnapshotPageHandler implements SyncHandler {
     MemoryState memory = catchUp.durableState(request.secret().hash());
     long from = SnapshotCursor.position(asked.cursor(), feed);
     int most = settings.batchSize();
-    ChangeBatch page = read(from, Math.min(asked.limit().orElse(most), most));
+    ChangeBatch page =
+        read(
+            from, Math.min(asked.limit().orElse(most), most), LedgerJson.isMarked(request.inner()));
     UUID epoch = feed.epoch();
     return new SnapshotPageResponse(
             RecordData.of(page.changes()),
@@ -76,9 +81,15 @@ public final class SnapshotPageHandler implements SyncHandler {
         .toJson();
   }
 
-  private ChangeBatch read(long from, int records) {
+  private ChangeBatch read(long from, int records, boolean withLedgers) {
     try {
-      return feed.after(from, Payload.batch(records, settings.maxPayloadBytes()));
+      BatchLimit limit = Payload.batch(records, settings.maxPayloadBytes());
+      ChangeBatch page = new ChangeBatch(List.of(), from, true);
+      // The peer would take an empty page that is not the last one for a lack of progress.
+      while (page.changes().isEmpty() && page.more()) {
+        page = feed.after(page.position(), origin -> false, withLedgers, limit);
+      }
+      return page;
     } catch (IllegalArgumentException e) {
       throw SnapshotCursor.notOurs();
     }

@@ -126,9 +126,9 @@ class ClaimMemoryTest {
     }
 
     List<RecordKey> first =
-        memory.after(Optional.empty(), 2).stream().map(e -> e.getKey()).toList();
+        memory.after(Optional.empty(), 2, true).stream().map(e -> e.getKey()).toList();
     assertThat(first).extracting(RecordKey::key).containsExactly("a", "b");
-    assertThat(memory.after(Optional.of(first.get(1)), 2))
+    assertThat(memory.after(Optional.of(first.get(1)), 2, true))
         .extracting(entry -> entry.getKey().key())
         .containsExactly("c");
   }

@@ -428,6 +428,7 @@ public final class RegisterExploration {
               memory,
               incarnations,
               () -> peers,
+              new LedgerMembers(member -> Optional.empty()),
               Duration.ofMillis(patience),
               clock,
               chance);
@@ -623,7 +624,7 @@ public final class RegisterExploration {
       send(
           from,
           () -> {
-            ClaimPageResponse page = from.part.page(SECRET, request);
+            ClaimPageResponse page = from.part.page(SECRET, request, true);
             from.reply(this, asked, () -> take(page, from.wallet, begun));
           });
     }

@@ -236,7 +236,8 @@ class SnapshotHandlersTest {
             "attested_secret",
             "memberships",
             "once",
-            "generations");
+            "generations",
+            "budgets");
   }
 
   private void assertBadRequest(ObjectNode fields) {

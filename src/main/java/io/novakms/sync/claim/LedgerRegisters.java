@@ -1,0 +1,156 @@
+package io.novakms.sync.claim;
+
+import io.novakms.message.RecordKey;
+import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
+import io.novakms.model.WriteConcern;
+import io.novakms.quorum.Majority;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.store.DataRecord;
+import io.novakms.store.LedgerKeys;
+import io.novakms.store.RecordsUnderSecret;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.WaitingRequests;
+import io.novakms.sync.claim.Operation.Decided;
+import io.novakms.sync.lookup.UndecidedException;
+import io.novakms.sync.push.ReplicatedWrites;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Changes the records of ledgers atomically, with the protocol of conditional writes. Unlike those,
+ * it works beside members of any release: they count in the size of a majority and contribute
+ * nothing to it. Safe for use by many threads.
+ */
+public final class LedgerRegisters {
+  /** An update waits for this many write time-outs if other nodes keep getting ahead of it. */
+  private static final int MAX_TIMEOUTS = 2;
+
+  private final Claims claims;
+  private final SyncContext context;
+  private final ReplicatedWrites writes;
+  private final boolean isJournalled;
+  private final Duration timeout;
+  private final WaitingRequests waiting;
+
+  /**
+   * Creates the registers of a node.
+   *
+   * @param writes waits for the journals of a majority
+   * @param isJournalled whether this node keeps a journal
+   * @param timeout {@code KMS_WRITE_TIMEOUT_MS}
+   */
+  public LedgerRegisters(
+      Claims claims, ReplicatedWrites writes, boolean isJournalled, Duration timeout) {
+    this.claims = claims;
+    this.context = claims.context;
+    this.writes = writes;
+    this.isJournalled = isJournalled;
+    this.timeout = timeout;
+    this.waiting = new WaitingRequests(timeout, context.scheduler(), context.ticker());
+  }
+
+  /** Returns the longest time that {@link #update} waits. */
+  public Duration maxWait() {
+    return timeout.multipliedBy(MAX_TIMEOUTS + 1L);
+  }
+
+  /** Returns this node's copy of all records, which may lack the latest changes. */
+  public RecordsUnderSecret local(VerifiedSecret secret) {
+    return claims.member.current(secret);
+  }
+
+  /**
+   * Applies {@code update} once, and returns its result when a majority of all members holds the
+   * outcome: in their journals if this node keeps one. The caller must not run two updates of one
+   * ledger at a time.
+   *
+   * @throws UndecidedException if that takes too long; the update may still take effect
+   * @throws KmsException if the update throws it, or the master secret has changed
+   */
+  public <T> T update(VerifiedSecret secret, String key, LedgerUpdate<T> update) {
+    requireMajority();
+    RecordKey recordKey = new RecordKey(LedgerKeys.NAMESPACE, key);
+    LedgerChange<T> change = new LedgerChange<>(key, context.self().get(), update);
+    Operation operation = new Operation(secret, recordKey, change, claims.network);
+    Decided decided;
+    try {
+      // A read or a refusal needs no promise, and without one it delays no other node.
+      if (wouldKeep(secret, key, update)) {
+        operation.look();
+      } else {
+        operation.claim();
+      }
+      decided = await(operation);
+    } finally {
+      operation.giveUp();
+    }
+    if (isJournalled && decided.result() instanceof ChangeFunction.Written) {
+      hold(secret, recordKey, decided.record().orElseThrow());
+    } else {
+      decided.record().ifPresent(record -> claims.commit(secret, recordKey, record));
+    }
+    return change.result();
+  }
+
+  /** Starts an update that at most deletes the ledger, and neither waits nor reports a failure. */
+  public void startDeletion(VerifiedSecret secret, String key, LedgerUpdate<?> update) {
+    claims.start(
+        secret,
+        new RecordKey(LedgerKeys.NAMESPACE, key),
+        new LedgerChange<>(key, context.self().get(), update));
+  }
+
+  private boolean wouldKeep(VerifiedSecret secret, String key, LedgerUpdate<?> update) {
+    Optional<DataRecord> local = local(secret).get(LedgerKeys.NAMESPACE, key);
+    return update.apply(local, claims.network.nowMs()) instanceof LedgerUpdate.Keep;
+  }
+
+  private Decided await(Operation operation) {
+    Optional<Decided> decided = waiting.await(operation.result(), timeout);
+    for (int waited = 1; waited < MAX_TIMEOUTS && operation.wasOvertaken(); waited++) {
+      decided = decided.or(() -> waiting.await(operation.result(), timeout));
+    }
+    return decided.orElseThrow(() -> undecided(operation.whyUndecided()));
+  }
+
+  /** Waits for the journals, because members keep what they accepted in memory only. */
+  private void hold(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+    Runnable store =
+        () -> {
+          if (!claims.commit(secret, recordKey, record)) {
+            // A successor came first. It includes this change, so its acknowledgements count.
+            local(secret).passOnAgain(recordKey.app(), recordKey.key());
+          }
+        };
+    try {
+      writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store);
+    } catch (KmsException e) {
+      throw undecided(e.getMessage());
+    }
+  }
+
+  private void requireMajority() {
+    claims.know();
+    if (claims.recovery.isChanging()) {
+      throw undecided("several members left at once, and not all nodes know it yet");
+    }
+    int members = claims.network.members().size();
+    Set<Wallet> lacking = claims.ledgerMembers.lacking(claims.peers.get());
+    if (members - lacking.size() < new Majority(members).size()) {
+      throw new UndecidedException(
+          "budgets need a majority of the members, and these run a release without them: "
+              + lacking
+              + ". Nothing was charged or signed");
+    }
+  }
+
+  private static UndecidedException undecided(String why) {
+    return new UndecidedException(
+        "the state of the key's budgets is unknown: "
+            + why
+            + ". Nothing was signed. A charge may have been made, and repeating the same request"
+            + " does not charge it again");
+  }
+}
