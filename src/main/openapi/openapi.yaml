@@ -1385,13 +1385,15 @@ components:
       description: >-
         `unauthorized` and `forbidden`: as on the other routes of apps. `policy_denied`: the key's
         policy forbids the request; the message names the closest rule and the field that failed.
+        `attestation_required`: the policy has `callers.attested`, and the caller has sent no valid
+        `attestation` within the last hour.
         `budget_exceeded`: a budget of the policy lacks room, and none was charged.
       content:
         application/json:
           schema:
             allOf:
               - {$ref: "#/components/schemas/SealedErrorBody"}
-              - {properties: {code: {enum: [budget_exceeded, forbidden, policy_denied, unauthorized]}}}
+              - {properties: {code: {enum: [budget_exceeded, forbidden, policy_denied, attestation_required, unauthorized]}}}
       headers: *app-error
     AppTooLarge:
       description: The body, or what it holds or asks for, is over a limit.
@@ -1574,6 +1576,21 @@ components:
           type: string
           format: binary
           pattern: "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$"
+    CallerAttestation:
+      description: >-
+        Proves the caller's image, for keys whose policy has `callers.attested`. The node remembers
+        it for an hour.
+      type: [object, "null"]
+      required: [document, signature]
+      properties:
+        document:
+          description: The Nitro document of the caller's wallet and teePubkey, in Base64
+          type: string
+        signature:
+          description: >-
+            The wallet's EIP-191 signature of `NovaKMS:EnclaveKey:` and the hex SHA-256 of the
+            teePubkey
+          type: string
     BatchRequest:
       description: Operations to execute. A key that is written or deleted may occur only once.
       type: object
@@ -1595,6 +1612,9 @@ components:
                 description: The kind of operation
                 type: string
                 enum: [derive, get, put, delete, public_key, sign]
+        attestation:
+          $ref: "#/components/schemas/CallerAttestation"
+          description: The proof of the image that the caller runs
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -2862,6 +2882,9 @@ components:
           default: 32
         policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
         generation: {$ref: "#/components/schemas/Generation", description: 0 by default}
+        attestation:
+          $ref: "#/components/schemas/CallerAttestation"
+          description: The proof of the image that the caller runs
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.
@@ -3990,6 +4013,9 @@ components:
           type: object
         policy: {$ref: "#/components/schemas/KeyPolicy", description: The key's policy}
         generation: {$ref: "#/components/schemas/Generation", description: 0 by default}
+        attestation:
+          $ref: "#/components/schemas/CallerAttestation"
+          description: The proof of the image that the caller runs
         bound:
           $ref: "#/components/schemas/BoundRequest"
           description: What the message belongs to.

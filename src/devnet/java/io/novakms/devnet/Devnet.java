@@ -157,7 +157,7 @@ public final class Devnet implements AutoCloseable {
 
   /** Starts the TEE of an instance of a registered app, and registers the instance. */
   public DevnetApp addInstance(AppId id) {
-    CapsuleEmulator capsule = newTee(EnclaveImage.named("app"));
+    CapsuleEmulator capsule = newTee(DevnetApp.IMAGE);
     capsule.useKms(
         new ActiveNodes(this::chain, this::addresses)
             .forInstance(id, Wallet.parse(capsule.identity().address())),

@@ -57,7 +57,8 @@ record DevnetFile(
       String walletPrivateKey,
       String teePubkey,
       String teePrivateKeyPkcs8,
-      String capsuleApiUrl) {
+      String capsuleApiUrl,
+      String attestedMeasurement) {
     static App of(DevnetApp app) {
       return new App(
           app.id().value(),
@@ -65,7 +66,8 @@ record DevnetFile(
           app.identity().walletPrivateKey(),
           app.identity().teePubkey(),
           app.identity().teePrivateKeyPkcs8(),
-          app.capsule().url().toString());
+          app.capsule().url().toString(),
+          DevnetApp.IMAGE.codeMeasurement());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.dev;
 
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.AppId;
 import io.novakms.tee.TeeKeys;
 import java.net.URI;
@@ -12,4 +13,14 @@ import java.net.URI;
  * @param capsuleUrl the instance's Capsule API
  * @param files the files with the instance's keys
  */
-public record DevApp(AppId id, TeeKeys keys, URI capsuleUrl, AppKeyFiles files) {}
+public record DevApp(AppId id, TeeKeys keys, URI capsuleUrl, AppKeyFiles files) {
+  /** Returns the image that the instance's Capsule API attests. */
+  public EnclaveImage image() {
+    return imageOf(id);
+  }
+
+  /** Users' policies contain the measurement and the signer, so these names must never change. */
+  static EnclaveImage imageOf(AppId app) {
+    return EnclaveImage.named("app-" + app).signedBy("signer of app-" + app);
+  }
+}

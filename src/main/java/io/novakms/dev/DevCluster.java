@@ -11,7 +11,6 @@ import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.dev.capsule.CapsuleServer;
-import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.tee.TeeKeys;
@@ -41,6 +40,7 @@ public final class DevCluster implements AutoCloseable {
 
   private final Deque<AutoCloseable> parts;
   private final List<DevApp> apps = new ArrayList<>();
+  private final AttestationAuthority authority = AttestationAuthority.create();
   private final WalletKey owner;
   private final NodeAddress address;
   private final Path settingsFile;
@@ -201,6 +201,7 @@ public final class DevCluster implements AutoCloseable {
     }
     Map<String, String> settings = new HashMap<>();
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
+    settings.put("KMS_ATTESTATION_ROOT", authority.root());
     settings.put("KMS_OPERATORS", owner.wallet().address());
     // These limits apply to each client address, and here all clients have the same one.
     settings.put("NONCE_RATE_LIMIT_PER_MINUTE", UNLIMITED);
@@ -213,7 +214,6 @@ public final class DevCluster implements AutoCloseable {
   private void startApps(DevOptions options, DevKeys keys, DevDirectory directory)
       throws IOException {
     HttpTransport transport = own(new HttpTransport(Optional.empty()));
-    AttestationAuthority authority = AttestationAuthority.create();
     for (int number = 2; number < 2 + options.apps(); number++) {
       AppId id = AppId.of(number);
       TeeKeys instance = keys.instance(name(id));
@@ -223,7 +223,7 @@ public final class DevCluster implements AutoCloseable {
                   CapsuleIdentity.of(instance),
                   options.portAfter(number),
                   authority,
-                  EnclaveImage.named(name(id))));
+                  DevApp.imageOf(id)));
       capsule.useKms(() -> List.of(address), transport);
       apps.add(new DevApp(id, instance, capsule.url(), directory.write(name(id), instance)));
     }

@@ -55,6 +55,8 @@ record DevDescription(
         .put("wallet_key_file", app.files().wallet().toString())
         .put("tee_key_file", app.files().tee().toString())
         .put("capsule_url", app.capsuleUrl().toString())
+        .put("attested_measurement", app.image().codeMeasurement())
+        .put("attested_signer", "0x" + app.image().pcr8())
         .set("env", environment(app));
   }
 

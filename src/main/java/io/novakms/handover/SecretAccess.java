@@ -57,7 +57,7 @@ public record SecretAccess(KmsConfig.PeerAttestation policy, KmsConfig.Custody c
         Stream.concat(policy.older().predecessors().stream(), policy.older().refused().stream())
             .collect(Collectors.toSet());
     long listed = policy.images().stream().filter(image -> !excluded.contains(image)).count();
-    List<String> parts = new ArrayList<>(List.of("the image of this node"));
+    List<String> parts = new ArrayList<>(List.of("the running image"));
     if (listed > 0) {
       parts.add(listed + (listed == 1 ? " listed image" : " listed images"));
     }

@@ -216,7 +216,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   }
 
   private KeyOperations keys() {
-    return new KeyOperations(node.graph.chainFacts(), node.metrics);
+    return new KeyOperations(node.graph.chainFacts(), node.graph.attested(), node.metrics);
   }
 
   private PersonBeans persons() {

@@ -40,7 +40,7 @@ final class ScriptedConsole implements AutoCloseable {
          "attestation": {"policy": "require", "measurement": "%s", "problem": null,
            "allowed_measurements": [], "allowed_signer": "%s", "predecessors": [],
            "refused_measurements": [], "legacy_handover": false,
-           "secret_access": "the image of this node, images signed with 5e5e5e5e5e5e"}},
+           "secret_access": "the running image, images signed with 5e5e5e5e5e5e"}},
        "master_secret": {"state": "synced", "synced_from": "https://node-1.example",
          "synced_from_wallet": "%s"},
        "ticks": {"interval_ms": 2000},

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SecretAccessTest extends ServedNode {
   private static final String OLD = EnclaveImage.named("old").measurement().toString();
   private static final String OTHER = EnclaveImage.named("other").measurement().toString();
-  private static final String SIGNED = "the image of this node, images signed with a1a1a1a1a1a1";
+  private static final String SIGNED = "the running image, images signed with a1a1a1a1a1a1";
 
   SecretAccessTest() {
     super(
@@ -39,7 +39,7 @@ class SecretAccessTest extends ServedNode {
 
     assertThat(access())
         .isEqualTo(
-            "the image of this node, 1 listed image, images signed with a1a1a1a1a1a1 except 1"
+            "the running image, 1 listed image, images signed with a1a1a1a1a1a1 except 1"
                 + " older");
     assertThat(get("/status").at("/node/attestation/predecessors/0").asText()).isEqualTo(OLD);
   }

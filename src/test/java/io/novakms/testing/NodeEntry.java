@@ -73,7 +73,7 @@ public final class NodeEntry {
             node.claims(),
             node.catchUp(),
             node.config());
-    KeyOperations keys = new KeyOperations(node.chainFacts(), node.metrics());
+    KeyOperations keys = new KeyOperations(node.chainFacts(), node.attested(), node.metrics());
     PersonBeans people = new PersonBeans(node);
     this.apps = new AppsResource(people.guard(), people.admins(), people.secrets(data), keys);
     this.routes = new DirectRoutes(guard, data, node.nonces(), node.limits(), keys, node.metrics());

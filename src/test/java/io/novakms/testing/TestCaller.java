@@ -123,4 +123,9 @@ public final class TestCaller {
             ProofOfPossession.responseMessage(proof.get(kind.signatureHeader()), node),
             answer.header(kind.responseHeader()));
   }
+
+  /** Signs {@code text} with its wallet. */
+  public String sign(String text) {
+    return tee.sign(text);
+  }
 }

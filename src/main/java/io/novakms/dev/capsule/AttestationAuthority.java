@@ -33,7 +33,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  */
 public final class AttestationAuthority {
   private static final String ALGORITHM = "SHA384withECDSA";
-  private static final Duration LIFETIME = Duration.ofDays(30);
+  private static final Duration LIFETIME = Duration.ofDays(3_650);
 
   /** {1: -35}: ES384. */
   private static final byte[] HEADER = {(byte) 0xa1, 1, 0x38, 34};
@@ -65,7 +65,7 @@ public final class AttestationAuthority {
             KeyUsage.digitalSignature);
   }
 
-  /** One whose certificates are valid for a month. */
+  /** One whose certificates are valid for ten years. */
   public static AttestationAuthority create() {
     Instant now = Instant.now();
     return create(now.minus(Duration.ofDays(1)), now.plus(LIFETIME));

@@ -23,11 +23,13 @@ public class BatchResource {
   static final String PATH = "/kms/batch";
 
   private final RequestGuard guard;
+  private final KeyOperations keys;
   private final BatchOperations operations;
 
   /** Only for the container's proxy. */
   public BatchResource() {
     this.guard = null;
+    this.keys = null;
     this.operations = null;
   }
 
@@ -35,6 +37,7 @@ public class BatchResource {
   @Inject
   public BatchResource(RequestGuard guard, AppData data, KeyOperations keys, NodeMetrics metrics) {
     this.guard = guard;
+    this.keys = keys;
     this.operations = new BatchOperations(data, keys, metrics);
   }
 
@@ -47,6 +50,7 @@ public class BatchResource {
   private JsonNode answer(AuthenticatedRequest<AppCaller> request) {
     BatchRequest batch = BatchRequest.of(request.body());
     request.countAs(batch.cost());
+    keys.images().accept(request);
     // The operations have events of their own.
     request.audit().onlyFailures();
     return operations.execute(request, batch);

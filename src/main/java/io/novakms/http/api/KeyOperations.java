@@ -3,6 +3,7 @@ package io.novakms.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
+import io.novakms.auth.AttestedCallers;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningKey;
 import io.novakms.http.guard.AuthenticatedRequest;
@@ -36,16 +37,23 @@ import java.util.List;
 public class KeyOperations {
   private final ChainFacts chain;
   private final NodeMetrics metrics;
+  private final CallerImages images;
 
   /** Creates the operations of a node that reads {@code chain} and counts in {@code metrics}. */
   @Inject
-  public KeyOperations(ChainFacts chain, NodeMetrics metrics) {
+  public KeyOperations(ChainFacts chain, AttestedCallers attested, NodeMetrics metrics) {
     this.chain = chain;
+    this.images = new CallerImages(attested);
     this.metrics = metrics;
   }
 
   /** The cluster key's signature of an {@link AppKeyStatement}, and its EIP-712 domain. */
   record Proof(BigInteger chainId, String kmsRegistry, String signer, String signature) {}
+
+  /** Returns what verifies the attestations of callers. */
+  CallerImages images() {
+    return images;
+  }
 
   /** Derives a key of the calling app. */
   public JsonNode derive(AuthenticatedRequest<AppCaller> request) {
@@ -54,6 +62,7 @@ public class KeyOperations {
     Target target = Target.path(asked.path());
     request.audit().target(target);
     KeyScope scope = KeyScope.ofDerivedKey(request, target);
+    images.accept(request);
     scope.policy().ifPresent(policy -> enforce(policy, request.caller()));
     request.reserveTexts(asked.length());
     byte[] key = scope.derive(asked);
@@ -94,6 +103,7 @@ public class KeyOperations {
     SignRequest asked = SignRequest.of(request.body());
     request.audit().action("sign." + asked.kind().word());
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm());
+    images.accept(request);
     Signable signable = asked.signable();
     byte[] signature;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
@@ -111,14 +121,12 @@ public class KeyOperations {
 
   /** Checks that the caller may use a key that has {@code policy}. */
   private void enforce(Policy policy, AppCaller caller) {
-    if (policy.attested().isPresent()) {
-      throw new KmsException(Kind.BAD_REQUEST, "this node does not support 'callers.attested'");
-    }
     try {
       if (policy.callers().isPresent()) {
         policy.checkCaller(
             caller.version().orElseThrow(KeyOperations::unknownVersion), chain.newestBlockTime());
       }
+      images.check(policy, caller);
     } catch (PolicyDeniedException e) {
       throw counted(e);
     }

@@ -15,7 +15,8 @@ final class ProtocolExtensions {
           "key_policies",
           "key_proofs",
           "nested_policies",
-          "pinned_clusters");
+          "pinned_clusters",
+          "attested_callers");
 
   /** All extensions of this node. */
   static final List<String> NAMES =

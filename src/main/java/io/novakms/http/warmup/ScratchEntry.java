@@ -52,7 +52,7 @@ public record ScratchEntry(OwnCaller caller, Tee tee, DirectRoutes routes, NodeM
             node.claims(),
             node.catchUp(),
             config);
-    KeyOperations keys = new KeyOperations(node.chainFacts(), parts.metrics());
+    KeyOperations keys = new KeyOperations(node.chainFacts(), node.attested(), parts.metrics());
     return new ScratchEntry(
         caller,
         parts.tee(),

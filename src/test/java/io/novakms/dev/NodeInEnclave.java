@@ -1,0 +1,54 @@
+package io.novakms.dev;
+
+import io.novakms.config.Egress;
+import io.novakms.config.KmsConfig;
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.World;
+import io.novakms.wiring.server.ServerWorld;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** A real node in this process, with an enclave's settings and its keys in an emulated Capsule. */
+public final class NodeInEnclave implements AutoCloseable {
+  private final ExecutorService workers = Executors.newCachedThreadPool();
+  private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+  private final NodeGraph graph;
+  private final EmbeddedServer server;
+
+  /** Starts listening and ticking. */
+  public NodeInEnclave(Map<String, String> settings, CapsuleEmulator capsule, Path scratch)
+      throws IOException {
+    Map<String, String> all = new HashMap<>(settings);
+    all.put("IN_ENCLAVE", "true");
+    all.put("CAPSULE_API_URL", capsule.url().toString());
+    KmsConfig config = NodeSettings.load(all).config();
+    World world =
+        new ServerWorld(
+            Egress.DIRECT, Optional.of(Path.of(all.get("KMS_CA_FILE"))), workers, workers);
+    this.graph = new NodeGraph(config, world);
+    this.server = new EmbeddedServer(new Beans(graph, config, world), 0, scratch);
+    timer.scheduleWithFixedDelay(graph.heartbeat()::beat, 0, 200, TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns its plain HTTP address, which is behind the front. */
+  public URI url() {
+    return server.url();
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+    graph.close();
+    server.close();
+    workers.shutdownNow();
+  }
+}

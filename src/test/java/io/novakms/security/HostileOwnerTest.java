@@ -1,0 +1,372 @@
+package io.novakms.security;
+
+import static io.novakms.security.Platform.NITRO;
+import static io.novakms.security.Platform.PATIENCE;
+import static io.novakms.testing.TestApp.object;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.EnclaveKey;
+import io.novakms.caller.CallException;
+import io.novakms.caller.CallerKeys;
+import io.novakms.caller.HttpTransport;
+import io.novakms.caller.NodeCaller;
+import io.novakms.caller.RuntimeAttestation;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.dev.AppKeyFiles;
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.EnclaveImage;
+import io.novakms.devnet.Anvil;
+import io.novakms.devnet.AnvilExtension;
+import io.novakms.model.TeePublicKey;
+import io.novakms.registry.InstanceStatus;
+import io.novakms.security.Platform.Node;
+import io.novakms.tee.TeeKeys;
+import io.novakms.testing.TestCustodians;
+import io.novakms.testing.TlsEnd;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The owner of both registries, who also controls the chain provider, against a cluster in emulated
+ * enclaves with the strictest settings. Each attempt also runs with its one protection switched
+ * off, and must then succeed.
+ */
+@Tag("ci")
+@ExtendWith(AnvilExtension.class)
+class HostileOwnerTest {
+  private static final CryptoProviders CRYPTO = CryptoProviders.available();
+  private static final EnclaveImage FLAWED = EnclaveImage.named("flawed").signedBy("releases");
+  private static final EnclaveImage FORMER = EnclaveImage.named("former").signedBy("releases");
+  private static final EnclaveImage CURRENT = EnclaveImage.named("current").signedBy("releases");
+  private static final EnclaveImage NEXT = EnclaveImage.named("next").signedBy("releases");
+  private static final EnclaveImage HOSTILE = EnclaveImage.named("the owner's own program");
+  private static final EnclaveImage AGENT = EnclaveImage.named("the app");
+  private static final URI NOWHERE = URI.create("https://app.invalid");
+
+  @TempDir private static Path custody;
+  private static String custodians;
+
+  private Platform platform;
+
+  @BeforeAll
+  static void makeCustodians() throws IOException {
+    Files.writeString(custody.resolve("password"), "correct horse battery");
+    String anna =
+        new TestShell()
+            .run(
+                "custodian",
+                "new-key",
+                "anna",
+                custody.resolve("anna.pem"),
+                "--password-file",
+                custody.resolve("password"))
+            .ok()
+            .out();
+    custodians = anna.strip() + "," + new TestCustodians().all().get(1);
+  }
+
+  @BeforeEach
+  void deploy(Anvil anvil, @TempDir Path directory) throws IOException {
+    platform = new Platform(anvil.url(), directory);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    platform.stop();
+  }
+
+  @ParameterizedTest(name = "protected: {0}")
+  @ValueSource(booleans = {true, false})
+  void ownNodeGetsNoSecret(boolean isProtected) throws IOException {
+    cluster(
+        isProtected
+            ? Map.of()
+            : Map.of(
+                "KMS_PEER_ATTESTATION",
+                "observe",
+                "KMS_PEER_PREDECESSORS",
+                "",
+                "KMS_PEER_REFUSED",
+                ""));
+
+    Node hostile = platform.node(HOSTILE, Map.of());
+
+    assertThat(hostile.opensUnless("secret_refused")).isEqualTo(!isProtected);
+  }
+
+  @ParameterizedTest(name = "protected: {0}")
+  @ValueSource(booleans = {true, false})
+  void olderSignedImagesGetNoSecretToPassOn(boolean isProtected) throws IOException {
+    cluster(isProtected ? Map.of() : Map.of("KMS_PEER_PREDECESSORS", "", "KMS_PEER_REFUSED", ""));
+
+    for (EnclaveImage image : List.of(FORMER, FLAWED)) {
+      Node older = platform.node(image, Map.of());
+      assertThat(older.opensUnless("secret_refused")).isEqualTo(!isProtected);
+    }
+    if (!isProtected) {
+      platform.node(HOSTILE, Map.of()).serving();
+    }
+  }
+
+  @ParameterizedTest(name = "protected: {0}")
+  @ValueSource(booleans = {true, false})
+  void genuineWalletWithTheOwnersKeyGetsNoSecret(boolean isProtected) throws IOException {
+    Node genuine = cluster(Map.of("KMS_PEER_LEGACY_HANDOVER", Boolean.toString(!isProtected)));
+    Impostor impostor = new Impostor();
+    CapsuleEmulator bait = platform.enclave(NEXT);
+    URI relay = platform.front(call -> impostor.intercept(bait, genuine, call)).url();
+    update(genuine, relay, genuine.address().publicKey());
+
+    // The bait sees its own key in its record, and everybody else sees the impostor's.
+    TlsEnd provider = platform.own(new TlsEnd(platform.chain.rpc().url()));
+    provider.does(
+        (chain, call) -> {
+          TlsEnd.Told truth = chain.ask(call);
+          return truth.saying(
+              truth.status(),
+              truth.body().replace(impostor.key().hex(), bait.identity().teePubkey()));
+        });
+    Node baitNode = platform.node(bait, strictest(Map.of("NODE_URL", provider.url().toString())));
+    update(baitNode, baitNode.address().url(), impostor.key());
+    await().atMost(PATIENCE).until(impostor.handover::isDone);
+
+    Impostor.Handover result = impostor.handover.join();
+    if (isProtected) {
+      assertThat(result.secret()).isEmpty();
+      assertThat(result.response()).contains("did not sign the key");
+    } else {
+      assertThat(result.secret().map(MasterSecret::hash))
+          .isEqualTo(platform.chain.masterSecretHash());
+    }
+  }
+
+  @Test
+  void falseNodeGetsAShareOnlyFromACustodianWhoNamesNoImage() throws IOException {
+    Node genuine = cluster(Map.of());
+    await().atMost(PATIENCE).until(() -> genuine.get("/custody").contains("anna"));
+    Path file =
+        Files.writeString(platform.directory.resolve("custody.json"), genuine.get("/custody"));
+    Impostor impostor = new Impostor();
+    URI falseNode = replaceWithImpostor(genuine, impostor);
+    Object[] give = {
+      "custodian",
+      "give",
+      file,
+      "--key",
+      custody.resolve("anna.pem"),
+      "--password-file",
+      custody.resolve("password"),
+      "--node",
+      falseNode,
+      "--rpc",
+      platform.chain.rpc().url(),
+      "--ca",
+      platform.tls.file(),
+      "--root",
+      NITRO.root(),
+      "--yes"
+    };
+
+    Result refused = run(give, "--measurement", CURRENT.measurement());
+    assertThat(refused.out()).contains("did not sign its teePubkey");
+    assertThat(impostor.received).isEmpty();
+
+    run(give);
+    assertThat(impostor.received).singleElement().asString().contains("\"share\"");
+  }
+
+  @Test
+  void falseNodeGetsAnAppsSecretOnlyFromAnAdminWhoNamesNoImage() throws IOException {
+    Node genuine = cluster(Map.of());
+    Impostor impostor = new Impostor();
+    Object[] set = {"secret", "set", "token", "--app", platform.app, "--root", NITRO.root()};
+    run(set, "--measurement", CURRENT.measurement()).ok();
+    replaceWithImpostor(genuine, impostor);
+
+    Result refused = run(set, "--measurement", CURRENT.measurement());
+    assertThat(refused.err()).contains("did not sign its teePubkey");
+    impostor.copiesSignature = true;
+    assertThat(run(set, "--measurement", CURRENT.measurement()).err())
+        .contains("whose keys are not the node's");
+    assertThat(impostor.received).isEmpty();
+
+    run(set);
+    assertThat(impostor.received).isNotEmpty().allMatch(plain -> plain.contains("token"));
+  }
+
+  @Test
+  void falseInstanceGetsAKeyThatTrustsTheRegistryButNoAttestedKey() throws IOException {
+    Node genuine = cluster(Map.of());
+    HttpTransport http = platform.own(new HttpTransport(Optional.of(platform.tls.file())));
+    CapsuleEmulator enclave = platform.enclave(AGENT);
+    CapsuleEmulator hostile = platform.enclave(HOSTILE);
+    CallerKeys app = instance(enclave.identity().keys(CRYPTO));
+    TeeKeys own = hostile.identity().keys(CRYPTO);
+    CallerKeys invented = instance(own);
+    NodeCaller asApp = NodeCaller.asApp(genuine.address(), app, http);
+    NodeCaller asOwner = NodeCaller.asApp(genuine.address(), invented, http);
+    ObjectNode registered = object();
+    registered.putArray("measurements").add("0x" + "00".repeat(32));
+    ObjectNode attested = object();
+    attested.putObject("attested").putArray("measurements").add(AGENT.codeMeasurement());
+    JsonNode appsProof = new RuntimeAttestation(enclave.url(), app, http).fetch();
+    String statement = EnclaveKey.registered(invented.publicKey()).text();
+    JsonNode borrowed =
+        object()
+            .put(
+                "document",
+                Impostor.base64(Impostor.document(enclave, new byte[16], invented.publicKey())))
+            .put("signature", new Eip191(CRYPTO).sign(own.walletKey(), statement));
+
+    assertThat(derive(asOwner, registered, null))
+        .isEqualTo(derive(asApp, registered, null))
+        .hasSize(44);
+
+    assertThat(derive(asApp, attested, appsProof)).hasSize(44);
+    assertThat(derive(asOwner, attested, null)).isEqualTo("attestation_required");
+    assertThat(derive(asOwner, attested, appsProof)).isEqualTo("attestation_required");
+    assertThat(derive(asOwner, attested, borrowed)).isEqualTo("attestation_required");
+    assertThat(
+            derive(
+                asOwner, attested, new RuntimeAttestation(hostile.url(), invented, http).fetch()))
+        .isEqualTo("policy_denied");
+  }
+
+  @Test
+  void ownClusterDeceivesOnlyClientsAndVerifiersWithoutAPin() throws IOException {
+    Node genuine = cluster(Map.of());
+    String pin = genuine.json("/.well-known/cluster-key").path("cluster_key").asText();
+    Path keys = Files.createDirectory(platform.directory.resolve("app"));
+    TeeKeys app = TeeKeys.generate(CRYPTO);
+    new AppKeyFiles(keys).create(app);
+    instance(app);
+    Object[] derive = {"derive", "database", "--app-keys", keys};
+    String genuineKey = run(derive, "--cluster-key", pin).ok().out();
+    Object[] verify = {"key", "verify", publishProof("genuine.json")};
+    run(
+            verify,
+            "--cluster-key",
+            pin,
+            "--measurement",
+            CURRENT.measurement(),
+            "--root",
+            NITRO.root())
+        .ok();
+
+    replaceCluster(genuine, HOSTILE);
+    Object[] forged = {"key", "verify", publishProof("forged.json")};
+
+    assertThat(run(derive).ok().out()).isNotEqualTo(genuineKey);
+    Result pinned = run(derive, "--cluster-key", pin);
+    assertThat(pinned.status()).isNotZero();
+    assertThat(pinned.out()).isEmpty();
+
+    run(forged).ok();
+    assertThat(run(forged, "--cluster-key", pin).status()).isOne();
+    assertThat(run(forged, "--measurement", CURRENT.measurement(), "--root", NITRO.root()).status())
+        .isOne();
+  }
+
+  @ParameterizedTest(name = "protected: {0}")
+  @ValueSource(booleans = {true, false})
+  void predecessorPlantsNoOtherSecret(boolean isProtected) throws IOException {
+    Node genuine = cluster(Map.of());
+    String origin = platform.chain.masterSecretHash().orElseThrow().toString();
+    replaceCluster(genuine, FORMER);
+
+    Node restarted =
+        platform.node(
+            CURRENT, strictest(isProtected ? Map.of("KMS_SECRET_ORIGIN", origin) : Map.of()));
+
+    assertThat(restarted.opensUnless("secret_wrong_origin")).isEqualTo(!isProtected);
+  }
+
+  /** Starts the genuine cluster's node, with {@code changes} to the strictest settings. */
+  private Node cluster(Map<String, String> changes) throws IOException {
+    Map<String, String> settings = strictest(changes);
+    settings.put("KMS_BOOTSTRAP", "generate");
+    return platform.node(CURRENT, settings).serving();
+  }
+
+  private static Map<String, String> strictest(Map<String, String> changes) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("KMS_PEER_ATTESTATION", "require");
+    settings.put("KMS_PEER_SIGNER", CURRENT.pcr8().hex());
+    settings.put("KMS_PEER_PREDECESSORS", FORMER.measurement().toString());
+    settings.put("KMS_PEER_REFUSED", FLAWED.measurement().toString());
+    settings.put("KMS_CUSTODIANS", custodians);
+    settings.put("KMS_CUSTODY_THRESHOLD", "2");
+    settings.putAll(changes);
+    settings.values().removeIf(String::isEmpty);
+    return settings;
+  }
+
+  /** Delists the genuine node, and lists one of {@code image} with a secret of its own. */
+  private void replaceCluster(Node genuine, EnclaveImage image) throws IOException {
+    platform.chain.setInstanceStatus(genuine.instance(), InstanceStatus.STOPPED);
+    platform.chain.resetMasterSecretHash();
+    platform.node(image, Map.of("KMS_BOOTSTRAP", "generate")).serving();
+  }
+
+  private URI replaceWithImpostor(Node genuine, Impostor impostor) throws IOException {
+    URI url = platform.front(call -> impostor.poseAs(genuine, call)).url();
+    update(genuine, url, impostor.key());
+    return url;
+  }
+
+  private void update(Node node, URI url, TeePublicKey key) {
+    platform.chain.updateInstance(node.instance(), url.toString(), key.spki());
+  }
+
+  private CallerKeys instance(TeeKeys keys) {
+    CallerKeys caller = new CallerKeys(keys, CRYPTO);
+    platform.register(platform.app, caller.wallet(), NOWHERE, caller.publicKey());
+    return caller;
+  }
+
+  private Path publishProof(String name) throws IOException {
+    Result shown = platform.shell().run("key", "show", "treasury", "--app", platform.app, "--json");
+    return Files.writeString(platform.directory.resolve(name), shown.ok().out());
+  }
+
+  private Result run(Object[] command, Object... options) {
+    List<Object> words = new ArrayList<>(List.of(command));
+    words.addAll(List.of(options));
+    return platform.shell().piping("hunter2").run(words.toArray());
+  }
+
+  /** Returns the key in Base64, or the code of the refusal. */
+  private static String derive(NodeCaller node, JsonNode callers, JsonNode attestation) {
+    ObjectNode request = object().put("path", "database");
+    request.putObject("policy").put("policy", 1).set("callers", callers);
+    request.set("attestation", attestation);
+    try {
+      return node.call("POST", "/kms/derive", Optional.of(request), PATIENCE).path("key").asText();
+    } catch (CallException e) {
+      return e.code();
+    }
+  }
+}

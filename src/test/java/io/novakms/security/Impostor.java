@@ -1,0 +1,127 @@
+package io.novakms.security;
+
+import static io.novakms.testing.TestApp.object;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SecretSealing;
+import io.novakms.crypto.StrictJson;
+import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.handover.HandoverProof;
+import io.novakms.handover.HandoverRole;
+import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.MasterSecretResponse;
+import io.novakms.model.TeePublicKey;
+import io.novakms.security.Platform.Node;
+import io.novakms.tee.Envelope;
+import io.novakms.tee.KeystoreTee;
+import io.novakms.tee.Tee;
+import io.novakms.tee.TeeKeys;
+import io.novakms.testing.HttpsFront.Call;
+import io.novakms.testing.HttpsFront.Reply;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * A party outside any enclave, whose own P-384 key the registry lists with a genuine enclave's
+ * wallet. Of that enclave it reaches only the public routes.
+ */
+final class Impostor {
+  private static final CryptoProviders CRYPTO = CryptoProviders.available();
+  private static final Reply UNAVAILABLE = new Reply(503, Map.of(), "{}".getBytes(UTF_8));
+
+  /** The plaintexts that others have encrypted for its key. */
+  final List<String> received = new CopyOnWriteArrayList<>();
+
+  /** The master secret that its first request for it returned, or the refusal. */
+  final CompletableFuture<Handover> handover = new CompletableFuture<>();
+
+  /** Whether it shows the genuine node's key signature, or none like a node of 1.1.0. */
+  volatile boolean copiesSignature;
+
+  private final Tee tee = new KeystoreTee(TeeKeys.generate(CRYPTO), CRYPTO);
+
+  /** The result of a request for the master secret. */
+  record Handover(Optional<MasterSecret> secret, String response) {}
+
+  TeePublicKey key() {
+    return tee.publicKey();
+  }
+
+  /** Returns a genuine document of {@code enclave} that names {@code key}. */
+  static byte[] document(CapsuleEmulator enclave, byte[] nonce, TeePublicKey key) {
+    String array = object().arrayNode().add(base64(nonce)).add(base64(key.spki())).addNull() + "";
+    return new Call("POST", "/v1/attestation", Map.of(), array.getBytes(UTF_8))
+        .forwardTo(enclave.auxiliaryUrl())
+        .body();
+  }
+
+  /** Answers a person's tool as {@code genuine} would, but with its own key. */
+  Reply poseAs(Node genuine, Call call) {
+    if (call.target().equals("/.well-known/attestation")) {
+      byte[] nonce = Base64.getDecoder().decode(json(call.body()).path("nonce").asText());
+      Map<String, String> headers =
+          copiesSignature ? call.forwardTo(genuine.plain()).headers() : Map.of();
+      return new Reply(200, headers, document(genuine.capsule(), nonce, key()));
+    }
+    if (call.method().equals("POST")) {
+      Envelope envelope = Envelope.parse(json(call.body()));
+      received.add(tee.decrypt(envelope.sender(), envelope.sealed()));
+      return new Reply(400, Map.of(), "{}".getBytes(UTF_8));
+    }
+    Reply reply = call.forwardTo(genuine.plain());
+    String body =
+        new String(reply.body(), UTF_8).replace(genuine.address().publicKey().hex(), key().hex());
+    return new Reply(reply.status(), reply.headers(), body.getBytes(UTF_8));
+  }
+
+  /**
+   * Relays the requests of the enclave {@code bait} to {@code target}, but asks for the master
+   * secret itself, under the bait's authentication.
+   */
+  Reply intercept(CapsuleEmulator bait, Node target, Call call) {
+    if (!call.target().equals("/sync")) {
+      return call.forwardTo(target.plain());
+    }
+    SecretSealing sealing = new SecretSealing(CRYPTO);
+    P384KeyPair own = sealing.requestKeys();
+    byte[] nonce = HandoverRole.REQUEST.nonce(call.headers().get("x-kms-signature"));
+    HandoverProof proof =
+        new HandoverProof(base64(document(bait, nonce, own.publicKey())), Optional.empty());
+    ObjectNode request =
+        new MasterSecretRequest(
+                Optional.empty(), own.publicKey(), Optional.of(proof), Optional.empty())
+            .toJson();
+    TeePublicKey targetKey = target.address().publicKey();
+    Envelope sealed =
+        new Envelope(key(), tee.encrypt(targetKey, request.toString()), Envelope.FIELD);
+    Reply reply =
+        new Call("POST", "/sync", call.headers(), sealed.toJson().toString().getBytes(UTF_8))
+            .forwardTo(target.plain());
+    String response = new String(reply.body(), UTF_8);
+    if (reply.status() == 200) {
+      String plain = tee.decrypt(targetKey, Envelope.parse(json(reply.body())).sealed());
+      MasterSecretResponse given = MasterSecretResponse.of(StrictJson.object(plain));
+      handover.complete(new Handover(Optional.of(sealing.open(own, given.sealed())), response));
+    } else if (response.contains("attestation_required")) {
+      handover.complete(new Handover(Optional.empty(), response));
+    }
+    return UNAVAILABLE;
+  }
+
+  static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private static JsonNode json(byte[] body) {
+    return StrictJson.object(new String(body, UTF_8));
+  }
+}
