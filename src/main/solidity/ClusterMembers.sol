@@ -37,9 +37,7 @@ interface IInstanceLists is INovaAppRegistry {
 /// skipped, so that a caller can't shrink the majority by supplying too little gas.
 library ClusterMembers {
     /// @notice Returns each member's wallet once.
-    function list(IClusterAnchor anchor) internal view returns (address[] memory members) {
-        IInstanceLists registry = IInstanceLists(anchor.novaAppRegistry());
-        uint256 appId = anchor.kmsAppId();
+    function list(IInstanceLists registry, uint256 appId) internal view returns (address[] memory members) {
         address[] memory candidates;
         try registry.getActiveInstances(appId) returns (address[] memory active) {
             candidates = active;

@@ -12,6 +12,7 @@ contract ExamplePriceFeed {
 
     error NotTheAppsKey();
 
+    /// @param clusterVerifier a KeyProofVerifier, or the address of a PinnedKeyProofVerifier
     /// @param keyPolicyHash the hash of the key's policy, or zero for a key without a policy
     constructor(KeyProofVerifier clusterVerifier, uint256 trustedAppId, bytes32 keyPolicyHash) {
         verifier = clusterVerifier;

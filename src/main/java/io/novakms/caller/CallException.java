@@ -2,6 +2,7 @@ package io.novakms.caller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.novakms.model.Wallet;
 
 /** A call to a node failed: the node refused it, or no trustworthy response arrived. */
 public final class CallException extends RuntimeException {
@@ -32,6 +33,15 @@ public final class CallException extends RuntimeException {
 
   static CallException untrusted(int status, String reason, Throwable cause) {
     return new CallException(status, NOT_BELIEVED, reason, MissingNode.getInstance(), cause);
+  }
+
+  /** The status is that of a refusal, because repeating the call does not help. */
+  static CallException notCertified(Wallet clusterKey) {
+    String reason =
+        "nothing was sent, because the node has no certificate from the pinned cluster key "
+            + clusterKey
+            + ". It is a false node, or older than release 1.2.0, or the pin is wrong";
+    return new CallException(403, "not_certified", reason, MissingNode.getInstance(), null);
   }
 
   static CallException refused(int status, JsonNode error, boolean isSealed) {

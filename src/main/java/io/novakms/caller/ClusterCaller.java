@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -22,13 +23,20 @@ public final class ClusterCaller {
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final List<NodeCaller> nodes;
+  private final Consumer<NodeAddress> check;
 
   /** Calls {@code nodes}, of which there must be at least one, in their order. */
   public ClusterCaller(List<NodeCaller> nodes) {
+    this(nodes, node -> {});
+  }
+
+  /** Calls only those of {@code nodes} for which {@code check} throws no {@link CallException}. */
+  public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a cluster must have at least one node");
     }
     this.nodes = List.copyOf(nodes);
+    this.check = check;
   }
 
   /**
@@ -49,6 +57,7 @@ public final class ClusterCaller {
     for (int round = 1; ; round++) {
       for (NodeCaller node : nodes) {
         try {
+          check.accept(node.node());
           return request.apply(node);
         } catch (CallException e) {
           if (isFinal(e)) {

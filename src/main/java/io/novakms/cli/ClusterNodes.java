@@ -2,12 +2,14 @@ package io.novakms.cli;
 
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.ClusterCaller;
+import io.novakms.caller.ClusterKeyPin;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.NodeCaller;
 import io.novakms.caller.Transport;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Instance;
@@ -17,6 +19,7 @@ import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -26,6 +29,7 @@ public final class ClusterNodes implements AutoCloseable {
 
   private final Web3Chain chain;
   private final HttpTransport transport;
+  private final Optional<Wallet> clusterKey;
 
   /**
    * Prepares the connections, without using them yet.
@@ -33,7 +37,13 @@ public final class ClusterNodes implements AutoCloseable {
    * @throws io.novakms.tool.ToolException if a setting is missing or invalid
    */
   public ClusterNodes(ClusterOptions options) {
+    this(options, Optional.empty());
+  }
+
+  /** Prepares connections whose callers use only nodes that {@code clusterKey} has certified. */
+  public ClusterNodes(ClusterOptions options, Optional<Wallet> clusterKey) {
     ClusterSettings settings = options.settings();
+    this.clusterKey = clusterKey;
     this.chain =
         Machine.chain(
             Machine.world(options.authorities()),
@@ -98,7 +108,11 @@ public final class ClusterNodes implements AutoCloseable {
           ExitCode.UNAVAILABLE,
           "The registry lists no usable node. Check KMS_APP_ID and the registry's address");
     }
-    return new ClusterCaller(select.apply(nodes).stream().map(caller).toList());
+    Consumer<NodeAddress> check =
+        clusterKey.isPresent()
+            ? new ClusterKeyPin(clusterKey.get(), transport)::require
+            : node -> {};
+    return new ClusterCaller(select.apply(nodes).stream().map(caller).toList(), check);
   }
 
   @Override

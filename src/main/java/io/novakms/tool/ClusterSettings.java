@@ -24,6 +24,7 @@ public final class ClusterSettings {
   private static final String KMS_REGISTRY = "KMS_REGISTRY_ADDRESS";
   private static final String APP = "KMS_APP_ID";
   private static final String CA_FILE = "KMS_CA_FILE";
+  private static final String CLUSTER_KEY = "NOVA_KMS_CLIENT_CLUSTER_KEY";
 
   private final Map<String, String> values;
   private final Path directory;
@@ -105,6 +106,13 @@ public final class ClusterSettings {
     return values.getOrDefault(CA_FILE, "").isBlank()
         ? Optional.empty()
         : Optional.of(directory.resolve(get(CA_FILE, TypedPath::parse)));
+  }
+
+  /** Returns the pinned cluster key. This is a setting of the clients, not of the nodes. */
+  public Optional<Wallet> clusterKey() {
+    return values.getOrDefault(CLUSTER_KEY, "").isBlank()
+        ? Optional.empty()
+        : Optional.of(get(CLUSTER_KEY, TypedAddress::parse));
   }
 
   /**

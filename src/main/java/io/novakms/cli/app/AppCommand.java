@@ -7,6 +7,7 @@ import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.PinOption;
 import io.novakms.cli.Subcommand;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.AppKeyFiles;
@@ -22,6 +23,7 @@ abstract class AppCommand extends Subcommand {
   static final int MAX_INPUT_BYTES = 16 << 20;
 
   @Mixin private ClusterOptions cluster;
+  @Mixin private PinOption pin;
 
   @Option(
       names = "--app-keys",
@@ -46,7 +48,7 @@ abstract class AppCommand extends Subcommand {
                             + " use the environment that nova-kms dev prints"));
     CryptoProviders crypto = CryptoProviders.available();
     CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
-    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
       run(nodes.asApp(caller));
     }
     return ExitCode.OK;

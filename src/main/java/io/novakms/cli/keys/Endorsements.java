@@ -20,21 +20,27 @@ import io.novakms.registry.Member;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * How many of the current members endorse the signer of a proof.
+ * What the current members say about a proof.
  *
- * @param endorsing the members whose wallet signed for this signer, the chain's current hash and
- *     {@code latestGeneration}
- * @param silent the members that gave no endorsement for the chain's current hash
- * @param latestGeneration the latest generation that most of the signer's endorsers name
+ * @param supporters the members that endorse its signer for the chain's current hash, with a latest
+ *     generation that makes the key's generation acceptable
+ * @param silent the number of members that gave no signed endorsement for that hash
+ * @param latestGeneration the latest generation that all supporters have
+ * @param objection why a member that endorses the signer does not support the key's generation
  */
-record Endorsements(int endorsing, int silent, int members, long latestGeneration) {
+record Endorsements(
+    List<NodeAddress> supporters,
+    int silent,
+    int members,
+    long latestGeneration,
+    Optional<String> objection) {
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(10);
 
   /**
@@ -42,89 +48,98 @@ record Endorsements(int endorsing, int silent, int members, long latestGeneratio
    *
    * @throws CommandException UNAVAILABLE if the chain has no hash, as during a rotation
    */
-  static Endorsements collect(PublishedKey key, ChainSnapshot cluster, Transport transport) {
+  static Endorsements collect(
+      PublishedKey key,
+      AcceptedGenerations generations,
+      ChainSnapshot cluster,
+      Transport transport) {
     SecretHash hash = cluster.masterSecretHash().orElseThrow(Endorsements::noHash);
     List<Member> members = cluster.members().stream().filter(Member::isEligible).toList();
-    Map<Long, Integer> votes = new HashMap<>();
+    Map<NodeAddress, Long> supporters = new LinkedHashMap<>();
+    List<String> objections = new ArrayList<>();
     // A member whose record can't be read still counts toward the majority that is needed.
     int silent = cluster.unknown().size();
     for (Member member : members) {
-      Optional<JsonNode> response =
-          ClusterNodes.addressOf(member.instance()).flatMap(node -> fetch(node, hash, transport));
-      if (response.isEmpty()) {
+      Optional<NodeAddress> node = ClusterNodes.addressOf(member.instance());
+      Optional<ClusterKeyStatement> endorsed = node.flatMap(at -> fetch(at, key, hash, transport));
+      if (endorsed.isEmpty()) {
         silent++;
-        continue;
-      }
-      long latest = response.get().path("latest_generation").asLong();
-      ClusterKeyStatement expected =
-          new ClusterKeyStatement(key.chainId(), key.kmsRegistry(), hash, key.signer(), latest);
-      String signature = response.get().path("signature").asText();
-      if (isSigned(expected, signature, member.instance().wallet())) {
-        votes.merge(latest, 1, Integer::sum);
+      } else if (endorsed.get().signer().equals(key.signer())) {
+        long latest = endorsed.get().latestGeneration();
+        generations
+            .objection(key.statement().generation(), latest)
+            .ifPresentOrElse(objections::add, () -> supporters.put(node.get(), latest));
       }
     }
-    Map.Entry<Long, Integer> most =
-        votes.entrySet().stream().max(Map.Entry.comparingByValue()).orElse(Map.entry(0L, 0));
     return new Endorsements(
-        most.getValue(), silent, members.size() + cluster.unknown().size(), most.getKey());
+        List.copyOf(supporters.keySet()),
+        silent,
+        members.size() + cluster.unknown().size(),
+        supporters.values().stream().min(Long::compare).orElse(0L),
+        objections.stream().findFirst());
   }
 
   private static CommandException noHash() {
-    return new CommandException(
-        ExitCode.UNAVAILABLE,
-        "The proof can't be verified now: KMSRegistry has no master secret hash, as during a"
-            + " rotation. Try again later");
+    return undecided(
+        "KMSRegistry has no master secret hash, as during a rotation. Try again later");
   }
 
   /**
-   * Checks that a majority endorses the signer.
+   * Checks that a majority supports the proof.
    *
    * @throws CommandException UNAVAILABLE if the silent members could change that, else REFUSED
    */
   void requireMajority() {
-    if (2 * endorsing > members) {
+    if (2 * supporters.size() > members) {
       return;
     }
-    if (2 * (endorsing + silent) > members) {
-      throw new CommandException(
-          ExitCode.UNAVAILABLE,
-          String.format(
-              Locale.ROOT,
-              "The proof can't be verified now: %s, and %d did not respond. Try again later",
-              this,
-              silent));
+    if (members == 0) {
+      throw undecided("the registry lists no member. Check KMS_APP_ID and the registry's address");
+    }
+    if (2 * (supporters.size() + silent) > members) {
+      throw undecided(this + ", and " + silent + " did not respond. Try again later");
     }
     throw PublishedKey.invalid(
-        "only "
-            + this
-            + ". If the master secret was rotated since it was made, ask for a new proof");
+        objection.orElse(
+            "only "
+                + this
+                + ". If the master secret was rotated since it was made, ask for a new proof"));
+  }
+
+  /** Returns the failure for a proof that may be valid. */
+  static CommandException undecided(String reason) {
+    return new CommandException(ExitCode.UNAVAILABLE, "The proof can't be verified now: " + reason);
   }
 
   @Override
   public String toString() {
-    return endorsing + " of " + members + " members endorse its signer";
+    return supporters.size() + " of " + members + " members endorse its signer";
   }
 
-  /** A member that endorses a key for another hash has not seen a rotation yet. */
-  private static Optional<JsonNode> fetch(NodeAddress node, SecretHash hash, Transport transport) {
+  /**
+   * Returns what the node's wallet has signed for this cluster and hash. A member that endorses a
+   * key for another hash has not seen a rotation yet, and anyone can have sent an unsigned
+   * response.
+   */
+  private static Optional<ClusterKeyStatement> fetch(
+      NodeAddress node, PublishedKey key, SecretHash hash, Transport transport) {
     try {
       URI url = URI.create(node.url() + "/.well-known/cluster-key");
       PeerHttp.Answer response = transport.send(PeerHttp.Request.get(url), NODE_TIMEOUT);
       JsonNode body = StrictJson.value(new String(response.body(), StandardCharsets.UTF_8));
-      boolean isCurrent = hash.toString().equals(body.path("master_secret_hash").textValue());
-      return isCurrent ? Optional.of(body) : Optional.empty();
-    } catch (CallException | KmsException e) {
+      ClusterKeyStatement statement =
+          new ClusterKeyStatement(
+              key.chainId(),
+              key.kmsRegistry(),
+              hash,
+              Wallet.parse(body.path("signer").asText()),
+              body.path("latest_generation").asLong());
+      Wallet endorser =
+          new Eip191(CryptoProviders.available())
+              .recover(statement.text(), body.path("signature").asText());
+      return endorser.equals(node.wallet()) ? Optional.of(statement) : Optional.empty();
+    } catch (CallException | KmsException | IllegalArgumentException e) {
       return Optional.empty();
-    }
-  }
-
-  private static boolean isSigned(ClusterKeyStatement statement, String signature, Wallet node) {
-    try {
-      return new Eip191(CryptoProviders.available())
-          .recover(statement.text(), signature)
-          .equals(node);
-    } catch (KmsException | IllegalArgumentException e) {
-      return false;
     }
   }
 }

@@ -6,6 +6,7 @@ import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.cli.PinOption;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.crypto.SigningAlgorithm;
@@ -49,6 +50,7 @@ final class KeyShowCommand extends Subcommand {
 
   @Mixin private GenerationOption generation;
   @Mixin private ClusterOptions cluster;
+  @Mixin private PinOption pin;
   @Mixin private WalletOptions wallet;
 
   @Override
@@ -58,14 +60,16 @@ final class KeyShowCommand extends Subcommand {
     ObjectNode request =
         Output.object().put("key", name).put("algorithm", algorithm.word()).put("proof", true);
     policy.ifPresent(given -> request.set("policy", given.json()));
-    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+    try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
       JsonNode response =
           nodes
               .asPerson(wallet.load())
               .call("POST", "/apps/" + app + "/public-key", Optional.of(generation.addTo(request)));
       PublishedKey key = PublishedKey.parse(response);
       PublishedKey.require(isRequested(key.statement(), policy), "the node proved another key");
-      long latest = ProofVerifier.verify(key, cluster, nodes).latestGeneration();
+      long latest =
+          ProofVerifier.verify(key, new AcceptedGenerations(Optional.of(0)), cluster, nodes)
+              .latestGeneration();
       if (generation.value() < latest) {
         output()
             .progress(

@@ -5,12 +5,16 @@ import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.cli.PinOption;
 import io.novakms.cli.Subcommand;
 import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
+import io.novakms.tool.ToolException;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +31,9 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "  nova-kms key verify proof.json --settings cluster.env",
-      "  nova-kms key verify proof.json --app 2 --policy policy.json"
+      "  nova-kms key verify proof.json --app 2 --policy policy.json",
+      "  nova-kms key verify proof.json --measurement pcrs.json",
+      "  nova-kms key verify proof.json --cluster-key 0x... --min-generation 0"
     })
 final class KeyVerifyCommand extends Subcommand {
   @Parameters(paramLabel = "FILE", description = "The published proof, or - for standard input.")
@@ -44,13 +50,32 @@ final class KeyVerifyCommand extends Subcommand {
       paramLabel = "N",
       description =
           "Accept keys from this generation of the master secret on. Default: only the latest,"
-              + " because an older one may have been stolen.")
+              + " because an older one may have been stolen. With a pinned cluster key, this option makes"
+              + " the chain and the members unnecessary.")
   private Integer minGeneration;
 
+  @Option(
+      names = "--measurement",
+      paramLabel = "PCRS",
+      description =
+          "Require that an endorsing member proves this enclave image: PCR0:PCR1:PCR2, or a file"
+              + " with the output of capsule-cli build. Repeat the option to accept several images.")
+  private List<String> measurements = List.of();
+
+  @Option(
+      names = "--root",
+      paramLabel = "SHA256",
+      description = "The root certificate of attestations, for emulated enclaves. Default: AWS's.")
+  private String root;
+
   @Mixin private ClusterOptions cluster;
+  @Mixin private PinOption pin;
 
   @Override
   protected ExitCode run() {
+    if (root != null && measurements.isEmpty()) {
+      throw new ToolException("--root has no effect without --measurement");
+    }
     PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
     AppKeyStatement statement = key.statement();
     PublishedKey.require(
@@ -61,40 +86,67 @@ final class KeyVerifyCommand extends Subcommand {
           statement.policyHash().equals(Optional.of(expected.hash())),
           "the key does not have the policy in " + policyFile);
     }
-    Endorsements endorsements;
-    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      endorsements = ProofVerifier.verify(key, cluster, nodes);
+    Optional<Wallet> pinned = pin.of(cluster);
+    pinned.ifPresent(clusterKey -> requireSigner(key, clusterKey));
+    AcceptedGenerations generations = new AcceptedGenerations(Optional.ofNullable(minGeneration));
+    Optional<String> tooOld = generations.objection(statement.generation());
+    PublishedKey.require(tooOld.isEmpty(), tooOld.orElse(""));
+
+    ObjectNode json = json(key);
+    List<String> grounds = new ArrayList<>();
+    pinned.ifPresent(clusterKey -> grounds.add("the pinned cluster key signed it"));
+    // With a pin, only the latest generation and the image are left for the members to tell.
+    if (pinned.isEmpty() || minGeneration == null || !measurements.isEmpty()) {
+      grounds.addAll(askMembers(key, generations, json));
     }
-    requireGeneration(statement.generation(), endorsements.latestGeneration());
     output()
         .result(
-            json(key, endorsements),
+            json,
             () -> {
-              output().line("The proof is valid: " + endorsements + ".");
+              output().line("The proof is valid: " + String.join(", and ", grounds) + ".");
               key.describe(output());
             });
     return ExitCode.OK;
   }
 
-  private void requireGeneration(long generation, long latest) {
-    if (minGeneration != null) {
-      PublishedKey.require(
-          generation >= minGeneration,
-          "the key is of generation " + generation + ", and --min-generation is " + minGeneration);
-    } else {
-      PublishedKey.require(
-          generation == latest,
-          String.format(
-              Locale.ROOT,
-              "the key is of generation %d, and the latest is %d. If you trust that the older"
-                  + " master secret was not stolen, add --min-generation %1$d",
-              generation,
-              latest));
+  private static void requireSigner(PublishedKey key, Wallet clusterKey) {
+    PublishedKey.require(
+        key.signer().equals(clusterKey),
+        "it is signed by "
+            + key.signer()
+            + ", not by the pinned cluster key "
+            + clusterKey
+            + ". After a rotation, get the new cluster key from a source that you trust");
+  }
+
+  /** Returns the reasons to accept the proof, and adds what the members said to {@code json}. */
+  private List<String> askMembers(
+      PublishedKey key, AcceptedGenerations generations, ObjectNode json) {
+    Optional<ImageRequirement> image =
+        Optional.of(measurements)
+            .filter(given -> !given.isEmpty())
+            .map(
+                given ->
+                    ImageRequirement.parse(
+                        given, Optional.ofNullable(root), cluster.authorities()));
+    Endorsements endorsements;
+    try (ClusterNodes nodes = new ClusterNodes(cluster)) {
+      endorsements = ProofVerifier.verify(key, generations, cluster, nodes);
     }
+    json.put("latest_generation", endorsements.latestGeneration())
+        .put("endorsements", endorsements.supporters().size())
+        .put("members", endorsements.members());
+    if (image.isEmpty()) {
+      return List.of(endorsements.toString());
+    }
+    ImageRequirement.Witness witness = image.get().findAmong(endorsements);
+    json.put("attested_node", witness.node().wallet().address())
+        .put("measurement", witness.image().toString());
+    return List.of(endorsements.toString(), "the endorser " + witness.node() + " proves the image");
   }
 
   /** Contains only what was verified, and no other member of the file. */
-  private static ObjectNode json(PublishedKey key, Endorsements endorsements) {
+  private static ObjectNode json(PublishedKey key) {
     AppKeyStatement statement = key.statement();
     ObjectNode json =
         Output.object()
@@ -104,11 +156,10 @@ final class KeyVerifyCommand extends Subcommand {
             .put("algorithm", statement.algorithm().word())
             .put("public_key", statement.publicKey())
             .put("generation", statement.generation())
-            .put("latest_generation", endorsements.latestGeneration());
+            .put("cluster_key", key.signer().address());
     key.address().ifPresent(address -> json.put("address", address.address()));
     statement.policyHash().ifPresent(hash -> json.put("policy_hash", hash.toString()));
     key.policy().ifPresent(policy -> json.set("policy", policy.json()));
-    return json.put("endorsements", endorsements.endorsing())
-        .put("members", endorsements.members());
+    return json;
   }
 }

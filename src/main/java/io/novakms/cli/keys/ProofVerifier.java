@@ -12,12 +12,15 @@ final class ProofVerifier {
   private ProofVerifier() {}
 
   /**
-   * Returns the endorsements of the proof's signer, which are those of a majority. The caller
-   * decides which generations to accept.
+   * Returns the endorsements that support the proof, which are those of a majority.
    *
    * @throws CommandException if the proof is invalid, or too few members respond
    */
-  static Endorsements verify(PublishedKey key, ClusterOptions cluster, ClusterNodes nodes) {
+  static Endorsements verify(
+      PublishedKey key,
+      AcceptedGenerations generations,
+      ClusterOptions cluster,
+      ClusterNodes nodes) {
     PublishedKey.require(
         key.kmsRegistry().equals(cluster.settings().kmsRegistry()),
         "it is from another cluster, whose KMSRegistry is " + key.kmsRegistry());
@@ -27,11 +30,9 @@ final class ProofVerifier {
           key.chainId().equals(chainId),
           "it is for chain " + key.chainId() + ", but the provider serves chain " + chainId);
     }
-    Endorsements endorsements = Endorsements.collect(key, nodes.read(), nodes.transport());
+    Endorsements endorsements =
+        Endorsements.collect(key, generations, nodes.read(), nodes.transport());
     endorsements.requireMajority();
-    PublishedKey.require(
-        key.statement().generation() <= endorsements.latestGeneration(),
-        "its generation does not exist");
     return endorsements;
   }
 }

@@ -47,6 +47,9 @@ record PublishedKey(
    */
   static PublishedKey parse(JsonNode json) {
     require(json.path("proof").isObject(), "it has no member 'proof'");
+    for (String optional : List.of("generation", "address", "policy_hash", "policy")) {
+      require(!json.path(optional).isNull(), "'" + optional + "' must not be null");
+    }
     try {
       JsonNode proof = json.get("proof");
       PublishedKey key =
@@ -114,6 +117,7 @@ record PublishedKey(
     address().ifPresent(address -> rows.add(List.of("address", address.address())));
     rows.add(List.of("public key", statement.publicKey()));
     rows.add(List.of("policy hash", statement.policyHash().map(Object::toString).orElse("none")));
+    rows.add(List.of("cluster key", signer.address()));
     output.table(rows);
     if (policy.isPresent()) {
       PolicySentences.of(policy.get()).forEach(output::line);

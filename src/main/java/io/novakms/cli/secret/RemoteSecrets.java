@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
-import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.Output;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.AppId;
@@ -20,9 +19,9 @@ final class RemoteSecrets implements AutoCloseable {
   private final ClusterNodes nodes;
   private final ClusterCaller caller;
 
-  RemoteSecrets(AppId app, WalletKey wallet, ClusterOptions cluster, AllowedImages images) {
+  RemoteSecrets(AppId app, WalletKey wallet, ClusterNodes nodes, AllowedImages images) {
     this.app = app;
-    this.nodes = new ClusterNodes(cluster);
+    this.nodes = nodes;
     try {
       this.caller = nodes.asPerson(wallet, images::select);
     } catch (RuntimeException e) {

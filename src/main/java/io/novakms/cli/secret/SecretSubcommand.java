@@ -1,7 +1,9 @@
 package io.novakms.cli.secret;
 
 import io.novakms.attestation.AttestationVerifier;
+import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.PinOption;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.crypto.CryptoProviders;
@@ -26,6 +28,7 @@ abstract class SecretSubcommand extends Subcommand {
 
   @Mixin private WalletOptions wallet;
   @Mixin private ClusterOptions cluster;
+  @Mixin private PinOption pin;
 
   @Option(
       names = "--measurement",
@@ -53,7 +56,8 @@ abstract class SecretSubcommand extends Subcommand {
   /** Loads the wallet and finds the nodes. The caller closes the result. */
   final RemoteSecrets open() {
     AllowedImages images = allowedImages();
-    return new RemoteSecrets(app, wallet.load(), cluster, images);
+    return new RemoteSecrets(
+        app, wallet.load(), new ClusterNodes(cluster, pin.of(cluster)), images);
   }
 
   private AllowedImages allowedImages() {

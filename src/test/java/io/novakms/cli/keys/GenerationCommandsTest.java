@@ -24,12 +24,15 @@ import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The key commands before and after a rotation: two clusters with the same seed and node. */
@@ -128,11 +131,47 @@ class GenerationCommandsTest {
     try (HttpTransport http = new HttpTransport(Optional.empty())) {
       URI outdated = before.url().resolve("/.well-known/cluster-key");
       Transport replaying = (request, limit) -> http.send(PeerHttp.Request.get(outdated), limit);
+      AcceptedGenerations latest = new AcceptedGenerations(Optional.empty());
 
-      assertThat(Endorsements.collect(key, chainOf(before), replaying).endorsing()).isOne();
-      assertThat(Endorsements.collect(key, chainOf(after), replaying))
-          .isEqualTo(new Endorsements(0, 1, 1, 0));
+      assertThat(Endorsements.collect(key, latest, chainOf(before), replaying).supporters())
+          .hasSize(1);
+      assertThat(Endorsements.collect(key, latest, chainOf(after), replaying))
+          .isEqualTo(new Endorsements(List.of(), 1, 1, 0, Optional.empty()));
     }
+  }
+
+  @Test
+  void pinOfAnyGenerationRecognizesTheNode() {
+    String key = in(after).run("derive", "disk").ok().out();
+
+    for (DevCluster cluster : List.of(before, after)) {
+      String pin = proof(cluster, 0).at("/proof/signer").asText();
+      assertThat(in(after).run("derive", "disk", "--cluster-key", pin).ok().out()).isEqualTo(key);
+      in(after).run("key", "show", "k", "--app", 2, "--cluster-key", pin).ok();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"derive disk", "kv put k", "secret set k --app 2", "key show k --app 2"})
+  void nothingIsSentToANodeWithoutTheCertificate(String command) {
+    String pin = proof(after, 0).at("/proof/signer").asText();
+    TestShell shell = in(before).with("NOVA_KMS_CLIENT_CLUSTER_KEY", pin).piping("value");
+
+    Result result = shell.run((Object[]) command.split(" "));
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.err()).contains("no certificate from the pinned cluster key " + pin);
+    assertThat(in(before).run("kv", "list").ok().out()).isEmpty();
+  }
+
+  @Test
+  void pinInTheSettingsAppliesToVerify() {
+    String pin = proof(before, 0).at("/proof/signer").asText();
+    TestShell shell = in(after).with("NOVA_KMS_CLIENT_CLUSTER_KEY", pin);
+
+    assertInvalid(
+        shell.piping(proof(after, 1).toString()).run("key", "verify", "-"),
+        "not by the pinned cluster key");
   }
 
   private static ChainSnapshot chainOf(DevCluster cluster) {

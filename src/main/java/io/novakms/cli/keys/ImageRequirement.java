@@ -1,0 +1,78 @@
+package io.novakms.cli.keys;
+
+import io.novakms.attestation.Attestation;
+import io.novakms.attestation.AttestationVerifier;
+import io.novakms.caller.NodeAddress;
+import io.novakms.cli.CommandException;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.Measurement;
+import io.novakms.tool.AttestationCheck;
+import io.novakms.tool.Measurements;
+import io.novakms.tool.NodeClient;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Requires that a member which endorses a proof's signer runs a certain enclave image. The owner of
+ * a registry can list any wallet, but can't make that image endorse a key of their choice.
+ *
+ * @param images the accepted images, at least one
+ * @param authorities additional certificate authorities for TLS
+ */
+record ImageRequirement(
+    List<Measurement> images, AttestationCheck check, Optional<Path> authorities) {
+  /** A member and the accepted image that it has proven. */
+  record Witness(NodeAddress node, Measurement image) {}
+
+  /**
+   * Parses the values of {@code --measurement} and {@code --root}.
+   *
+   * @throws ToolException if one is invalid
+   */
+  static ImageRequirement parse(
+      List<String> measurements, Optional<String> root, Optional<Path> authorities) {
+    try {
+      AttestationVerifier verifier =
+          root.map(AttestationVerifier::new).orElseGet(AttestationVerifier::new);
+      return new ImageRequirement(
+          measurements.stream().map(Measurements::image).toList(),
+          new AttestationCheck(verifier, CryptoProviders.available().random()),
+          authorities);
+    } catch (IllegalArgumentException e) {
+      throw new ToolException("--measurement or --root is invalid: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Returns the first supporter that freshly proves that its wallet is in an accepted image.
+   *
+   * @throws CommandException UNAVAILABLE if none does and a member was silent, else REFUSED
+   */
+  Witness findAmong(Endorsements endorsements) {
+    List<String> reasons = new ArrayList<>();
+    for (NodeAddress node : endorsements.supporters()) {
+      try {
+        Optional<Measurement> image =
+            check
+                .askImage(new NodeClient(node.url(), authorities), node.wallet())
+                .map(Attestation::measurement);
+        if (image.filter(images::contains).isPresent()) {
+          return new Witness(node, image.get());
+        }
+        reasons.add(
+            node + ": " + image.map(other -> "it runs " + other).orElse("it is not in an enclave"));
+      } catch (ToolException e) {
+        reasons.add(node + ": " + e.getMessage());
+      }
+    }
+    String reason = "no member that endorses its signer proves the image";
+    String details = ".\n" + String.join("\n", reasons);
+    throw endorsements.silent() > 0
+        ? Endorsements.undecided(
+            reason + ", and " + endorsements.silent() + " did not respond" + details)
+        : PublishedKey.invalid(reason + details);
+  }
+}
