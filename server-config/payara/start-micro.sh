@@ -3,10 +3,13 @@
 #
 #   start-micro.sh [JAVA_OPTION...] -jar JAR ARGUMENT...
 #
-# Where prepare-micro.sh has prepared JAR, the server starts from there, in much less time. Its files go
-# into payara-micro.root in the working directory, which is made anew at each start. And the process is
-# kept small, unless an option or the environment says otherwise.
+# If prepare-micro.sh has prepared JAR, the server starts from there, in much less time. Its files go into
+# payara-micro.root in the working directory, or into payara-micro.tmp if JAR is not prepared. Both are created
+# anew at each start. The process is kept small, unless an option or the environment says otherwise.
 set -eu
+
+# Tools that rotate logs send SIGHUP, on which Java would stop. An ignored signal stays ignored after exec.
+trap '' HUP
 
 case ${1:-} in -h | --help) sed -n '2,/^set /s/^# \{0,1\}//p' "$0" && exit ;; esac
 
@@ -36,6 +39,9 @@ if directory_is_in_use; then
   exit 1
 fi
 
+# The options that Java reads from the environment.
+inherited="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-}"
+
 # In the C locale, Java cannot open a file whose name is not ASCII.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
 
@@ -47,10 +53,18 @@ runs_with() {
 # Whether something is to see each class as it is loaded, be it an agent or a recording from the start on:
 # Java 17 crashes where the class comes from an archive. A recording that jcmd starts does no harm.
 watches_classes() {
-  case " $* ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+  case " $* $inherited" in
     *" -XX:StartFlightRecording"* | *" -javaagent:"* | *" -agentlib:"* | *" -agentpath:"*) ;;
     *) return 1 ;;
   esac
+}
+
+# Succeeds if the prepared server $1 was moved or copied. Its options would load the classes of the original.
+was_moved() {
+  original=$(sed -n 's/^"-Dfish\.payara\.micro\.UnpackDir=\(.*\)"$/\1/p' "$1/java.options" 2> /dev/null |
+    sed 's/\\\(.\)/\1/g')
+  # shellcheck disable=SC3013 # Every shell on Linux and macOS has -ef.
+  [ -n "$original" ] && [ ! "$original" -ef "$1" ]
 }
 
 # Has Java give back once a minute what its compiler took while the node started. Not every Java 17 can.
@@ -60,6 +74,7 @@ trims=
 # Goes once through all arguments, and puts each to the end of them.
 left=$#
 jar=
+root=
 before=
 properties=
 while [ "$left" -gt 0 ]; do
@@ -85,6 +100,13 @@ while [ "$left" -gt 0 ]; do
     echo "start-micro.sh: $home was not prepared from this $jar, and is not used: run prepare-micro.sh again" >&2
     set -- "$@" -jar "$jar"
     continue
+  fi
+  if was_moved "$home"; then
+    echo "start-micro.sh: $home was prepared in $original: run prepare-micro.sh again" >&2
+    if [ -r "$jar" ]; then
+      set -- "$@" -jar "$jar"
+      continue
+    fi
   fi
   root=$PWD/payara-micro.root
   rm -rf "$root"
@@ -121,6 +143,18 @@ case " $*${HTTPS_PORT:+ -Dkms.https.port=}" in
     ;;
 esac
 
+# A server that is not prepared runs from files that it unpacks into Java's temporary directory. In the system's,
+# a cleaner would delete them, and a killed node would leave them behind.
+unpacked=$PWD/payara-micro.tmp
+case " $* $inherited" in
+  *-Djava.io.tmpdir=*) ;;
+  *)
+    if rm -rf "$unpacked" && [ -n "$jar" ] && [ -z "$root" ] && mkdir -m 700 "$unpacked" 2> /dev/null; then
+      set -- "-Djava.io.tmpdir=$unpacked" "$@"
+    fi
+    ;;
+esac
+
 # Options of the operator come later, and win. The heap begins small, since what it once took it keeps.
 # Payara may lose the application where garbage is collected just when it has made its first class
 # loader. What it allocates until then hardly differs from start to start: a young generation of this size
@@ -136,8 +170,8 @@ directives=$(dirname "$0")/micro-compiler.directives
 [ ! -r "$directives" ] || set -- -XX:+UnlockDiagnosticVMOptions "-XX:CompilerDirectivesFile=$directives" "$@"
 if [ -n "$trims" ] || runs_with "$trim"; then set -- "$trim" "$@"; fi
 # The collector that takes the least memory.
-case " $* " in
-  *" -XX:+Use"*"GC "*) ;;
+case " $* $inherited " in
+  *-XX:+Use*GC*) ;;
   *) set -- -XX:+UseSerialGC "$@" ;;
 esac
 # Whether something listens at the port $1. Only Linux tells.
@@ -178,7 +212,7 @@ END
 operator=payara-micro.operator
 rm -rf "$operator"
 jmx=${JMX_PORT:-$((health + 605))}
-case " $* ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+case " $* $inherited" in
   *" -Dcom.sun.management."*) jmx=0 ;;
 esac
 if [ "$jmx" -gt 65535 ] || is_taken "$jmx"; then

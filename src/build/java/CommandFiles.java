@@ -46,6 +46,12 @@ final class CommandFiles {
     }
     Map<String, Path> content = files(target.resolve("classes"), "");
     content.putAll(files(base.resolve("src/main/webapp"), "webapp/"));
+    // The runnable jar has no server-config directory, but starts its node with this script too.
+    // The enclave's image builds only the WAR, and has no such file at this point.
+    Path startScript = base.resolve("server-config/payara/start-micro.sh");
+    if (Files.exists(startScript)) {
+      content.put("start-micro.sh", startScript);
+    }
     writeJar(lib.resolve("nova-kms-command.jar"), manifest(libraries), content, time);
 
     // A checkout on Windows may have changed the line ends.

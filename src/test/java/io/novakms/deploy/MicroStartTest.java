@@ -2,6 +2,7 @@ package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.devnet.Directories;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -148,6 +149,34 @@ class MicroStartTest {
   void collectorOfTheOperatorWins() throws Exception {
     assertThat(started("-XX:+UseG1GC", "-jar", "micro.jar")).doesNotContain("-XX:+UseSerialGC");
     assertThat(started("-jar", "micro.jar")).contains("-XX:+UseSerialGC");
+    environment.put("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC");
+    assertThat(started("-jar", "micro.jar")).doesNotContain("-XX:+UseSerialGC");
+  }
+
+  @Test
+  void unpreparedServerUnpacksIntoItsOwnDirectoryUnlessTheOperatorChoseOne() throws Exception {
+    Path unpacked = directory.toRealPath().resolve("payara-micro.tmp");
+    Files.createDirectories(unpacked.resolve("left-by-a-killed-node"));
+
+    assertThat(started("-jar", "micro.jar")).contains("-Djava.io.tmpdir=" + unpacked);
+    assertThat(unpacked).isEmptyDirectory();
+
+    environment.put("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=elsewhere");
+    assertThat(started("-jar", "micro.jar")).noneMatch(line -> line.contains("tmpdir"));
+  }
+
+  @Test
+  void copyOfAPreparedServerDoesNotLoadTheClassesOfTheOriginal() throws Exception {
+    Files.createFile(directory.resolve("micro.jar"));
+    installPreparable("micro was successfully deployed in 3 milliseconds.");
+    assertThat(preparing()).contains("prepared: ");
+    installJava();
+    Directories.copy(directory.resolve("micro"), directory.resolve("copy"));
+    Files.createFile(directory.resolve("copy.jar"));
+
+    assertThat(started("-jar", "copy.jar"))
+        .endsWith("-jar", "copy.jar")
+        .anyMatch(line -> line.contains("run prepare-micro.sh again"));
   }
 
   @Test

@@ -1,11 +1,13 @@
 package io.novakms.cli.setup;
 
-import io.novakms.cli.JarLauncher;
+import io.novakms.cli.RunnableJar;
 import io.novakms.tool.ToolException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.zip.ZipFile;
 
 /** Finds the server and the WAR that came with this command, and builds a node's command line. */
 final class Installation {
+  private static final String START_SCRIPT = "start-micro.sh";
   private static final String SERVER_CLASS = "fish/payara/micro/PayaraMicro.class";
 
   /** The position of the low byte of a class file's major version, which is 44 + Java's. */
@@ -33,8 +36,7 @@ final class Installation {
    * @throws ToolException if a file of the installation is missing, or this Java is too old
    */
   static List<String> nodeCommand(List<String> javaOptions, Optional<Path> payara) {
-    Optional<Path> runnableJar =
-        Optional.ofNullable(System.getProperty(JarLauncher.JAR_PROPERTY)).map(Path::of);
+    Optional<Path> runnableJar = RunnableJar.file();
     if (runnableJar.isPresent() && payara.isPresent()) {
       throw new ToolException("The runnable jar has its own server. --payara needs the archive");
     }
@@ -48,10 +50,23 @@ final class Installation {
 
   private static List<String> ofRunnableJar(Path jar, List<String> javaOptions) {
     List<String> line = new ArrayList<>();
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    if (File.separatorChar == '/') {
+      line.addAll(List.of("sh", "-c", startScript(), START_SCRIPT));
+    } else {
+      line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    }
     line.addAll(javaOptions);
     line.addAll(List.of("-jar", runnable(jar)));
     return line;
+  }
+
+  /** The build copies the script into the command's jar, so that every node starts the same way. */
+  private static String startScript() {
+    try (InputStream in = Installation.class.getResourceAsStream("/" + START_SCRIPT)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).replace("\r\n", "\n");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static List<String> ofArchive(List<String> javaOptions, Optional<Path> payara) {
@@ -66,7 +81,7 @@ final class Installation {
             .filter(Files::isDirectory)
             .findFirst()
             .orElse(home.resolve("server-config/payara"));
-    List<String> line = new ArrayList<>(List.of("sh", existing(scripts.resolve("start-micro.sh"))));
+    List<String> line = new ArrayList<>(List.of("sh", existing(scripts.resolve(START_SCRIPT))));
     line.addAll(javaOptions);
     line.addAll(
         List.of(

@@ -1,20 +1,25 @@
 package io.novakms.cli.setup;
 
+import io.novakms.cli.ChildProcess;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.RunnableJar;
 import io.novakms.cli.Subcommand;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,11 +29,12 @@ import picocli.CommandLine.Parameters;
     name = "server",
     description = {
       "Run the node in a directory that init created, on Payara Micro.",
-      "The log goes to standard output. Ctrl-C or SIGTERM stops the node in order."
+      "The log goes to standard output. Ctrl-C or SIGTERM stops the node in order, and SIGHUP is ignored."
     },
     footer = {"  nova-kms server node-1", "  nova-kms server /var/lib/nova-kms --heap 4g"})
 public final class ServerCommand extends Subcommand {
-  private static final long STOP_SECONDS = 60;
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
+  private static final String LOCK = "server.lock";
 
   /** The exit statuses of Java after a normal end, SIGINT and SIGTERM. */
   private static final Set<Integer> STOPPED_IN_ORDER = Set.of(0, 130, 143);
@@ -55,6 +61,9 @@ public final class ServerCommand extends Subcommand {
       description = "A Payara Micro to use instead of the bundled one.")
   private Path payara;
 
+  /** Held until this process ends. */
+  private FileLock lock;
+
   @Override
   protected ExitCode run() {
     if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
@@ -65,10 +74,10 @@ public final class ServerCommand extends Subcommand {
     options.addAll(javaOptions);
     ProcessBuilder node =
         new ProcessBuilder(Installation.nodeCommand(options, Optional.ofNullable(payara)))
-            .directory(directory.toFile())
-            .inheritIO();
+            .directory(directory.toFile());
     node.environment().clear();
     node.environment().putAll(environment);
+    lockDirectory();
     int status = runToEnd(node);
     if (!STOPPED_IN_ORDER.contains(status)) {
       throw new CommandException(ExitCode.REFUSED, "The node ended with status " + status);
@@ -92,30 +101,29 @@ public final class ServerCommand extends Subcommand {
     return environment;
   }
 
-  private static int runToEnd(ProcessBuilder node) {
+  /** The start script also refuses a second node, but only on Linux. */
+  private void lockDirectory() {
+    Path file = directory.resolve(LOCK);
     try {
-      Process process = node.start();
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(process)));
-      try {
-        return process.waitFor();
-      } catch (InterruptedException e) {
-        stop(process);
-        Thread.currentThread().interrupt();
-        return 0;
-      }
+      lock = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE).tryLock();
     } catch (IOException e) {
-      throw new ToolException("The node can't be started: " + e.getMessage());
+      // A node can run in a read-only directory, or on a file system without locks.
+      return;
+    }
+    if (lock == null) {
+      throw new CommandException(
+          ExitCode.REFUSED, "A node is already running in " + directory + ". Stop it first");
     }
   }
 
-  private static void stop(Process process) {
-    process.destroy();
+  private static int runToEnd(ProcessBuilder node) {
+    ChildProcess.ignoreHangUps();
     try {
-      process.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      process.destroyForcibly();
+      ChildProcess child = ChildProcess.start(node, STOP_TIMEOUT, () -> {});
+      RunnableJar.removeLibraries();
+      return child.await();
+    } catch (IOException e) {
+      throw new ToolException("The node can't be started: " + e.getMessage());
     }
   }
 }
