@@ -42,7 +42,14 @@ final class CapsuleKeys implements InstanceKeys {
   @Override
   public String sign(String text) {
     ObjectNode request = Json.object().put("message", text).put("include_attestation", false);
-    return text(call("/v1/eth/sign", request), "signature");
+    ObjectNode signed = call("/v1/eth/sign", request);
+    // An app can outlive its runtime's keys if 'nova-kms dev' restarts.
+    String signer = signed.path("address").textValue();
+    if (signer != null && !signer.equalsIgnoreCase(wallet)) {
+      wallet = Wallets.normal(signer);
+      teePubkey = null;
+    }
+    return text(signed, "signature");
   }
 
   @Override

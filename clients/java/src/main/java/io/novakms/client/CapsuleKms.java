@@ -20,6 +20,13 @@ import java.util.stream.Stream;
  * writes no id, so a write whose outcome is unknown is never repeated here.
  */
 final class CapsuleKms implements NovaKms {
+  /** The way out of each limit of Capsule mode. */
+  static final String USE_NODES =
+      "To call the nodes directly, set NOVA_KMS_CLIENT_VIA=nodes, NOVA_KMS_CLIENT_RPC_URL,"
+          + " NOVA_KMS_CLIENT_REGISTRY and NOVA_KMS_CLIENT_KMS_APP_ID, or use NovaKms.nodes(...)."
+          + " The enclave's manifest then needs 'api', 'helios_rpc', and the nodes' hosts in"
+          + " 'egress.allow'";
+
   private final CapsuleApi api;
   private final boolean trustsAbsence;
   private final Duration deadline;
@@ -70,7 +77,8 @@ final class CapsuleKms implements NovaKms {
     if (!hasChosenGeneration) {
       throw new Refused(
           "the Capsule runtime has only the keys of generation 0, so no rotation would protect this"
-              + " data; use NovaKms.nodes(...), or inGeneration(0) to accept that",
+              + " data; use inGeneration(0) to accept that. "
+              + USE_NODES,
           null);
     }
     return Ciphertexts.encrypt(derive(Ciphertexts.PATH), 0, plaintext, associatedData);
@@ -208,15 +216,16 @@ final class CapsuleKms implements NovaKms {
   }
 
   private static Refused unsupported(String what) {
-    return new Refused(
-        "the Capsule runtime does not support " + what + "; use NovaKms.nodes(...) instead", null);
+    return new Refused("the Capsule runtime does not support " + what + ". " + USE_NODES, null);
   }
 
   private static Undecided unproven(String what) {
     return new Undecided(
         "the Capsule runtime "
             + what
-            + ". Use NovaKms.nodes(...) to get a proof, or set nova-kms.client.trusts-absence",
+            + ". To believe the runtime, set NOVA_KMS_CLIENT_TRUSTS_ABSENCE=true or"
+            + " nova-kms.client.trusts-absence. "
+            + USE_NODES,
         null);
   }
 

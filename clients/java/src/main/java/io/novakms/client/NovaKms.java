@@ -170,7 +170,8 @@ public interface NovaKms {
 
   /**
    * A key of the app that depends on {@code path} and {@code context} only: each node and each
-   * instance of the app gets the same one.
+   * instance of the app gets the same one. For text, use {@code HexFormat.of().formatHex(key)}: an
+   * array's {@code toString()} is not its content, and is easy to guess.
    *
    * @param context may be empty
    * @param length in bytes, 1 to 1024
@@ -245,7 +246,17 @@ public interface NovaKms {
   /** The public half of the signing key with this name. There is one under each name. */
   PublicKey publicKey(String key, Algorithm algorithm);
 
-  /** The Ethereum address of the signing key with this name. */
+  /** Returns the Ethereum address of the signing key with this name, with its EIP-55 checksum. */
+  default String checksumAddress(String key) {
+    return Wallets.checksummed(address(key));
+  }
+
+  /** Returns the checksummed Ethereum address of the signing key with this name and policy. */
+  default String checksumAddress(String key, Policy policy) {
+    return Wallets.checksummed(address(key, policy));
+  }
+
+  /** Returns the Ethereum address of the signing key with this name, in lower case. */
   default String address(String key) {
     return publicKey(key, Algorithm.SECP256K1).address().orElseThrow();
   }
@@ -397,6 +408,6 @@ public interface NovaKms {
 
   private static NovaKmsException unsupported(String what) {
     return new NovaKmsException.Refused(
-        "this client does not support " + what + "; use NovaKms.nodes(...) instead", null);
+        "this client does not support " + what + ". " + CapsuleKms.USE_NODES, null);
   }
 }

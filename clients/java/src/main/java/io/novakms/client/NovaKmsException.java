@@ -93,6 +93,16 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     }
   }
 
+  /** The cluster's key is not the one that a signer expects. The message names both addresses. */
+  public static final class UnexpectedKey extends Refused {
+    private static final long serialVersionUID = 1L;
+
+    /** Creates the exception, for adapters to other libraries. */
+    public UnexpectedKey(String message) {
+      super(message, null);
+    }
+  }
+
   /** The cluster confirmed that nobody has set the {@link NovaKms#secret secret}. */
   public static final class SecretNotSet extends Refused {
     private static final long serialVersionUID = 1L;

@@ -16,9 +16,17 @@ public record Value(byte[] bytes, long updatedAtMs, String version) {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Its length: the value itself may be a secret. */
+  /**
+   * Returns the length, the version, and a fingerprint that changes with each process. It reveals
+   * no content, for which there are {@link #text} and {@link #bytes}.
+   */
   @Override
   public String toString() {
-    return bytes.length + " bytes of version " + version;
+    return Fingerprints.of(bytes)
+        + " (fingerprint of "
+        + bytes.length
+        + " bytes of version "
+        + version
+        + ")";
   }
 }

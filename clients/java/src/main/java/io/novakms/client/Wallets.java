@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.bouncycastle.asn1.x9.X9ECParameters;
 import org.bouncycastle.crypto.digests.KeccakDigest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
@@ -68,12 +67,19 @@ final class Wallets {
     String digits = address.substring(2);
     String lower = digits.toLowerCase(Locale.ROOT);
     String upper = digits.toUpperCase(Locale.ROOT);
-    if (digits.equals(lower) || digits.equals(upper)) {
-      return true;
+    return digits.equals(lower) || digits.equals(upper) || checksummed(address).endsWith(digits);
+  }
+
+  /** Returns a well-formed address in the mixed case of EIP-55. */
+  static String checksummed(String address) {
+    char[] digits = address.substring(2).toLowerCase(Locale.ROOT).toCharArray();
+    String hash = Hex.encode(keccak256(new String(digits).getBytes(StandardCharsets.US_ASCII)));
+    for (int i = 0; i < digits.length; i++) {
+      if (hash.charAt(i) >= '8') {
+        digits[i] = Character.toUpperCase(digits[i]);
+      }
     }
-    String hash = Hex.encode(keccak256(lower.getBytes(StandardCharsets.US_ASCII)));
-    return IntStream.range(0, digits.length())
-        .allMatch(i -> digits.charAt(i) == (hash.charAt(i) >= '8' ? upper : lower).charAt(i));
+    return "0x" + new String(digits);
   }
 
   /**

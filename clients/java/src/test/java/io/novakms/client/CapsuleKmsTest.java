@@ -38,7 +38,7 @@ class CapsuleKmsTest {
   void start() throws IOException {
     runtime = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     runtime.createContext(
-        "/v1/kms/",
+        "/v1/",
         exchange -> {
           try (exchange) {
             requests.incrementAndGet();
@@ -154,6 +154,7 @@ class CapsuleKmsTest {
         "400 | KMS HTTP 502: <html> | Unavailable",
         "400 | KMS mutual response signature verification failed | Unavailable",
         "400 | KMS KV value cannot be empty | Refused",
+        "400 | value must not be empty | Refused",
         "503 | registry discovery returned no ACTIVE KMS nodes for app_id 1 | Unavailable"
       })
   void textsOfTheRuntimeAreToldApart(int status, String text, String name) {
@@ -167,8 +168,22 @@ class CapsuleKmsTest {
   }
 
   @Test
+  void walletFollowsARuntimeThatRestartedWithNewKeys() {
+    InstanceKeys keys = new CapsuleKeys(api);
+    for (String wallet : new String[] {"0x" + "1".repeat(40), "0x" + "2".repeat(40)}) {
+      answer = Json.object().put("signature", "0x").put("address", wallet).toString();
+
+      keys.sign("text");
+
+      assertThat(keys.wallet()).isEqualTo(wallet);
+    }
+  }
+
+  @Test
   void whatTheRuntimeDoesNotKnowIsSaidAtOnce() {
-    assertThatThrownBy(() -> kms.address("treasury")).isInstanceOf(Refused.class);
+    assertThatThrownBy(() -> kms.address("treasury"))
+        .isInstanceOf(Refused.class)
+        .hasMessageContainingAll("NOVA_KMS_CLIENT_VIA=nodes", "helios_rpc", "egress.allow");
     assertThatThrownBy(() -> kms.put("k", new byte[1], Write.ifAbsent()))
         .isInstanceOf(Refused.class);
     assertThat(asked).isEmpty();

@@ -2,15 +2,18 @@ package io.novakms.client.web3j;
 
 import io.novakms.client.Algorithm;
 import io.novakms.client.NovaKms;
+import io.novakms.client.NovaKmsException.UnexpectedKey;
 import io.novakms.client.Policy;
 import io.novakms.client.Signature;
 import io.novakms.client.ToSign;
 import java.math.BigInteger;
+import java.security.SignatureException;
 import java.util.Arrays;
 import java.util.Optional;
 import org.web3j.crypto.Hash;
 import org.web3j.crypto.Keys;
 import org.web3j.crypto.RawTransaction;
+import org.web3j.crypto.Sign;
 import org.web3j.crypto.Sign.SignatureData;
 import org.web3j.crypto.TransactionEncoder;
 import org.web3j.service.TxSignService;
@@ -26,8 +29,8 @@ import org.web3j.utils.Numeric;
  * <p>For a key of a later generation, pass {@code kms.inGeneration(n)}.
  *
  * <p>It sends the node what is to be signed, never a bare digest, so policies and the audit log see
- * the content. All methods can throw {@link io.novakms.client.NovaKmsException}. Safe for use by
- * many threads.
+ * the content. It throws {@link UnexpectedKey} rather than return a signature of another address.
+ * All methods can throw {@link io.novakms.client.NovaKmsException}. Safe for use by many threads.
  */
 public final class NovaKmsSigner implements TxSignService {
   private final NovaKms kms;
@@ -49,6 +52,32 @@ public final class NovaKmsSigner implements TxSignService {
     this.kms = kms;
     this.key = key;
     this.policy = policy;
+  }
+
+  /**
+   * Checks the key's address now, so that a mistake in a policy or a wrong cluster shows before the
+   * address is funded.
+   *
+   * @return this signer
+   * @throws UnexpectedKey if the key has another address
+   * @throws IllegalArgumentException if {@code expected} is not an address
+   */
+  public NovaKmsSigner expecting(String expected) {
+    String pin = expected.strip();
+    if (!pin.matches("0x\\p{XDigit}{40}")) {
+      throw new IllegalArgumentException("the expected address must be 0x and 40 hex digits");
+    }
+    if (!pin.equalsIgnoreCase(getAddress())) {
+      throw new UnexpectedKey(
+          "the key '"
+              + key
+              + "' has the address "
+              + getAddress()
+              + ", but "
+              + pin
+              + " is expected; check the key's name, policy and generation, the app and the cluster");
+    }
+    return this;
   }
 
   /** Returns the key's address with its EIP-55 checksum. Only the first call asks the cluster. */
@@ -106,9 +135,32 @@ public final class NovaKmsSigner implements TxSignService {
   }
 
   private Signature signature(ToSign what) {
-    return policy.isPresent()
-        ? kms.sign(key, Algorithm.SECP256K1, what, policy.get())
-        : kms.sign(key, what);
+    String expected = getAddress();
+    Signature signed =
+        policy.isPresent()
+            ? kms.sign(key, Algorithm.SECP256K1, what, policy.get())
+            : kms.sign(key, what);
+    String signer = signerOf(signed);
+    if (!signer.equals(expected)) {
+      throw new UnexpectedKey(
+          "the cluster signed with "
+              + signer
+              + ", but this signer is "
+              + expected
+              + "; the cluster or the app has changed, as after a restart of 'nova-kms dev' without"
+              + " --seed or --data");
+    }
+    return signed;
+  }
+
+  private static String signerOf(Signature signed) {
+    byte[] digest = Numeric.hexStringToByteArray(signed.digest().orElseThrow());
+    try {
+      return Keys.toChecksumAddress(
+          Keys.getAddress(Sign.signedMessageHashToKey(digest, split(signed))));
+    } catch (SignatureException e) {
+      throw new IllegalStateException("the node returned an invalid signature", e);
+    }
   }
 
   private static SignatureData split(Signature signature) {
