@@ -21,7 +21,7 @@ api:
   listen_port: 18000              # the node's keys: CAPSULE_API_URL
 aux_api:
   listen_port: 18001
-helios_rpc:                       # a light client, so that no provider can lie about the chain
+helios_rpc:                       # a light client; on an OP Stack chain it trusts the sequencer's key and one relay
   enabled: true
   chains:
     - name: L2-base-sepolia       # any name
