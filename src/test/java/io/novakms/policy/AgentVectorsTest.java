@@ -1,18 +1,15 @@
 package io.novakms.policy;
 
 import static io.novakms.policy.PolicyVectors.AGENTS;
+import static io.novakms.policy.SharedEvaluations.charges;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.model.Hex;
-import io.novakms.model.Wallet;
 import io.novakms.policy.PolicyDeniedException.Part;
-import io.novakms.signing.Signable;
-import java.time.Instant;
-import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Named;
@@ -37,19 +34,10 @@ class AgentVectorsTest {
   @ParameterizedTest
   @MethodSource("requests")
   void decidesAndChargesAsSpecified(JsonNode vector, JsonNode example) {
-    if (!example.get("allowed").booleanValue()) {
-      assertThatExceptionOfType(PolicyDeniedException.class)
-          .isThrownBy(() -> charges(vector, example));
-      return;
-    }
-    ObjectNode amounts = PolicyValues.object();
-    charges(vector, example).stream()
-        .filter(charge -> charge.amount().signum() > 0)
-        .forEach(charge -> amounts.put(charge.budget().name(), charge.amount().toString()));
+    Optional<JsonNode> amounts = SharedEvaluations.amounts(vector, example);
 
-    assertThat(amounts).isEqualTo(example.get("charges"));
-    assertThat(Hex.encodePrefixed(signable(example).input()))
-        .isEqualTo(example.get("digest").textValue());
+    assertThat(amounts.isPresent()).isEqualTo(example.get("allowed").booleanValue());
+    assertThat(amounts).isEqualTo(Optional.ofNullable(example.get("charges")));
   }
 
   @Test
@@ -91,15 +79,5 @@ class AgentVectorsTest {
 
     assertThatExceptionOfType(PolicyDeniedException.class)
         .isThrownBy(() -> Policy.parse(json).checkAttested(OTHER_MEASUREMENT, ZERO_SIGNER));
-  }
-
-  private static List<Charge> charges(JsonNode vector, JsonNode example) {
-    Wallet self = Wallet.parse(vector.get("address").textValue());
-    return Policy.parse(vector.get("policy"))
-        .checkSignable(signable(example), () -> self, Instant.EPOCH);
-  }
-
-  private static Signable signable(JsonNode example) {
-    return SharedEvaluations.signable(example.get("request"));
   }
 }

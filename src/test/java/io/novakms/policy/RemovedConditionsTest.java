@@ -39,17 +39,20 @@ class RemovedConditionsTest {
   /** Weakenings inside of conditions: the file, the text, and its replacement. */
   private static final List<List<String>> WEAKENINGS =
       List.of(
-          List.of("Constraint", "word.isPresent() && values", "word.isEmpty() || values"),
-          List.of("Constraint", "word.isPresent() && word", "word.isEmpty() || word"),
-          List.of("Constraint", "compareTo(max) <= 0", "signum() >= 0"),
-          List.of("Constraint", "one.word().equals(word.get())", "true"),
+          List.of("Constraint", "word.equals(one", "true || word.equals(one"),
+          List.of("Constraint", ".bytes().equals(bytes)", " != null"),
+          List.of("Constraint", "match.charge(charge, number);", ""),
+          List.of("Match", "BigInteger::add", "BigInteger::max"),
+          List.of("TransactionRule", ".add(tx.maxFee())", ""),
+          List.of("Policy", "first.isEmpty() ? charges : first", "charges"),
+          List.of("Policy", "if (charges.isEmpty())", "if (true)"),
           List.of(
               "TransactionRule",
               "tx.to().filter(to::contains).isPresent()",
               "tx.to().map(to::contains).orElse(true)"),
           List.of("NonceLimit", ".max(BigInteger.ZERO)", ".abs()"),
           List.of("NonceLimit", ".divide(everySeconds)", ""),
-          List.of("Policy", "continue;", "return;"));
+          List.of("Policy", "continue;", "return List.of();"));
 
   /** The source of {@code file} with one change. */
   record Mutant(String file, String change, String source) {

@@ -1,25 +1,55 @@
 package io.novakms.policy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.Wallet;
 import io.novakms.signing.Signable;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Named;
 
 /** Runs the shared evaluation cases against the evaluator that its class loader provides. */
 public final class SharedEvaluations implements Supplier<List<String>> {
-  /** Returns the names of the cases that are allowed instead of denied, or the reverse. */
+  /** Returns the names of the cases whose decision or charges are wrong. */
   @Override
   public List<String> get() {
-    return PolicyVectors.cases(PolicyVectors.CASES, "evaluations")
+    List<String> wrong = new ArrayList<>();
+    PolicyVectors.cases(PolicyVectors.CASES, "evaluations")
         .filter(one -> isAllowed(one.getPayload()) != one.getPayload().get("allowed").asBoolean())
-        .map(Named::getName)
-        .toList();
+        .forEach(one -> wrong.add(one.getName()));
+    for (JsonNode vector : PolicyVectors.AGENTS.get("policies")) {
+      for (JsonNode example : vector.get("requests")) {
+        if (!amounts(vector, example).equals(Optional.ofNullable(example.get("charges")))) {
+          wrong.add(example.get("name").textValue());
+        }
+      }
+    }
+    return wrong;
+  }
+
+  /** Returns the charges for a request of {@link PolicyVectors#AGENTS}. */
+  static List<Charge> charges(JsonNode vector, JsonNode example) {
+    Wallet self = Wallet.parse(vector.get("address").textValue());
+    return Policy.parse(vector.get("policy"))
+        .checkSignable(signable(example.get("request")), () -> self, Instant.EPOCH);
+  }
+
+  /** Returns the amounts above zero by budget; empty if the request is denied. */
+  static Optional<JsonNode> amounts(JsonNode vector, JsonNode example) {
+    ObjectNode amounts = PolicyValues.object();
+    try {
+      charges(vector, example).stream()
+          .filter(charge -> charge.amount().signum() > 0)
+          .forEach(charge -> amounts.put(charge.budget().name(), charge.amount().toString()));
+      return Optional.of(amounts);
+    } catch (PolicyDeniedException e) {
+      return Optional.empty();
+    }
   }
 
   /** Parses a request whose only member is the thing to sign. */
