@@ -59,6 +59,7 @@
     <junit.version>5.14.1</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <headlong.version>13.3.1</headlong.version>
     <jqwik.version>1.9.3</jqwik.version>
     <fray.version>0.9.2</fray.version>
     <asm.version>9.9.1</asm.version>
@@ -660,6 +661,13 @@
           <groupId>com.code-intelligence</groupId>
           <artifactId>jazzer-junit</artifactId>
           <version>${jazzer.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <!-- An independent ABI library, with which the policies' call data decoder is compared. -->
+        <dependency>
+          <groupId>com.esaulpaugh</groupId>
+          <artifactId>headlong</artifactId>
+          <version>${headlong.version}</version>
           <scope>test</scope>
         </dependency>
         <dependency>

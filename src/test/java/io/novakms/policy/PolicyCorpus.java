@@ -94,7 +94,9 @@ final class PolicyCorpus {
       typed("A(bool " + name + ")", "");
       typed("A(" + name.substring(2) + "[] a)" + name.substring(2) + "()", "");
       typed(
-          "A(" + join(length - 1, i -> "S" + (100 + i) + " m" + i, ",") + ")"
+          "A("
+              + join(length - 1, i -> "S" + (100 + i) + " m" + i, ",")
+              + ")"
               + join(length - 1, i -> "S" + (100 + i) + "()", ""),
           "");
     }
@@ -111,7 +113,8 @@ final class PolicyCorpus {
             "A(bool a)A(bool a)")) {
       typed(type, "");
     }
-    for (String fields : words("{'toString':{}} {'__proto__':{}} {'a':{'fields':{}}} {'a':null} []")) {
+    for (String fields :
+        words("{'toString':{}} {'__proto__':{}} {'a':{'fields':{}}} {'a':null} []")) {
       typed("A(B a)B(bool b)", ",'fields':" + fields);
     }
   }
@@ -182,13 +185,15 @@ final class PolicyCorpus {
       argument("bool" + "[1]".repeat(outer), nested("{'items':[", "{}", "]}", outer));
       argument("bytes", nested("{'call':{'function':'g(bytes)','arguments':[", "{}", "]}}", outer));
       argument(
-          "bytes" + "[]".repeat(outer), nested("{'each':", "{'call':{'function':'g()'}}", "}", outer));
+          "bytes" + "[]".repeat(outer),
+          nested("{'each':", "{'call':{'function':'g()'}}", "}", outer));
       member("A a)", nested("{'fields':{'a':", "{}", "}}", outer));
     }
   }
 
   private void budgets() {
-    String policy = "{'policy':1,'budgets':%s,'allow':[{'transaction':{" + transaction() + ",%s}}]}";
+    String policy =
+        "{'policy':1,'budgets':%s,'allow':[{'transaction':{" + transaction() + ",%s}}]}";
     for (String budget :
         words(
             "{'max':1,'seconds':59} {'max':1,'seconds':'0x3c'} {'max':'01','seconds':31622400}"
@@ -200,7 +205,17 @@ final class PolicyCorpus {
       add(policy, "{'b':{'max':'0x" + digits + "','seconds':60}}", "'charge':['b']");
     }
     for (String name :
-        List.of("", "B", "_a", "1", "a_1", "a-b", "a\\n", "constructor", "a".repeat(32), "a".repeat(33))) {
+        List.of(
+            "",
+            "B",
+            "_a",
+            "1",
+            "a_1",
+            "a-b",
+            "a\\n",
+            "constructor",
+            "a".repeat(32),
+            "a".repeat(33))) {
       add(policy, "{'" + name + "':{'max':1,'seconds':60}}", "'charge':['" + name + "']");
     }
     for (int count : List.of(0, 8, 9)) {
@@ -262,7 +277,12 @@ final class PolicyCorpus {
   }
 
   private void typed(String type, String members) {
-    rule("{'typed_data':{'chain_id':1,'verifying_contract':@,'type':'" + type + "'" + members + "}}");
+    rule(
+        "{'typed_data':{'chain_id':1,'verifying_contract':@,'type':'"
+            + type
+            + "'"
+            + members
+            + "}}");
   }
 
   private void rule(String rule) {

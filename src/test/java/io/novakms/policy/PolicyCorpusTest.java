@@ -42,7 +42,9 @@ class PolicyCorpusTest {
     }
     line.put("valid", true).put("policy_hash", policy.hash().toString());
     ArrayNode extensions = line.putArray("extensions");
-    if (policy.rules().stream().flatMap(PolicyCorpusTest::constraints).anyMatch(Constraint::needsDecoding)) {
+    if (policy.rules().stream()
+        .flatMap(PolicyCorpusTest::constraints)
+        .anyMatch(Constraint::needsDecoding)) {
       extensions.add("nested_policies");
     }
     if (!policy.budgets().isEmpty()) {

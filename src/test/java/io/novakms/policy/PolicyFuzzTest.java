@@ -17,7 +17,9 @@ class PolicyFuzzTest {
   private static final byte[] SYNTAX = "0189afxX\"(),[] -.:{}\\".getBytes(StandardCharsets.UTF_8);
 
   static Stream<byte[]> seeds() {
-    return Stream.concat(PolicyVectors.cases(PolicyVectors.CASES, "valid"), PolicyVectors.cases(PolicyVectors.AGENTS, "policies"))
+    return Stream.concat(
+            PolicyVectors.cases(PolicyVectors.CASES, "valid"),
+            PolicyVectors.cases(PolicyVectors.AGENTS, "policies"))
         .map(valid -> valid.getPayload().get("policy").toString().getBytes(StandardCharsets.UTF_8));
   }
 
