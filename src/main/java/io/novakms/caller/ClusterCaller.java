@@ -2,6 +2,7 @@ package io.novakms.caller;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.auth.AttestedCallers;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -24,6 +26,7 @@ public final class ClusterCaller {
 
   private final List<NodeCaller> nodes;
   private final Consumer<NodeAddress> check;
+  private final Optional<Supplier<ObjectNode>> attestation;
 
   /** Calls {@code nodes}, of which there must be at least one, in their order. */
   public ClusterCaller(List<NodeCaller> nodes) {
@@ -32,11 +35,24 @@ public final class ClusterCaller {
 
   /** Calls only those of {@code nodes} for which {@code check} throws no {@link CallException}. */
   public ClusterCaller(List<NodeCaller> nodes, Consumer<NodeAddress> check) {
+    this(nodes, check, Optional.empty());
+  }
+
+  private ClusterCaller(
+      List<NodeCaller> nodes,
+      Consumer<NodeAddress> check,
+      Optional<Supplier<ObjectNode>> attestation) {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a cluster must have at least one node");
     }
     this.nodes = List.copyOf(nodes);
     this.check = check;
+    this.attestation = attestation;
+  }
+
+  /** Returns a caller that repeats a request with {@code proof} if a node asks for attestation. */
+  public ClusterCaller attesting(Supplier<ObjectNode> proof) {
+    return new ClusterCaller(nodes, check, Optional.of(proof));
   }
 
   /**
@@ -45,7 +61,23 @@ public final class ClusterCaller {
    * @throws CallException with the final refusal, or with what each node said
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body) {
-    return attempt(node -> node.call(method, route, body, NODE_TIMEOUT));
+    return attempt(node -> call(node, method, route, body));
+  }
+
+  private JsonNode call(NodeCaller node, String method, String route, Optional<ObjectNode> body) {
+    try {
+      return node.call(method, route, body, NODE_TIMEOUT);
+    } catch (CallException e) {
+      if (attestation.isEmpty() || !e.code().equals(AttestedCallers.REQUIRED)) {
+        throw e;
+      }
+      ObjectNode proof = attestation.get().get();
+      return node.call(
+          method,
+          route,
+          body.map(plain -> plain.deepCopy().set("attestation", proof)),
+          NODE_TIMEOUT);
+    }
   }
 
   /**

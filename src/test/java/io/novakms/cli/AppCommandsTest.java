@@ -67,6 +67,29 @@ class AppCommandsTest {
   }
 
   @Test
+  void keyForAttestedCallersSignsOnlyWithTheProofOfTheListedImage() throws IOException {
+    String image = cluster.description().at("/apps/0/attested_measurement").asText();
+    String signer = cluster.description().at("/apps/0/attested_signer").asText();
+    TestShell noRuntime =
+        new TestShell()
+            .with("NOVA_KMS_SETTINGS", cluster.settingsFile())
+            .with("NOVA_KMS_APP_KEYS", cluster.apps().get(0).files().directory());
+
+    assertThat(signAttested(noRuntime, "measurements", image).err()).contains("--capsule URL");
+    signAttested(shell, "measurements", image).ok();
+    signAttested(shell, "signers", signer).ok();
+    assertThat(signAttested(shell, "measurements", "0x" + "11".repeat(32)).err())
+        .contains("does not allow this image");
+  }
+
+  private TestShell.Result signAttested(TestShell user, String set, String value)
+      throws IOException {
+    String policy = "{\"policy\": 1, \"callers\": {\"attested\": {\"%s\": [\"%s\"]}}}";
+    Path file = Files.writeString(directory.resolve("policy.json"), policy.formatted(set, value));
+    return user.run("sign", "agent", "--policy", file, "--message", "hello");
+  }
+
+  @Test
   void derivesTheSameKeyForTheSameName() {
     String key = shell.run("derive", "a:b", "--length", 16).ok().out();
 

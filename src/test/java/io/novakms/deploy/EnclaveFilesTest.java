@@ -109,6 +109,8 @@ class EnclaveFilesTest {
     assertThat(variables().keySet())
         .isSubsetOf(known)
         .contains("KMS_APP_ID", "IN_ENCLAVE", "KMS_OPERATORS")
+        // These two hold a public hash and a mode.
+        .filteredOn(name -> !Set.of("KMS_SECRET_ORIGIN", "KMS_NEW_SECRET").contains(name))
         .noneMatch(name -> name.matches(".*(PASSWORD|TOKEN|PRIVATE_KEY|SECRET).*"));
   }
 

@@ -112,6 +112,11 @@ class HostileOwnerTest {
                 "KMS_PEER_REFUSED",
                 ""));
 
+    assertThat(platform.shell().run("cluster", "status").ok().out())
+        .contains(
+            "Who can obtain the master secret: "
+                + (isProtected ? "the running image, images signed" : "any registered node"));
+
     Node hostile = platform.node(HOSTILE, Map.of());
 
     assertThat(hostile.opensUnless("secret_refused")).isEqualTo(!isProtected);
@@ -258,7 +263,7 @@ class HostileOwnerTest {
   @Test
   void ownClusterDeceivesOnlyClientsAndVerifiersWithoutAPin() throws IOException {
     Node genuine = cluster(Map.of());
-    String pin = genuine.json("/.well-known/cluster-key").path("cluster_key").asText();
+    String pin = genuine.json("/.well-known/cluster-key").path("signer").asText();
     Path keys = Files.createDirectory(platform.directory.resolve("app"));
     TeeKeys app = TeeKeys.generate(CRYPTO);
     new AppKeyFiles(keys).create(app);

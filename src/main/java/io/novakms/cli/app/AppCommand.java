@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.CallerKeys;
 import io.novakms.caller.ClusterCaller;
+import io.novakms.caller.RuntimeAttestation;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
@@ -11,7 +12,9 @@ import io.novakms.cli.PinOption;
 import io.novakms.cli.Subcommand;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.AppKeyFiles;
+import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.ToolException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
@@ -33,6 +36,14 @@ abstract class AppCommand extends Subcommand {
               + " Default: NOVA_KMS_APP_KEYS.")
   private Path keys;
 
+  @Option(
+      names = "--capsule",
+      paramLabel = "URL",
+      description =
+          "The instance's Capsule API, for keys whose policy has callers.attested."
+              + " Default: NOVA_KMS_CLIENT_CAPSULE_URL.")
+  private URI capsule;
+
   /** Does the work. A failure is an exception. */
   abstract void run(ClusterCaller nodes);
 
@@ -49,9 +60,31 @@ abstract class AppCommand extends Subcommand {
     CryptoProviders crypto = CryptoProviders.available();
     CallerKeys caller = new CallerKeys(new AppKeyFiles(directory).read(crypto), crypto);
     try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
-      run(nodes.asApp(caller));
+      run(
+          nodes
+              .asApp(caller)
+              .attesting(
+                  () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
     }
     return ExitCode.OK;
+  }
+
+  private URI capsule() {
+    String url =
+        Optional.ofNullable(capsule)
+            .map(URI::toString)
+            .or(() -> shell().variable("NOVA_KMS_CLIENT_CAPSULE_URL"))
+            .orElseThrow(
+                () ->
+                    new ToolException(
+                        "The key's policy admits only attested callers. Name the instance's"
+                            + " Capsule API with --capsule URL, or use the environment that"
+                            + " nova-kms dev prints"));
+    try {
+      return new UrlPolicy(false, true).check(url.strip());
+    } catch (IllegalArgumentException e) {
+      throw new ToolException("The URL of the Capsule API is invalid: " + e.getMessage());
+    }
   }
 
   /** Returns a node's response without the field that only binds it to its request. */
