@@ -158,7 +158,7 @@ paths:
             enum:
               [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload,
                restore_older, read_older_journal, rotate_check, rotate_prepare, rotate_confirm,
-               rotate_abort]
+               rotate_abort, use_secret]
       requestBody:
         content:
           application/json:
@@ -2560,7 +2560,7 @@ components:
         hash:
           description: >-
             For `rotate_confirm`, the hash that `rotate_prepare` returned. Save the custody file
-            first.
+            first. For `use_secret`, the hash of the secret that the cluster should have, or `new`.
           type: string
         older_generation:
           description: For `upload`, whether to accept a backup from before a rotation.
@@ -3623,6 +3623,9 @@ components:
         - peers_not_allowed
         - secret_lost
         - secret_rolled_back
+        - secret_needs_consent
+        - secret_wrong_origin
+        - secret_unreadable
         - journal_loading
         - journal_unusable
         - journal_needs_consent
@@ -4414,6 +4417,10 @@ components:
           description: Where the master secret came from
           type: object
         master_secret_initialized: {description: Whether there is one, type: boolean}
+        journal_state:
+          description: Whether the journal takes records. `full` means that its disk is full
+          type: string
+          enum: ["off", not_open, open, full, no_segment, failed]
         journal_rewrite:
           description: Whether the journal has been rewritten after the last rotation; null without one
           type: [string, "null"]
@@ -4469,6 +4476,28 @@ components:
           description: "`uninitialized`, `generated`, `seeded` or `synced`"
           type: string
           enum: [uninitialized, generated, seeded, synced, recovered]
+        holding:
+          description: >-
+            `verified` or `unverified`: it has a secret, which the chain confirms or not. `earlier`:
+            it has none, but its data directory or its operator shows that there was one.
+            `unreadable`: it can't read its files. Only `none` lets another member generate a secret.
+          type: string
+          enum: [verified, unverified, earlier, unreadable, none, unknown]
+        served:
+          description: The hash of the secret that it served last, also before a restart
+          type: [string, "null"]
+        origin:
+          description: "`KMS_SECRET_ORIGIN`, or else the hash of that secret's generation 0"
+          type: [string, "null"]
+        origin_pinned: {description: Whether `KMS_SECRET_ORIGIN` is set, type: boolean}
+        replaced:
+          description: >-
+            The hash, or its first digits, of a secret that an unrelated one has replaced without an
+            operator's consent since the node started
+          type: [string, "null"]
+        chosen:
+          description: The argument of `use_secret`, while it is in effect
+          type: [string, "null"]
         generation:
           description: The newest generation; null until a secret is verified
           type: [integer, "null"]

@@ -16,11 +16,11 @@ export const REASONS = {
   },
   awaiting_bootstrap: {
     means: 'the chain has no hash of a master secret, and this node may not set one',
-    todo: 'start one node with KMS_BOOTSTRAP=generate on an ENROLLED version; if the detail names a peer, that peer must set the hash',
+    todo: 'start the members that the detail names; in a new cluster, start one node with KMS_BOOTSTRAP=generate on an ENROLLED version',
   },
   awaiting_holder: {
     means: 'another node holds a secret, and does not or can\'t set its hash',
-    todo: 'the detail names that node: let it set the hash, seed this node with its secret, or stop it so that this node generates a new secret',
+    todo: 'the detail names that node: let it set the hash, or name its hash at this node with nova-kms node use-secret; remove it only if nobody needs its secret',
   },
   awaiting_chain: {
     means: 'the hash was sent and isn\'t on the chain yet, or has been there for less than 2 blocks',
@@ -39,8 +39,20 @@ export const REASONS = {
     todo: 'start an image that is signed with the certificate of their KMS_PEER_SIGNER, and that has the same signer or names their image in KMS_PEER_MEASUREMENTS; or have the custodians give this node their shares while the others serve',
   },
   secret_rolled_back: {
-    means: 'the chain shows the hash of an earlier generation of the master secret, or of a cancelled rotation; this node keeps its secret and data',
-    todo: 'remove the instance that set that hash, and have the owner reset the hash again; see \'If a step fails\' in docs/rotate.md',
+    means: 'the chain shows the hash of an earlier generation of the master secret, or of a cancelled rotation, for example after a reorganization; this node keeps its secret and data',
+    todo: 'do not restart it; have the owner reset the hash: see \'A wrong hash on the chain\' in docs/rotate.md',
+  },
+  secret_needs_consent: {
+    means: 'the chain names a master secret unrelated to the one that this node served, or it has no hash while a data directory shows an earlier secret',
+    todo: 'do not restart the node; start a member that has the former secret, or see \'An unrelated secret is on the chain\' in docs/recover.md; to give the former secret up, run the command in the detail',
+  },
+  secret_wrong_origin: {
+    means: 'the chain names a master secret that does not match KMS_SECRET_ORIGIN',
+    todo: 'correct the setting if it is wrong; otherwise see \'An unrelated secret is on the chain\' in docs/recover.md',
+  },
+  secret_unreadable: {
+    means: 'this node can\'t read a .secrets file beside its keystore, which may hold the master secret or a later generation',
+    todo: 'repair or restore the file that the detail names; move it away only if another member has the secret; the node then continues',
   },
   peers_not_allowed: {
     means: 'all other members have private addresses, and KMS_ALLOW_PRIVATE_PEERS is false',

@@ -31,6 +31,8 @@ public enum AdminOperation {
   RESTORE_OLDER("restore_older", "restoreOlderGeneration", "file"),
   /** Consents to reading a journal from before a rotation. */
   READ_OLDER_JOURNAL("read_older_journal", "readOlderJournal", null),
+  /** Says which master secret the cluster should have. */
+  USE_SECRET("use_secret", "useSecret", "hash"),
   /** Checks the conditions of a rotation at every member. */
   ROTATE_CHECK("rotate_check", "checkRotation", null),
   /** Gives a new generation to every member, and returns its custody file. */

@@ -201,6 +201,13 @@ final class NodeBean {
         BOOLEAN,
         none -> node.readOlderJournal());
     bean.operation(
+        "useSecret",
+        "For one hour, lets this node serve that master secret even if it is unrelated to the"
+            + " former one, and offer its hash if the chain has none. Returns the choice",
+        STRING,
+        hash -> node.useSecret((String) hash),
+        text("hash", "The secret's hash, or 'new' to allow generating a secret"));
+    bean.operation(
         "declareLost",
         "Declares members lost, so that this node stops waiting for them before it"
             + " opens or counts as caught up. Values that only they held are given up."

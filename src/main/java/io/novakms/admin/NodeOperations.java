@@ -3,9 +3,11 @@ package io.novakms.admin;
 import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.TypedAddress;
+import io.novakms.config.TypedText;
 import io.novakms.journal.Backups;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.node.DrainResult;
 import io.novakms.node.Gate;
@@ -13,6 +15,7 @@ import io.novakms.node.GatePermit;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.Maintenance;
 import io.novakms.quorum.CatchUp;
+import io.novakms.secret.SecretChoice;
 import io.novakms.sync.snapshot.PullReport;
 import io.novakms.wiring.NodeGraph;
 import jakarta.enterprise.context.Dependent;
@@ -148,6 +151,38 @@ public class NodeOperations {
           return maintenance.tickNow();
         },
         started -> "the journal of an older generation may be read");
+  }
+
+  String useSecret(String hash) {
+    return runner.run(
+        AdminOperation.USE_SECRET.event(),
+        null,
+        () -> {
+          String chosen = choose(TypedText.unquoted(String.valueOf(hash)));
+          maintenance.tickNow();
+          return chosen;
+        },
+        chosen -> "secret " + chosen);
+  }
+
+  private String choose(String text) {
+    if (SecretChoice.NEW.equalsIgnoreCase(text)) {
+      if (node.secret().status().isInitialized()) {
+        throw new KmsException(
+            Kind.CONFLICT,
+            "this node has a master secret, so it generates none. Nothing was changed");
+      }
+      node.secretChoice().allowNew();
+      return SecretChoice.NEW;
+    }
+    SecretHash hash;
+    try {
+      hash = new SecretHash(text);
+    } catch (IllegalArgumentException e) {
+      throw new UnfitArgument("hash must be 0x and 64 hex digits, not all zero, or 'new'");
+    }
+    node.secretChoice().use(hash);
+    return hash.toString();
   }
 
   Collection<Wallet> declareLost(String wallets) {

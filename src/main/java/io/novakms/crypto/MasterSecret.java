@@ -5,6 +5,7 @@ import io.novakms.model.SecretHash;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import javax.security.auth.Destroyable;
 
@@ -101,6 +102,26 @@ public final class MasterSecret implements Destroyable {
       Arrays.fill(fresh, (byte) 0);
       Arrays.fill(longer, (byte) 0);
     }
+  }
+
+  /** Returns a copy of this secret without its newest generation; empty if it has only one. */
+  public Optional<MasterSecret> beforeRotation() {
+    if (generation() == 0) {
+      return Optional.empty();
+    }
+    byte[] own = copy();
+    byte[] shorter = Arrays.copyOf(own, own.length - BYTES);
+    try {
+      return Optional.of(of(shorter, providers));
+    } finally {
+      Arrays.fill(own, (byte) 0);
+      Arrays.fill(shorter, (byte) 0);
+    }
+  }
+
+  /** Returns the hash of generation 0, which all rotations of a secret have in common. */
+  public SecretHash firstHash() {
+    return generation() == 0 ? hash() : earlierHashes.get(0);
   }
 
   /** Returns the newest generation: 0 for a secret that was never rotated. */

@@ -33,6 +33,12 @@ public enum Reason {
   SECRET_LOST("secret_lost"),
   /** The chain shows the hash of a master secret that a rotation has superseded. */
   SECRET_ROLLED_BACK("secret_rolled_back"),
+  /** An unrelated master secret would replace an earlier one, and no operator has allowed it. */
+  SECRET_NEEDS_CONSENT("secret_needs_consent"),
+  /** The chain names a master secret that does not match {@code KMS_SECRET_ORIGIN}. */
+  SECRET_WRONG_ORIGIN("secret_wrong_origin"),
+  /** The node's secrets file exists, and can't be read. */
+  SECRET_UNREADABLE("secret_unreadable"),
   /** The node reads its journal. */
   JOURNAL_LOADING("journal_loading"),
   /** The node's journal can't be used; see the detail. */

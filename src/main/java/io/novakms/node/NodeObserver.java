@@ -7,6 +7,8 @@ import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.secret.MasterSecretHolder;
+import io.novakms.secret.SecretContinuity;
+import io.novakms.secret.SecretStanding;
 import io.novakms.secret.rotation.RotationStatus;
 import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
@@ -38,6 +40,7 @@ public final class NodeObserver {
   private final Clock clock;
   private volatile CertificateStatus certificates = CertificateStatus.NONE;
   private volatile Supplier<RotationStatus> rotation = () -> RotationStatus.NONE;
+  private volatile Supplier<SecretStanding> standing = () -> SecretStanding.UNKNOWN;
 
   /**
    * An observer of the node that has these parts.
@@ -77,8 +80,9 @@ public final class NodeObserver {
     this.clock = clock;
   }
 
-  /** Includes the status of {@code rotations} in all later snapshots. */
-  public void watch(Rotations rotations) {
+  /** Includes the status of {@code rotations} and {@code continuity} in all later snapshots. */
+  public void watch(Rotations rotations, SecretContinuity continuity) {
+    standing = continuity::standing;
     rotation = rotations::status;
   }
 
@@ -95,6 +99,7 @@ public final class NodeObserver {
         replication.get(),
         gate.snapshot(),
         secret.status(),
+        standing.get(),
         rotation.get(),
         handovers.snapshot(),
         heartbeat.alive(),

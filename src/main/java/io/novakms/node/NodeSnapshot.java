@@ -4,6 +4,7 @@ import io.novakms.handover.HandoverSnapshot;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.Incarnations;
 import io.novakms.registry.Member;
+import io.novakms.secret.SecretStanding;
 import io.novakms.secret.SecretStatus;
 import io.novakms.secret.rotation.RotationStatus;
 import io.novakms.tee.TeeIdentity;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param replication how requests of apps depend on other members
  * @param gate whether this node serves
  * @param secret where the master secret came from
+ * @param standing which secret it has served, and which it accepts
  * @param rotation its generation, and any rotation under way
  * @param handover what this node runs, and which other images may have the secret
  * @param isAlive whether ticks still come to an end
@@ -43,6 +45,7 @@ public record NodeSnapshot(
     ReplicationSnapshot replication,
     GateSnapshot gate,
     SecretStatus secret,
+    SecretStanding standing,
     RotationStatus rotation,
     HandoverSnapshot handover,
     boolean isAlive,

@@ -2,6 +2,7 @@ package io.novakms.peer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Reason;
+import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +22,7 @@ import java.util.stream.StreamSupport;
  * @param secret {@code node.master_secret.state}
  * @param hasSecret whether it claims to hold a master secret: {@code
  *     node.master_secret_initialized}, or a state that means it
+ * @param holding {@code node.master_secret.holding}, or what the other fields imply
  * @param bootEpoch {@code node.boot_epoch}: changes with each start of the peer; empty where it is
  *     not given
  * @param protocol {@code node.protocol}: the optional request types that it supports
@@ -32,10 +34,12 @@ public record PeerStatus(
     boolean servesPeers,
     SecretState secret,
     boolean hasSecret,
+    SecretHolding holding,
     Optional<String> bootEpoch,
     List<String> protocol,
     PeerDetails details) {
   private static final int MAX_PROTOCOL_NAMES = 64;
+  private static final String HOLDING = "/master_secret/holding";
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_.:/-]{1,64}");
 
   /** The states of a master secret that the protocol names. */
@@ -74,18 +78,40 @@ public record PeerStatus(
     boolean initialized = node.path("master_secret_initialized").asBoolean(false);
     boolean holds = secret != SecretState.UNINITIALIZED && secret != SecretState.UNKNOWN;
     boolean available = node.path("service_available").asBoolean(false);
+    boolean servesPeers = available || Reason.DRAINED.code().equals(node.path("reason").asText());
     return new PeerStatus(
         wallet(node.path("tee_wallet").asText()),
         available,
-        available || Reason.DRAINED.code().equals(node.path("reason").asText()),
+        servesPeers,
         secret,
         initialized || holds,
+        initialized || holds ? held(node, secret, servesPeers) : notHeld(node, secret),
         word(node.path("boot_epoch")),
         StreamSupport.stream(node.path("protocol").spliterator(), false)
             .flatMap(name -> word(name).stream())
             .limit(MAX_PROTOCOL_NAMES)
             .toList(),
         PeerDetails.of(json));
+  }
+
+  /** Nodes before release 1.2.0 report a fetched or recovered secret only with the chain's hash. */
+  private static SecretHolding held(JsonNode node, SecretState secret, boolean servesPeers) {
+    JsonNode said = node.at(HOLDING);
+    boolean isVerified =
+        said.isTextual()
+            ? SecretHolding.of(said.asText()) == SecretHolding.VERIFIED
+            : secret == SecretState.SYNCED || secret == SecretState.RECOVERED;
+    return isVerified || servesPeers ? SecretHolding.VERIFIED : SecretHolding.UNVERIFIED;
+  }
+
+  /** A status that does not mention a secret does not say that there is none. */
+  private static SecretHolding notHeld(JsonNode node, SecretState secret) {
+    if (node.at(HOLDING).isTextual()) {
+      return SecretHolding.of(node.at(HOLDING).asText());
+    }
+    return secret == SecretState.UNINITIALIZED || node.path("master_secret_initialized").isBoolean()
+        ? SecretHolding.NONE
+        : SecretHolding.UNKNOWN;
   }
 
   private static SecretState state(String text) {

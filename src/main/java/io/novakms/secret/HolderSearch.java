@@ -1,40 +1,36 @@
 package io.novakms.secret;
 
 import io.novakms.model.Scheduler;
+import io.novakms.model.SecretHolding;
+import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
-import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.PeerTransport;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
  * Asks every peer at once whether it holds a master secret. The answers are not proven, and need
  * not be: they decide only whether this node makes a secret of its own, and how long it keeps one
  * that it made to itself. Members that can't be asked at all, since their record is unknown, are
- * outside this search: see {@link SecretBootstrap} and {@link SecondHolder}.
+ * outside this search: see {@link GenerationRule} and {@link SecondHolder}.
  */
 public final class HolderSearch implements SecretBootstrap.Search {
-  /** A secret that is fetched or recovered has the chain's hash; others may have another one. */
-  private static final Set<SecretState> OF_THE_CHAIN =
-      EnumSet.of(SecretState.SYNCED, SecretState.RECOVERED);
-
   /**
    * What a search found.
    *
    * @param holder a peer that has the secret
-   * @param answered whether any peer answered
+   * @param answers the statuses that had arrived by then
    */
-  record Found(Optional<Peer> holder, boolean answered) {}
+  record Found(Optional<Peer> holder, Map<Wallet, PeerStatus> answers) {}
 
   private final PeerTransport transport;
   private final Scheduler scheduler;
@@ -53,23 +49,21 @@ public final class HolderSearch implements SecretBootstrap.Search {
     this.budget = budget;
   }
 
-  /** The first peer that says that it has any secret. One that can't be reached counts as a no. */
   @Override
-  public Optional<Peer> holderAmong(PeerSet peers) throws InterruptedException {
-    return search(peers, PeerStatus::hasSecret).holder();
+  public Map<Wallet, PeerStatus> statusOf(PeerSet peers) throws InterruptedException {
+    return search(peers, reported -> false).answers();
   }
 
   /** The first peer that says that it has the secret whose hash the chain shows. */
   Found secondAmong(PeerSet peers) throws InterruptedException {
-    return search(
-        peers, reported -> reported.servesPeers() || OF_THE_CHAIN.contains(reported.secret()));
+    return search(peers, reported -> reported.holding() == SecretHolding.VERIFIED);
   }
 
   private Found search(PeerSet peers, Predicate<PeerStatus> holds) throws InterruptedException {
     CompletableFuture<Optional<Peer>> found = new CompletableFuture<>();
-    AtomicBoolean answered = new AtomicBoolean();
+    Map<Wallet, PeerStatus> answers = new ConcurrentHashMap<>();
     List<CompletableFuture<PeerStatus>> calls =
-        peers.peers().stream().map(peer -> ask(peer, holds, found, answered)).toList();
+        peers.peers().stream().map(peer -> ask(peer, holds, found, answers)).toList();
     CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
         .whenComplete((all, failure) -> found.complete(Optional.empty()));
     Optional<Peer> holder;
@@ -82,20 +76,20 @@ public final class HolderSearch implements SecretBootstrap.Search {
     } finally {
       calls.forEach(call -> call.cancel(true));
     }
-    return new Found(holder, answered.get());
+    return new Found(holder, Map.copyOf(answers));
   }
 
   private CompletableFuture<PeerStatus> ask(
       Peer peer,
       Predicate<PeerStatus> holds,
       CompletableFuture<Optional<Peer>> found,
-      AtomicBoolean answered) {
+      Map<Wallet, PeerStatus> answers) {
     return transport
         .status(peer)
         .whenComplete(
             (reported, failure) -> {
               if (failure == null) {
-                answered.set(true);
+                answers.put(peer.wallet(), reported);
                 if (holds.test(reported)) {
                   found.complete(Optional.of(peer));
                 }

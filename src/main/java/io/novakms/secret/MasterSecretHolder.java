@@ -114,19 +114,29 @@ public final class MasterSecretHolder {
   }
 
   /**
-   * Takes a secret whose hash this node may offer to the chain: one that was {@linkplain #withdraw
-   * put aside}, else the one that served before this process, else what {@code make} makes.
+   * Takes a new secret, and returns its hash: one that was {@linkplain #withdraw put aside}, or
+   * else the one that {@code make} makes.
    */
-  void propose(Supplier<Optional<MasterSecret>> former, Supplier<MasterSecret> make) {
+  SecretHash propose(Supplier<MasterSecret> make) {
     // The TEE is asked without the lock: it may be slow, and the status must not wait for it.
-    replace(
+    Held next =
         takeWithdrawn()
-            .or(() -> former.get().map(secret -> proposed(secret, Origin.RECOVERED)))
-            .orElseGet(() -> proposed(make.get(), Origin.GENERATED)));
+            .orElseGet(() -> new Held(make.get(), new SecretStatus(Origin.GENERATED), null));
+    SecretHash hash = next.secret().hash();
+    replace(next);
+    return hash;
   }
 
-  private static Held proposed(MasterSecret secret, Origin origin) {
-    return new Held(secret, new SecretStatus(origin), null);
+  /** Takes a secret from this node's disk. It becomes the current one only if there is none. */
+  synchronized void loaded(MasterSecret secret) {
+    Held next = new Held(secret, new SecretStatus(Origin.RECOVERED), null);
+    if (destroyed || match(secret.hash()).isPresent()) {
+      secret.destroy();
+    } else if (held.secret() == null) {
+      held = next;
+    } else {
+      spare.add(next);
+    }
   }
 
   private synchronized Optional<Held> takeWithdrawn() {
@@ -136,8 +146,7 @@ public final class MasterSecretHolder {
   }
 
   private static boolean isProposed(Held held) {
-    Origin origin = held.status().origin();
-    return held.verified() == null && (origin == Origin.GENERATED || origin == Origin.RECOVERED);
+    return held.verified() == null && held.status().origin() == Origin.GENERATED;
   }
 
   /** Takes the candidate of a rotation. It keeps the origin of the secret that it continues. */

@@ -1,20 +1,18 @@
 package io.novakms.secret;
 
-import io.novakms.crypto.MasterSecret;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
-import io.novakms.secret.ServedGenerations.Served;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
  * Brings this node's master secret and the chain's hash together: the third step of the tick. The
- * chain's hash is authoritative: no secret is adopted before its hash is on the chain. The only
- * exception is a hash that would undo a rotation; see {@link ServedGenerations}.
+ * chain's hash is authoritative: no secret is adopted before its hash is on the chain. The node
+ * refuses that hash only for the reasons in {@link SecretContinuity}.
  */
 public final class MasterSecretReconciler {
   private static final String WAYS =
@@ -24,19 +22,18 @@ public final class MasterSecretReconciler {
 
   private final MasterSecretHolder holder;
   private final SecretBootstrap bootstrap;
-  private final SecretSeal seal;
+  private final SecretContinuity continuity;
   private final SecretFetch fetch;
   private final Predicate<Peer> reportsSecret;
   private final SecretListener listener;
   private final PendingRotation rotation;
-  private final ServedGenerations served;
 
   /**
    * A reconciler.
    *
    * @param holder where the secret is kept
    * @param bootstrap what to do while the chain shows no hash
-   * @param seal keeps the secret over a restart
+   * @param continuity knows the secrets that were served, and which others may be
    * @param fetch how to ask peers
    * @param reportsSecret whether a peer reported, when it was last asked, that it holds a master
    *     secret
@@ -46,19 +43,18 @@ public final class MasterSecretReconciler {
   public MasterSecretReconciler(
       MasterSecretHolder holder,
       SecretBootstrap bootstrap,
-      SecretSeal seal,
+      SecretContinuity continuity,
       SecretFetch fetch,
       Predicate<Peer> reportsSecret,
       SecretListener listener,
       PendingRotation rotation) {
     this.holder = holder;
     this.bootstrap = bootstrap;
-    this.seal = seal;
+    this.continuity = continuity;
     this.fetch = fetch;
     this.reportsSecret = reportsSecret;
     this.listener = listener;
     this.rotation = rotation;
-    this.served = new ServedGenerations(seal);
   }
 
   /**
@@ -72,11 +68,15 @@ public final class MasterSecretReconciler {
    * @throws io.novakms.tee.TeeException where the TEE does not answer
    */
   public SecretCheck check(ChainSnapshot chain, Member self, PeerSet peers) {
-    SecretCheck check = reconcile(chain, self, peers);
-    boolean isKept = false;
+    SecretCheck check;
+    try {
+      continuity.history().load();
+      check = reconcile(chain, self, peers);
+    } catch (SecretSeal.UnreadableException e) {
+      check = new SecretCheck.NotYet(Reason.SECRET_UNREADABLE, e.getMessage());
+    }
+    boolean isKept = continuity.checked(check);
     if (check instanceof SecretCheck.Verified verified) {
-      served.add(verified.secret().secret());
-      isKept = seal.keep(verified.secret());
       listener.verified(verified.secret());
     }
     rotation.checked(chain, peers, check, isKept);
@@ -85,7 +85,7 @@ public final class MasterSecretReconciler {
 
   private SecretCheck reconcile(ChainSnapshot chain, Member self, PeerSet peers) {
     if (chain.masterSecretHash().isEmpty()) {
-      return bootstrap.advance(self, peers, own -> rotation.offerInsteadOf(newest(own), chain));
+      return bootstrap.advance(self, peers, own -> offer(own, chain));
     }
     if (chain.hashAwaits().isPresent()) {
       return new SecretCheck.NotYet(Reason.AWAITING_CHAIN, chain.hashAwaits().get());
@@ -94,34 +94,30 @@ public final class MasterSecretReconciler {
     return holder
         .current(onChain)
         .<SecretCheck>map(SecretCheck.Verified::new)
-        .or(() -> served.successorOf(onChain).map(MasterSecretReconciler::rolledBack))
+        .or(() -> continuity.refusal(onChain))
         .or(() -> adopt(onChain))
-        .or(() -> unsealed(onChain))
         .or(() -> rotated(onChain))
         .orElseGet(() -> fetched(onChain, peers));
   }
 
-  /** Returns the hash of {@code own}, unless it is a seed, say, that a rotation has superseded. */
-  private SecretHash newest(MasterSecret own) {
-    return served.superseding(own).map(Served::hash).orElse(own.hash());
+  /** An operator who names a candidate's hash must not get around the rules of a rotation. */
+  private Optional<SecretHash> offer(SecretHash wanted, ChainSnapshot chain) {
+    SecretHash own =
+        rotation
+            .find(wanted)
+            .filter(candidate -> holder.find(wanted).isEmpty())
+            .map(candidate -> candidate.earlierHashes().get(candidate.generation() - 1))
+            .orElse(wanted);
+    return rotation.offerInsteadOf(own, chain);
   }
 
-  /** Makes the held secret with this hash the current one; empty if the holder has none. */
+  /** Makes the secret with this hash the current one, if it may be; empty if the node lacks it. */
   private Optional<SecretCheck> adopt(SecretHash onChain) {
-    return holder
+    return continuity
+        .history()
         .find(onChain)
-        .flatMap(served::superseding)
-        .map(MasterSecretReconciler::rolledBack)
+        .<SecretCheck>flatMap(continuity::refusal)
         .or(() -> holder.verify(onChain).map(SecretCheck.Verified::new));
-  }
-
-  /** The secret that outlived a restart of this node. */
-  private Optional<SecretCheck> unsealed(SecretHash onChain) {
-    Optional<MasterSecret> kept = seal.find(onChain);
-    if (kept.isPresent() && !holder.recovered(kept.get(), onChain)) {
-      kept.get().destroy();
-    }
-    return adopt(onChain);
   }
 
   private Optional<SecretCheck> rotated(SecretHash onChain) {
@@ -133,17 +129,6 @@ public final class MasterSecretReconciler {
     SecretFetch.Outcome outcome = fetch.fetch(onChain, peers);
     outcome.fetched().ifPresent(found -> holder.synced(found.secret(), found.from()));
     return adopt(onChain).orElseGet(() -> missing(onChain, outcome, peers));
-  }
-
-  private static SecretCheck rolledBack(Served newer) {
-    return new SecretCheck.NotYet(
-        Reason.SECRET_ROLLED_BACK,
-        "the chain shows the hash of a superseded master secret, and this node has served"
-            + " generation "
-            + newer.generation()
-            + " ("
-            + newer.hash()
-            + "): stop or remove the node that set the hash, then reset the hash again");
   }
 
   /**

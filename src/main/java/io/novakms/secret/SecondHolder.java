@@ -8,6 +8,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.secret.HolderSearch.Found;
 import io.novakms.secret.SecretStatus.Origin;
 import java.lang.System.Logger.Level;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -49,12 +50,12 @@ public final class SecondHolder {
     }
     Found found;
     try {
-      found = peers.isAlone() ? new Found(Optional.empty(), false) : search.secondAmong(peers);
+      found = peers.isAlone() ? new Found(Optional.empty(), Map.of()) : search.secondAmong(peers);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return waiting("interrupted while members were asked whether they have the secret");
     }
-    boolean noneAnswers = !found.answered() && peers.unknown().isEmpty();
+    boolean noneAnswers = found.answers().isEmpty() && peers.unknown().isEmpty();
     if (found.holder().isEmpty() && !noneAnswers) {
       return waiting(
           "this node made the master secret, and no other member has it yet: it opens as soon as one"

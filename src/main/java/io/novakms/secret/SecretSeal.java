@@ -6,41 +6,68 @@ import io.novakms.model.SecretHash;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * Keeps the verified master secret over a restart of the node, where its TEE can. What can't be
- * kept or read is told in the log, once, and stops nothing. Not thread-safe: for the tick alone.
+ * Keeps the verified master secret over a restart of the node, if its TEE can. A failed write is
+ * logged once and stops nothing. A failed read throws {@link UnreadableException}, because the file
+ * may hold the cluster's secret, or a later generation of it. Not thread-safe: for the tick alone.
  */
-public final class SecretSeal {
+final class SecretSeal {
   private static final System.Logger LOG = LogContext.logger("io.novakms.secret");
 
   private final Optional<SealedSecrets> secrets;
   private SecretHash kept;
   private String reported = "";
 
-  /** A seal over {@code secrets}; empty where nothing is kept. */
-  public SecretSeal(Optional<SealedSecrets> secrets) {
+  /** The kept secrets could not be read. The message says why, and what to do. */
+  static final class UnreadableException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private UnreadableException(TeeException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
+  /** Creates a seal over {@code secrets}, which is empty if nothing is kept. */
+  SecretSeal(Optional<SealedSecrets> secrets) {
     this.secrets = secrets;
   }
 
-  /** The secret with the hash {@code onChain}, where it was kept. */
-  Optional<MasterSecret> find(SecretHash onChain) {
-    try {
-      return secrets.flatMap(known -> known.find(onChain));
-    } catch (TeeException e) {
-      logFailure(e);
-      return Optional.empty();
-    }
+  /** Returns the kept secret with this hash. */
+  Optional<MasterSecret> find(SecretHash hash) {
+    return read(known -> known.find(hash));
   }
 
   /** Returns the kept secret that had {@code hash} before a rotation. */
   Optional<MasterSecret> successorOf(SecretHash hash) {
+    return read(known -> known.successorOf(hash));
+  }
+
+  /**
+   * Returns the secret that was served last. If its file is lost, a rotation's candidate still
+   * contains it.
+   */
+  Optional<MasterSecret> latest() {
+    return read(known -> known.latest().or(() -> baseOfLatest(known.candidates())));
+  }
+
+  private static Optional<MasterSecret> baseOfLatest(List<SealedSecrets.Candidate> candidates) {
+    List<MasterSecret> all = candidates.stream().map(SealedSecrets.Candidate::secret).toList();
     try {
-      return secrets.flatMap(known -> known.successorOf(hash));
+      return all.stream().reduce((earlier, later) -> later).flatMap(MasterSecret::beforeRotation);
+    } finally {
+      all.forEach(MasterSecret::destroy);
+    }
+  }
+
+  private Optional<MasterSecret> read(Function<SealedSecrets, Optional<MasterSecret>> query) {
+    try {
+      return secrets.flatMap(query);
     } catch (TeeException e) {
-      logFailure(e);
-      return Optional.empty();
+      throw new UnreadableException(e);
     }
   }
 

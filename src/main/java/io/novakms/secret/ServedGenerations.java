@@ -34,7 +34,7 @@ final class ServedGenerations {
   void add(MasterSecret secret) {
     if (secret.generation() > 0) {
       byFirstHash.merge(
-          firstHash(secret),
+          secret.firstHash(),
           new Served(secret.hash(), secret.earlierHashes()),
           (known, next) -> next.generation() > known.generation() ? next : known);
     }
@@ -55,10 +55,6 @@ final class ServedGenerations {
 
   /** Returns the served secret that forbids serving or offering {@code secret}. */
   Optional<Served> superseding(MasterSecret secret) {
-    return successorOf(firstHash(secret)).filter(served -> !secret.continues(served.hash()));
-  }
-
-  private static SecretHash firstHash(MasterSecret secret) {
-    return secret.generation() == 0 ? secret.hash() : secret.earlierHashes().get(0);
+    return successorOf(secret.firstHash()).filter(served -> !secret.continues(served.hash()));
   }
 }

@@ -40,16 +40,13 @@ import io.novakms.node.ReplicationRound;
 import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
 import io.novakms.peer.ClusterClock;
-import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
-import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
-import io.novakms.peer.Probe;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
@@ -59,15 +56,9 @@ import io.novakms.registry.AppOwners;
 import io.novakms.registry.ChainFacts;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.registry.Web3Chain;
-import io.novakms.secret.HolderSearch;
 import io.novakms.secret.MasterSecretHolder;
-import io.novakms.secret.MasterSecretReconciler;
-import io.novakms.secret.SecondHolder;
-import io.novakms.secret.SecretBootstrap;
-import io.novakms.secret.SecretListener;
-import io.novakms.secret.SecretSeal;
+import io.novakms.secret.SecretChoice;
 import io.novakms.secret.custody.Custody;
-import io.novakms.secret.custody.CustodyCopy;
 import io.novakms.secret.custody.CustodyFileMaker;
 import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
@@ -108,7 +99,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class NodeGraph implements AutoCloseable {
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
   private static final Duration FLUSH = Duration.ofSeconds(5);
-  private static final Duration HOLDER_SEARCH = Duration.ofSeconds(4);
   private static final int PROBES_AT_ONCE = 16;
 
   private final KmsConfig config;
@@ -125,6 +115,7 @@ public final class NodeGraph implements AutoCloseable {
   private final MasterSecretHolder secret;
   private final Custody custody;
   private final RotationGraph rotation;
+  private final SecretGraph secrets;
 
   // The data.
   private final DurableLog log;
@@ -298,6 +289,13 @@ public final class NodeGraph implements AutoCloseable {
             config.peers().requestTimeout());
 
     this.gate = new Gate(clock, ticker, config.store().maxClockSkew());
+    this.secrets =
+        new SecretGraph(
+            config.secret(),
+            world,
+            new SecretGraph.Local(tee, secret, custody, disk, journal, gate),
+            new SecretGraph.Cluster(chain, peers, transport, health),
+            rotation);
     this.replication =
         new ReplicationGraph(
             config,
@@ -325,7 +323,7 @@ public final class NodeGraph implements AutoCloseable {
             peerClocks::offsets);
     this.heartbeat =
         new Heartbeat(
-            substitutes.ticks(tick(custodyOn(disk))::run),
+            substitutes.ticks(tick()::run),
             gate,
             config.tick(),
             ticker,
@@ -363,7 +361,7 @@ public final class NodeGraph implements AutoCloseable {
             incarnations,
             replication::snapshot,
             clock);
-    observer.watch(rotation.rotations);
+    observer.watch(rotation.rotations, secrets.continuity);
     metrics
         .watch(observer, gate, config)
         .watch(clocks)
@@ -380,31 +378,16 @@ public final class NodeGraph implements AutoCloseable {
     }
   }
 
-  private NodeTick tick(SecretListener custodians) {
-    HolderSearch holders = new HolderSearch(transport, scheduler, HOLDER_SEARCH);
-    SecretBootstrap bootstrap =
-        new SecretBootstrap(secret, tee, chain, config.secret().generate(), holders, ticker);
+  private NodeTick tick() {
     OpeningConditions conditions =
         new OpeningConditions(
-            replication.legacy,
-            stale,
-            journal,
-            new SecondHolder(secret::status, holders),
-            replication.pull,
-            warmUp);
+            replication.legacy, stale, journal, secrets.secondHolder, replication.pull, warmUp);
     return new NodeTick(
         chain,
         tee,
         peers,
         health::refresh,
-        new MasterSecretReconciler(
-            secret,
-            bootstrap,
-            new SecretSeal(tee.sealedSecrets()),
-            rotation.fetch,
-            this::reportsSecret,
-            custodians,
-            rotation.ticks),
+        secrets.reconciler,
         clocks::check,
         (verified, members) -> {
           // Before anything else: what this node forgot keeps the writes of others waiting.
@@ -437,11 +420,6 @@ public final class NodeGraph implements AutoCloseable {
         this::tickSoon);
   }
 
-  /** The custody, whose file is copied to the node's disk, where there is one. */
-  private SecretListener custodyOn(Optional<Disk> disk) {
-    return disk.<SecretListener>map(found -> new CustodyCopy(custody, found)).orElse(custody);
-  }
-
   private Custody newCustody() {
     KmsConfig.Custody settings = config.secret().custody();
     return new Custody(
@@ -460,14 +438,6 @@ public final class NodeGraph implements AutoCloseable {
    */
   private void tickSoon() {
     heartbeat.tickNow();
-  }
-
-  private boolean reportsSecret(Peer peer) {
-    return health
-        .of(peer.wallet())
-        .flatMap(Probe::status)
-        .filter(PeerStatus::hasSecret)
-        .isPresent();
   }
 
   private static MasterSecretHolder seededOrEmpty(KmsConfig.Secret settings) {
@@ -533,6 +503,11 @@ public final class NodeGraph implements AutoCloseable {
   /** Holds the master secret, and gives the public facts about it. */
   public MasterSecretHolder secret() {
     return secret;
+  }
+
+  /** Takes an operator's choice of the master secret. */
+  public SecretChoice secretChoice() {
+    return secrets.choice;
   }
 
   /** Keeps the custody file, and takes custodians' shares. */

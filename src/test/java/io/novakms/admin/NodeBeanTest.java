@@ -305,6 +305,7 @@ class NodeBeanTest {
             "resume",
             "restoreOlderGeneration",
             "readOlderJournal",
+            "useSecret",
             "checkRotation",
             "prepareRotation",
             "confirmRotation",

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.http.console.ConsoleCluster;
 import io.novakms.http.console.ConsoleFiles;
+import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerStatus;
@@ -269,7 +270,15 @@ class ConsoleRouteTest extends ServedNode {
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =
         new PeerStatus(
-            wallet, false, false, SecretState.SYNCED, true, Optional.empty(), List.of(), details);
+            wallet,
+            false,
+            false,
+            SecretState.SYNCED,
+            true,
+            SecretHolding.VERIFIED,
+            Optional.empty(),
+            List.of(),
+            details);
     node.world.statuses =
         asked ->
             asked.wallet().equals(peer.wallet())

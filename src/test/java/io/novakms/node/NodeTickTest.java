@@ -24,6 +24,8 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerSet;
+import io.novakms.peer.PeerStatus;
+import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.Member;
@@ -33,8 +35,8 @@ import io.novakms.registry.tx.Submission;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.MasterSecretReconciler;
 import io.novakms.secret.SecretBootstrap;
+import io.novakms.secret.SecretContinuity;
 import io.novakms.secret.SecretFetch;
-import io.novakms.secret.SecretSeal;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
@@ -45,12 +47,14 @@ import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.NoRotation;
+import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -587,7 +591,7 @@ class NodeTickTest {
   }
 
   @Test
-  void sealedSecretThatIsNotTheChainsIsNotTakenAndComesBackWithItsHash(@TempDir Path directory) {
+  void sealedSecretThatIsNotTheChainsIsNotServedButOfferedAfterAReset(@TempDir Path directory) {
     sealSecretsIn(directory);
     mayGenerate = false;
     serveWith(1);
@@ -595,10 +599,9 @@ class NodeTickTest {
     restart();
     chain.shows(hash(2), OWN);
     assertTickEndsClosed(Reason.SECRET_LOST);
-    assertThat(holder.status().isInitialized()).isFalse();
     chain.shows(Optional.empty(), OWN);
     run();
-    assertThat(holder.status().isInitialized()).isFalse();
+    assertThat(chain.submitted).containsExactly(TestSecrets.secret(1).hash());
 
     chain.shows(hash(1), OWN);
     assertTickEndsOpen();
@@ -631,7 +634,7 @@ class NodeTickTest {
     chain.submission = new Submission(Submission.State.UNPAYABLE, "", "the wallet has no funds");
 
     assertTickEndsClosed(Reason.HASH_REFUSED);
-    assertThat(holder.status().isInitialized()).isFalse();
+    assertThat(holder.status().isInitialized()).isTrue();
     run();
     assertThat(chain.submitted).hasSize(2).containsOnly(TestSecrets.secret(1).hash());
   }
@@ -667,22 +670,50 @@ class NodeTickTest {
   }
 
   @Test
-  void secretThatCanNotBeSealedServesAllTheSame(@TempDir Path directory) throws Exception {
-    Files.createDirectory(directory.resolve("keys.p12.secrets"));
+  void servingNodeStaysOpenIfItsSecretsFileBreaks(@TempDir Path directory) throws Exception {
     sealSecretsIn(directory);
     serveWith(1);
+    Files.delete(directory.resolve("keys.p12.secrets"));
+    Files.createDirectory(directory.resolve("keys.p12.secrets"));
+
     assertTickEndsOpen();
   }
 
+  @Test
+  void nodeStaysClosedUntilItsUnreadableSecretsFileIsMovedAway(@TempDir Path directory)
+      throws Exception {
+    Path file = directory.resolve("keys.p12.secrets");
+    sealSecretsIn(directory);
+    Files.write(file, new byte[0]);
+    seedAndShow(1);
+    assertTickEndsClosed(Reason.SECRET_UNREADABLE);
+
+    Files.delete(file);
+    Files.createSymbolicLink(file, directory.resolve("volume-that-is-not-mounted"));
+    assertTickEndsClosed(Reason.SECRET_UNREADABLE);
+
+    Files.delete(file);
+    assertTickEndsOpen();
+  }
+
+  @Test
+  void staleSeedIsNotOfferedInPlaceOfTheServedSecret(@TempDir Path directory) {
+    sealSecretsIn(directory);
+    serveWith(1);
+    seed(5);
+    chain.shows(Optional.empty(), OWN);
+
+    run();
+
+    assertThat(chain.submitted).containsExactly(TestSecrets.secret(1).hash());
+  }
+
   private void build() {
+    SecretContinuity continuity =
+        TestSecrets.continuity(holder, tee.sealedSecrets(), mayGenerate, time);
     SecretBootstrap bootstrap =
         new SecretBootstrap(
-            holder,
-            tee,
-            chain,
-            mayGenerate,
-            members -> holderElsewhere.flatMap(members::peer),
-            time);
+            holder, tee, chain, continuity, members -> Map.of(OTHER, statusOfOther()), time);
     SecretFetch fetch =
         TestSecrets.fetch(
             ScriptedPeers.answering((peer, body, mac, deadline) -> answer(body)),
@@ -700,7 +731,7 @@ class NodeTickTest {
             new MasterSecretReconciler(
                 holder,
                 bootstrap,
-                new SecretSeal(tee.sealedSecrets()),
+                continuity,
                 fetch,
                 reportsSecret,
                 new NoCustody(),
@@ -728,6 +759,12 @@ class NodeTickTest {
             LEASE,
             time,
             time);
+  }
+
+  private PeerStatus statusOfOther() {
+    SecretState state =
+        holderElsewhere.isPresent() ? SecretState.SEEDED : SecretState.UNINITIALIZED;
+    return ReportedStatus.serving(false).secret(state).status();
   }
 
   private void restart() {

@@ -24,7 +24,7 @@ import io.novakms.registry.Member;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.MasterSecretReconciler;
 import io.novakms.secret.SecretBootstrap;
-import io.novakms.secret.SecretSeal;
+import io.novakms.secret.SecretContinuity;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.Custody;
@@ -260,6 +260,7 @@ class RecoveryTest {
       this.holder = holder;
       this.custody =
           CustodyFiles.custody(custodians.twoOfThree(), tee, holder, () -> ticksAsked++, time);
+      SecretContinuity continuity = TestSecrets.continuity(holder, Optional.empty(), false, time);
       this.tick =
           new NodeTick(
               chain,
@@ -268,8 +269,8 @@ class RecoveryTest {
               peers -> {},
               new MasterSecretReconciler(
                   holder,
-                  new SecretBootstrap(holder, tee, chain, false, peers -> Optional.empty(), time),
-                  new SecretSeal(Optional.empty()),
+                  new SecretBootstrap(holder, tee, chain, continuity, peers -> Map.of(), time),
+                  continuity,
                   TestSecrets.fetch(
                       ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),
                       time,

@@ -8,7 +8,6 @@ import io.novakms.model.AppId;
 import io.novakms.peer.Peer;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.testing.Members;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MasterSecretHolderTest {
@@ -20,7 +19,6 @@ class MasterSecretHolderTest {
   @Test
   void secretIsMadeWithoutALock() {
     holder.propose(
-        Optional::empty,
         () -> {
           assertThat(Thread.holdsLock(holder)).isFalse();
           return TestSecrets.secret(1);
@@ -32,11 +30,11 @@ class MasterSecretHolderTest {
 
   @Test
   void secretThatWasWithdrawnIsTakenAgainBeforeAnotherIsMade() {
-    holder.propose(Optional::empty, () -> TestSecrets.secret(1));
+    holder.propose(() -> TestSecrets.secret(1));
     holder.withdraw();
     assertThat(holder.secret()).isEmpty();
 
-    holder.propose(Optional::empty, () -> TestSecrets.secret(2));
+    holder.propose(() -> TestSecrets.secret(2));
 
     assertThat(holder.secret()).contains(TestSecrets.secret(1));
   }
@@ -68,7 +66,7 @@ class MasterSecretHolderTest {
 
   @Test
   void secretThatThisNodeMadeIsNotPushedOutByThoseOfPeers() {
-    holder.propose(Optional::empty, () -> TestSecrets.secret(1));
+    holder.propose(() -> TestSecrets.secret(1));
     for (int secret = 2; secret < 3 * MasterSecretHolder.MAX_SPARE; secret++) {
       holder.synced(TestSecrets.secret(secret), PEER);
       holder.verify(TestSecrets.secret(secret).hash()).orElseThrow();
@@ -99,7 +97,7 @@ class MasterSecretHolderTest {
     seeded.withdraw();
     assertThat(seeded.secret()).contains(TestSecrets.secret(1));
 
-    seeded.propose(Optional::empty, () -> TestSecrets.secret(2));
+    seeded.propose(() -> TestSecrets.secret(2));
     assertThat(seeded.secret()).contains(TestSecrets.secret(2));
   }
 

@@ -3,6 +3,7 @@ package io.novakms.secret;
 import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
@@ -54,6 +55,15 @@ class SecondHolderTest {
 
     answers.put(THIRD, says(SecretState.SEEDED, true));
     assertThat(second.missing(SECRET, peers)).isEmpty();
+  }
+
+  @Test
+  void memberThatLoadedOrRefusedAnotherSecretIsNoSecondHolder() {
+    for (SecretState state : List.of(SecretState.RECOVERED, SecretState.SYNCED)) {
+      answers.put(
+          SECOND, ReportedStatus.serving(false).holding(state, SecretHolding.UNVERIFIED).status());
+      assertThat(second.missing(SECRET, peers)).isPresent();
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.novakms.secret;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
@@ -8,6 +9,7 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerTransport;
+import io.novakms.tee.SealedSecrets;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestHandovers;
 import io.novakms.wiring.server.ExecutorScheduler;
@@ -43,7 +45,16 @@ public final class TestSecrets {
 
   /** Has {@code holder} hold {@code secret}, as one that it made. */
   public static void generated(MasterSecretHolder holder, MasterSecret secret) {
-    holder.propose(Optional::empty, () -> secret);
+    holder.propose(() -> secret);
+  }
+
+  /** Returns the rules of a node without a data directory, with the default settings. */
+  public static SecretContinuity continuity(
+      MasterSecretHolder holder, Optional<SealedSecrets> sealed, boolean mayGenerate, Ticker time) {
+    return new SecretContinuity(
+        holder,
+        new SecretHistory(holder, sealed, Optional.empty()),
+        new SecretChoice(mayGenerate, KmsConfig.Continuity.DEFAULT, time));
   }
 
   /** Has {@code holder} hold {@code secret}, as one that it fetched. */

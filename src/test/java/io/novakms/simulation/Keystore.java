@@ -5,6 +5,7 @@ import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
 import io.novakms.tee.SealedSecrets;
+import io.novakms.tee.TeeException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ final class Keystore implements SealedSecrets {
   private final Map<SecretHash, byte[]> secrets = new LinkedHashMap<>();
   private final CryptoProviders crypto;
   private List<Map.Entry<byte[], byte[]>> candidates = List.of();
+  private boolean isUnreadable;
 
   /** An empty keystore; {@code crypto} derives keys from what it gives. */
   Keystore(CryptoProviders crypto) {
@@ -28,18 +30,42 @@ final class Keystore implements SealedSecrets {
     candidates = List.of();
   }
 
+  /** Returns the keystore of a machine that has a disk. */
+  static Keystore of(Machine machine) {
+    return (Keystore) machine.sealedSecrets().orElseThrow();
+  }
+
+  /** Loses the {@code .secrets} file, but not the file with the candidates. */
+  void loseSecrets() {
+    secrets.clear();
+  }
+
+  /** Makes every use of the {@code .secrets} file fail, or work again. */
+  void setUnreadable(boolean unreadable) {
+    isUnreadable = unreadable;
+  }
+
+  private void requireReadable() {
+    if (isUnreadable) {
+      throw new TeeException("the keystore can't be opened: the file is damaged", null);
+    }
+  }
+
   @Override
   public Optional<MasterSecret> find(SecretHash hash) {
+    requireReadable();
     return Optional.ofNullable(secrets.get(hash)).map(bytes -> MasterSecret.of(bytes, crypto));
   }
 
   @Override
   public Optional<MasterSecret> latest() {
+    requireReadable();
     return secrets.keySet().stream().reduce((one, later) -> later).flatMap(this::find);
   }
 
   @Override
   public Optional<MasterSecret> successorOf(SecretHash hash) {
+    requireReadable();
     return secrets.values().stream()
         .map(bytes -> MasterSecret.of(bytes, crypto))
         .filter(secret -> secret.earlierHashes().contains(hash))
@@ -63,6 +89,7 @@ final class Keystore implements SealedSecrets {
 
   @Override
   public void keep(MasterSecret secret) {
+    requireReadable();
     secrets.keySet().removeIf(secret::continues);
     secrets.put(secret.hash(), InsecureSecretAccess.bytes(secret));
   }

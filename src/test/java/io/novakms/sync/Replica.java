@@ -10,6 +10,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
+import io.novakms.model.SecretHolding;
 import io.novakms.model.Wallet;
 import io.novakms.node.ScriptedHeart;
 import io.novakms.peer.PeerDetails;
@@ -308,6 +309,7 @@ public final class Replica implements FakeNetwork.Host {
         serving,
         SecretState.SEEDED,
         true,
+        SecretHolding.VERIFIED,
         isLegacy ? Optional.empty() : Optional.of(store.feed().epoch().toString()),
         isLegacy ? List.of() : protocol(),
         details());

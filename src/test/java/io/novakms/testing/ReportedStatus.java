@@ -2,6 +2,8 @@ package io.novakms.testing;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.SecretHolding;
+import io.novakms.model.Wallet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.Probe;
@@ -29,6 +31,17 @@ public final class ReportedStatus {
 
   public ReportedStatus secret(SecretState state) {
     node.putObject("master_secret").put("state", state.name().toLowerCase(Locale.ROOT));
+    return this;
+  }
+
+  /** Reports as a node of release 1.2.0 or later does. */
+  public ReportedStatus holding(SecretState state, SecretHolding holding) {
+    secret(state).node.withObjectProperty("master_secret").put("holding", holding.word());
+    return this;
+  }
+
+  public ReportedStatus wallet(Wallet wallet) {
+    node.put("tee_wallet", wallet.address());
     return this;
   }
 

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
       NodeCommand.Lost.class,
       BackupCommand.class,
       RestoreCommand.class,
-      NodeCommand.ReadOlderJournal.class
+      NodeCommand.ReadOlderJournal.class,
+      UseSecretCommand.class
     },
     footer = {
       "  nova-kms node status --dir node-1",

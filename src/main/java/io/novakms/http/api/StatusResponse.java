@@ -6,6 +6,7 @@ import io.novakms.handover.HandoverSnapshot;
 import io.novakms.handover.ProvenImage;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.node.ClusterSnapshot;
 import io.novakms.node.GateSnapshot;
@@ -17,6 +18,7 @@ import io.novakms.node.TickReport;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.rpc.ChainBlock;
+import io.novakms.secret.SecretStanding;
 import io.novakms.secret.SecretStatus;
 import io.novakms.secret.rotation.Candidate;
 import io.novakms.tee.TeeIdentity;
@@ -56,6 +58,7 @@ public final class StatusResponse {
         .with("master_secret", secret(now))
         .with("master_secret_initialized", now.secret().isInitialized())
         .with("journal_rewrite", now.journal().rewrite())
+        .with("journal_state", now.journal().state())
         .with("attestation", attestation(now))
         .with("version", BuildVersion.VERSION)
         .with("boot_epoch", now.bootEpoch())
@@ -68,10 +71,17 @@ public final class StatusResponse {
   /** Returns where the master secret came from, its generation, and any rotation under way. */
   public static Facts secret(NodeSnapshot now) {
     SecretStatus secret = now.secret();
+    SecretStanding standing = now.standing();
     return new Facts()
         .with("state", secret.origin().word())
         .with("synced_from", secret.syncedFromUrl().map(URI::toString))
         .with("synced_from_wallet", secret.syncedFrom())
+        .with("holding", standing.holding().word())
+        .with("served", standing.served().map(SecretHash::toString))
+        .with("origin", standing.origin().map(SecretHash::toString))
+        .with("origin_pinned", standing.isPinned())
+        .with("replaced", standing.replaced())
+        .with("chosen", standing.chosen())
         .with("generation", now.generation())
         .with("rotation", now.rotation().candidate().map(StatusResponse::rotation));
   }

@@ -1,0 +1,75 @@
+package io.novakms.secret;
+
+import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.Disk;
+import io.novakms.model.SecretHash;
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The master secrets that the names of the files in a data directory show.
+ *
+ * @param prefixes the first hex digits of each secret's hash, sorted
+ */
+public record SecretTraces(List<String> prefixes) {
+  /** A directory that shows no secret. */
+  static final SecretTraces NONE = new SecretTraces(List.of());
+
+  private static final Pattern JOURNAL =
+      Pattern.compile("journal-[0-9a-f]{16}-([0-9a-f]{16})-[0-9]+\\.segment");
+  private static final List<Pattern> ALL =
+      List.of(
+          JOURNAL,
+          Pattern.compile("former-[0-9]+-" + JOURNAL.pattern()),
+          Pattern.compile("custody-([0-9a-f]{16})\\.json"),
+          Pattern.compile("backup-.*-([0-9a-f]{8,64})\\.backup"));
+
+  /** Copies the list. */
+  public SecretTraces {
+    prefixes = List.copyOf(prefixes);
+  }
+
+  /** Returns the secrets of all journals, custody files and backups on {@code disk}. */
+  static SecretTraces on(Disk disk) throws IOException {
+    return matching(ALL, disk);
+  }
+
+  /** Returns the secrets of the journals on {@code disk} that have not been set aside. */
+  public static SecretTraces ofJournals(Disk disk) throws IOException {
+    return matching(List.of(JOURNAL), disk);
+  }
+
+  private static SecretTraces matching(List<Pattern> names, Disk disk) throws IOException {
+    return new SecretTraces(
+        disk.list().stream()
+            .flatMap(file -> names.stream().map(name -> name.matcher(file)))
+            .filter(Matcher::matches)
+            .map(name -> name.group(1))
+            .distinct()
+            .sorted()
+            .toList());
+  }
+
+  /** Returns whether the secret with this hash is among them. */
+  public boolean include(SecretHash hash) {
+    return prefixes.stream().anyMatch(hash.hex()::startsWith);
+  }
+
+  /** Returns whether any generation of {@code secret} is among them. */
+  boolean includeAnyGenerationOf(MasterSecret secret) {
+    return Stream.concat(Stream.of(secret.hash()), secret.earlierHashes().stream())
+        .anyMatch(this::include);
+  }
+
+  boolean isEmpty() {
+    return prefixes.isEmpty();
+  }
+
+  /** Returns the beginning of one of the hashes, for messages. There must be one. */
+  String example() {
+    return "0x" + prefixes.get(0) + "...";
+  }
+}
