@@ -33,7 +33,7 @@ import org.web3j.abi.datatypes.generated.Bytes32;
 import org.web3j.abi.datatypes.generated.Uint32;
 
 /** Builds the clusters of {@code vectors/proofs.json}, which all five verifiers share, on anvil. */
-final class ProofCases {
+public final class ProofCases {
   static final JsonNode FILE = read();
 
   private static final Wallet DEPLOYER = Wallet.parse(FILE.get("deployer").asText());
@@ -128,7 +128,8 @@ final class ProofCases {
         new Uint32(minGeneration));
   }
 
-  static DynamicStruct struct(JsonNode proof) {
+  /** Returns the key of a published proof as the contracts take it. */
+  public static DynamicStruct struct(JsonNode proof) {
     return new DynamicStruct(
         number(proof.get("app_id").asLong()),
         new Utf8String(proof.get("key").asText()),
@@ -138,7 +139,8 @@ final class ProofCases {
         new Uint32(proof.get("generation").asLong()));
   }
 
-  static DynamicBytes bytes(JsonNode hex) {
+  /** Returns a hex string as an argument of a contract. */
+  public static DynamicBytes bytes(JsonNode hex) {
     return new DynamicBytes(Hex.decode(hex.asText()));
   }
 

@@ -2,6 +2,7 @@ package io.novakms.security;
 
 import static io.novakms.security.Platform.NITRO;
 import static io.novakms.security.Platform.PATIENCE;
+import static io.novakms.security.VerifierContracts.accepts;
 import static io.novakms.testing.TestApp.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -174,6 +175,10 @@ class HostileOwnerTest {
     await().atMost(PATIENCE).until(() -> genuine.get("/custody").contains("anna"));
     Path file =
         Files.writeString(platform.directory.resolve("custody.json"), genuine.get("/custody"));
+    Object[] attest = {
+      "custodian", "attest", "--node", genuine.address().url(), "--ca", platform.tls.file()
+    };
+    run(attest, "--root", NITRO.root(), "--measurement", CURRENT.measurement()).ok();
     Impostor impostor = new Impostor();
     URI falseNode = replaceWithImpostor(genuine, impostor);
     Object[] give = {
@@ -270,25 +275,23 @@ class HostileOwnerTest {
     instance(app);
     Object[] derive = {"derive", "database", "--app-keys", keys};
     String genuineKey = run(derive, "--cluster-key", pin).ok().out();
-    Object[] verify = {"key", "verify", publishProof("genuine.json")};
-    run(
-            verify,
-            "--cluster-key",
-            pin,
-            "--measurement",
-            CURRENT.measurement(),
-            "--root",
-            NITRO.root())
-        .ok();
+    VerifierContracts contracts = VerifierContracts.deploy(platform.chain, pin);
+    Path genuineProof = publishProof("genuine.json");
+    Object[] verify = {"key", "verify", genuineProof, "--cluster-key", pin};
+    run(verify, "--measurement", CURRENT.measurement(), "--root", NITRO.root()).ok();
+    assertThat(accepts(contracts.pinned(), genuineProof)).isTrue();
 
-    replaceCluster(genuine, HOSTILE);
-    Object[] forged = {"key", "verify", publishProof("forged.json")};
+    contracts.endorse(replaceCluster(genuine, HOSTILE));
+    Path forgedProof = publishProof("forged.json");
+    Object[] forged = {"key", "verify", forgedProof};
 
     assertThat(run(derive).ok().out()).isNotEqualTo(genuineKey);
     Result pinned = run(derive, "--cluster-key", pin);
     assertThat(pinned.status()).isNotZero();
     assertThat(pinned.out()).isEmpty();
 
+    assertThat(accepts(contracts.byMembers(), forgedProof)).isTrue();
+    assertThat(accepts(contracts.pinned(), forgedProof)).isFalse();
     run(forged).ok();
     assertThat(run(forged, "--cluster-key", pin).status()).isOne();
     assertThat(run(forged, "--measurement", CURRENT.measurement(), "--root", NITRO.root()).status())
@@ -309,7 +312,10 @@ class HostileOwnerTest {
     assertThat(restarted.opensUnless("secret_wrong_origin")).isEqualTo(!isProtected);
   }
 
-  /** Starts the genuine cluster's node, with {@code changes} to the strictest settings. */
+  /**
+   * Starts the genuine cluster's node, with {@code changes} to the strictest settings. It creates
+   * the secret, so only later nodes can have {@code KMS_SECRET_ORIGIN}.
+   */
   private Node cluster(Map<String, String> changes) throws IOException {
     Map<String, String> settings = strictest(changes);
     settings.put("KMS_BOOTSTRAP", "generate");
@@ -330,10 +336,10 @@ class HostileOwnerTest {
   }
 
   /** Delists the genuine node, and lists one of {@code image} with a secret of its own. */
-  private void replaceCluster(Node genuine, EnclaveImage image) throws IOException {
+  private Node replaceCluster(Node genuine, EnclaveImage image) throws IOException {
     platform.chain.setInstanceStatus(genuine.instance(), InstanceStatus.STOPPED);
     platform.chain.resetMasterSecretHash();
-    platform.node(image, Map.of("KMS_BOOTSTRAP", "generate")).serving();
+    return platform.node(image, Map.of("KMS_BOOTSTRAP", "generate")).serving();
   }
 
   private URI replaceWithImpostor(Node genuine, Impostor impostor) throws IOException {
