@@ -69,7 +69,10 @@ def test_package_installs_from_a_git_url(tmp_path: Path) -> None:
     ):
         run("git", *step.split(), cwd=clone)
 
-    installed = install(f"git+{clone.as_uri()}#subdirectory=clients/python", tmp_path / "installed")
+    (requirement,) = re.findall(r'"(nova-kms\[.* @ git\+.*)"', (PROJECT / "README.md").read_text())
+    requirement = requirement.replace("/path/to/clone", clone.as_uri().removeprefix("file://"))
+
+    installed = install(requirement, tmp_path / "installed")
 
     script = "import nova_kms.testing as t; print(t.__file__, len(t.FakeKms().derive('p')))"
     printed = run(sys.executable, "-c", script, cwd=installed)

@@ -8,6 +8,7 @@ import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { novaKms, type Dev } from './programs.js';
+import { setups, TOOLS } from './setups.js';
 
 const PROJECT = fileURLToPath(new URL('..', import.meta.url));
 
@@ -20,7 +21,7 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
     running.child.stdin?.on('error', () => {}).end(input);
     return (await running.catch((error) => assert.fail(`${error.stdout}${error.message}`))).stdout;
   };
-  writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
+  writeFileSync(join(folder, 'package.json'), '{}');
   const [packed] = await Promise.all([
     run(['npm', 'pack', '--silent', '--ignore-scripts', PROJECT]),
     run([...novaKms(), 'secret', 'set', 'openai.key', '--app', String(dev.apps[0].app_id)], 'sk-1'),
@@ -32,22 +33,24 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
     '--no-audit',
     '--no-fund',
     `./${packed.trim()}`,
+    ...TOOLS,
   ]);
-  for (const library of ['viem', 'ethers', '@types']) {
+  for (const library of ['viem', 'ethers']) {
     symlinkSync(join(PROJECT, 'node_modules', library), join(folder, 'node_modules', library));
   }
   const readme = readFileSync(join(PROJECT, 'README.md'), 'utf8');
   const examples = [...readme.matchAll(/```ts\n(.*?)```/gs)].map(([, code = '']) => code);
   // Later examples continue the first one.
-  writeFileSync(join(folder, 'example.ts'), examples.join('\n'));
+  writeFileSync(join(folder, 'example.mts'), examples.join('\n'));
 
-  const tsc = join(PROJECT, 'node_modules', 'typescript', 'bin', 'tsc');
-  await run([
+  const tsc = [
     process.execPath,
-    tsc,
-    ...'--strict --skipLibCheck --module nodenext --target es2022 example.ts'.split(' '),
-  ]);
-  const printed = await run([process.execPath, 'example.js']);
+    join(PROJECT, 'node_modules', 'typescript', 'bin', 'tsc'),
+    ...'--strict --skipLibCheck --target es2022 --types node --typeRoots'.split(' '),
+    join(PROJECT, 'node_modules', '@types'),
+  ];
+  await run([...tsc, '--module', 'nodenext', 'example.mts']);
+  const printed = await run([process.execPath, 'example.mjs']);
 
   assert.ok((examples[0] ?? '').trim().split('\n').length <= 10);
   assert.equal(printed.split('\n')[0], 'success');
@@ -55,4 +58,6 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
   const released = join(PROJECT, 'build', 'released', 'program-1.1.0.js');
   const ciphertexts = join(PROJECT, '../../src/test/resources/released/clients/ciphertexts-1.1.0.json');
   assert.equal(await run([process.execPath, released, ciphertexts]), 'ok\n');
+
+  await setups(t, folder, tsc, run);
 }
