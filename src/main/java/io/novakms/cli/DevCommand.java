@@ -1,8 +1,11 @@
 package io.novakms.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.config.TypedText;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
+import io.novakms.dev.capsule.ListenAddress;
+import io.novakms.peer.UrlPolicy;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
@@ -27,7 +31,7 @@ import picocli.CommandLine.Spec;
     name = "dev",
     description = {
       "Run a node for developing and testing apps. Not for production.",
-      "It listens on loopback only, and has a built-in registry and a Capsule API for each app."
+      "It listens on loopback, and has a built-in registry and a Capsule API for each app."
           + " When it serves, it runs COMMAND with the environment for clients, then stops and"
           + " exits with COMMAND's status. Without COMMAND, it prints that environment and runs"
           + " until Ctrl-C."
@@ -52,6 +56,14 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
           "The node's port. The registry gets N+1, and the apps' Capsule APIs N+2 and up. 0 picks"
               + " free ports. Default: ${DEFAULT-VALUE}.")
   private int port;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "ADDRESS",
+      description =
+          "Listen at this IP address, such as 0.0.0.0 in a container. Everyone who can connect can"
+              + " act as your apps. Default: 127.0.0.1.")
+  private String listen;
 
   @Option(
       names = "--apps",
@@ -111,8 +123,16 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
             Optional.ofNullable(seed),
             Optional.ofNullable(data),
             settings,
-            generations);
+            generations,
+            listenAddress());
     output().progress("Starting a development node. NOT FOR PRODUCTION: its keys are not secret.");
+    if (!options.listen().equals(ListenAddress.LOOPBACK)) {
+      output()
+          .progress(
+              "WARNING: everyone who can connect to "
+                  + listen
+                  + " can act as your apps, without a password.");
+    }
     NodeLog log = NodeLog.show(output(), isVerbose);
     try (DevCluster cluster = DevCluster.start(options)) {
       cluster.warnings().forEach(output()::progress);
@@ -130,6 +150,19 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
   @Override
   public int getExitCode() {
     return commandStatus;
+  }
+
+  private ListenAddress listenAddress() {
+    if (listen == null) {
+      return ListenAddress.LOOPBACK;
+    }
+    String bare = TypedText.unquoted(listen).replaceAll("^\\[|]$", "");
+    try {
+      return new ListenAddress(
+          UrlPolicy.literal(bare.contains(":") ? "[" + bare + "]" : bare).orElseThrow());
+    } catch (IllegalArgumentException | NoSuchElementException e) {
+      throw new ToolException("--listen must be an IP address without a port, such as 0.0.0.0");
+    }
   }
 
   private void checkCommand() {

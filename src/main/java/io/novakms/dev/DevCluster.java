@@ -18,6 +18,8 @@ import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -54,11 +56,14 @@ public final class DevCluster implements AutoCloseable {
     DevKeys keys = new DevKeys(directory.seed(options.seed()));
     byte[] masterSecret = keys.masterSecret(directory.generations(options.generations()));
     this.owner = keys.owner();
-    CapsuleServer registry = own(CapsuleServer.bind(options.portAfter(1)));
+    CapsuleServer registry = own(CapsuleServer.bind(options.listen(), options.portAfter(1)));
 
     TeeKeys nodeKeys = keys.instance("node");
     Map<String, String> settings = settings(options, masterSecret, registry.url(), directory);
-    DevNode node = own(new DevNode(settings, nodeKeys, options.port(), directory.resolve("work")));
+    DevNode node =
+        own(
+            new DevNode(
+                settings, nodeKeys, options.listen(), options.port(), directory.resolve("work")));
     this.warnings = node.warnings();
     this.address =
         new NodeAddress(
@@ -105,6 +110,7 @@ public final class DevCluster implements AutoCloseable {
       isStarted = true;
       return cluster;
     } catch (BindException e) {
+      requireOwn(options.listen().address());
       throw new ToolException(
           String.format(
               Locale.ROOT,
@@ -113,7 +119,7 @@ public final class DevCluster implements AutoCloseable {
               options.port(),
               options.portAfter(1 + options.apps())));
     } catch (IOException e) {
-      throw new ToolException("The cluster's files can't be written: " + e);
+      throw new ToolException("The cluster's files can't be used: " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ToolException("Interrupted while the node was starting");
@@ -121,6 +127,15 @@ public final class DevCluster implements AutoCloseable {
       if (!isStarted) {
         close(parts);
       }
+    }
+  }
+
+  private static void requireOwn(InetAddress address) {
+    try {
+      new ServerSocket(0, 1, address).close();
+    } catch (IOException e) {
+      throw new ToolException(
+          "--listen " + address.getHostAddress() + " is not an address of this machine");
     }
   }
 
@@ -221,10 +236,12 @@ public final class DevCluster implements AutoCloseable {
           own(
               CapsuleEmulator.start(
                   CapsuleIdentity.of(instance),
+                  options.listen(),
                   options.portAfter(number),
                   authority,
                   DevApp.imageOf(id)));
       capsule.useKms(() -> List.of(address), transport);
+      capsule.useStorage(directory.resolve(name(id)).resolve("s3"));
       apps.add(new DevApp(id, instance, capsule.url(), directory.write(name(id), instance)));
     }
   }

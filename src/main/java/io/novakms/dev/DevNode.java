@@ -4,6 +4,7 @@ import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.journal.NodeJournal;
 import io.novakms.journal.RewriteState;
 import io.novakms.node.GateState;
@@ -44,7 +45,8 @@ final class DevNode implements AutoCloseable {
    *
    * @throws ToolException if a setting is invalid
    */
-  DevNode(Map<String, String> settings, TeeKeys keys, int port, Path scratch) throws IOException {
+  DevNode(Map<String, String> settings, TeeKeys keys, ListenAddress address, int port, Path scratch)
+      throws IOException {
     LoadedConfig loaded = NodeSettings.load(settings);
     World world =
         new ServerWorld(Egress.DIRECT, Optional.empty(), workers, task -> daemon(task).start()) {
@@ -56,7 +58,8 @@ final class DevNode implements AutoCloseable {
     this.warnings = loaded.warnings();
     this.graph = new NodeGraph(loaded.config(), world);
     try {
-      this.server = new EmbeddedServer(new Beans(graph, loaded.config(), world), port, scratch);
+      this.server =
+          new EmbeddedServer(new Beans(graph, loaded.config(), world), address, port, scratch);
     } catch (IOException | RuntimeException e) {
       graph.close();
       throw e;

@@ -1,6 +1,7 @@
 package io.novakms.dev;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param data the directory that keeps keys and values; empty to keep nothing
  * @param settings additional settings of the node
  * @param generations the number of generations of the master secret
+ * @param listen the address of the node, the registry and the Capsule APIs
  */
 public record DevOptions(
     int port,
@@ -23,7 +25,8 @@ public record DevOptions(
     Optional<String> seed,
     Optional<Path> data,
     Map<String, String> settings,
-    int generations) {
+    int generations,
+    ListenAddress listen) {
   private static final int MAX_APPS = 100;
   private static final int MAX_PORT = 65_535;
 
@@ -56,7 +59,7 @@ public record DevOptions(
       Optional<String> seed,
       Optional<Path> data,
       Map<String, String> settings) {
-    this(port, apps, seed, data, settings, 1);
+    this(port, apps, seed, data, settings, 1, ListenAddress.LOOPBACK);
   }
 
   /** Returns the options for one app with random keys, on free ports. */
@@ -66,29 +69,29 @@ public record DevOptions(
 
   /** Returns these options with {@code count} apps. */
   public DevOptions withApps(int count) {
-    return new DevOptions(port, count, seed, data, settings, generations);
+    return new DevOptions(port, count, seed, data, settings, generations, listen);
   }
 
   /** Returns these options with a seed. */
   public DevOptions withSeed(String text) {
-    return new DevOptions(port, apps, Optional.of(text), data, settings, generations);
+    return new DevOptions(port, apps, Optional.of(text), data, settings, generations, listen);
   }
 
   /** Returns these options with a data directory. */
   public DevOptions withData(Path directory) {
-    return new DevOptions(port, apps, seed, Optional.of(directory), settings, generations);
+    return new DevOptions(port, apps, seed, Optional.of(directory), settings, generations, listen);
   }
 
   /** Returns these options with one more setting of the node. */
   public DevOptions withSetting(String name, String value) {
     Map<String, String> more = new HashMap<>(settings);
     more.put(name, value);
-    return new DevOptions(port, apps, seed, data, more, generations);
+    return new DevOptions(port, apps, seed, data, more, generations, listen);
   }
 
   /** Returns these options with the generations 0 to {@code count} - 1. */
   public DevOptions withGenerations(int count) {
-    return new DevOptions(port, apps, seed, data, settings, count);
+    return new DevOptions(port, apps, seed, data, settings, count, listen);
   }
 
   /** Returns the port that is {@code offset} after the node's, or 0 for a free one. */

@@ -1,5 +1,6 @@
 package io.novakms.dev;
 
+import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.http.NovaKmsApplication;
 import java.io.IOException;
 import java.net.BindException;
@@ -24,10 +25,9 @@ import org.apache.tomcat.util.scan.StandardJarScanner;
 import org.glassfish.jersey.server.ResourceConfig;
 import org.glassfish.jersey.servlet.ServletContainer;
 
-/** Serves the WAR's {@code web.xml} and JAX-RS application on loopback, with Tomcat and Jersey. */
+/** Serves the WAR's {@code web.xml} and JAX-RS application with Tomcat and Jersey. */
 final class EmbeddedServer implements AutoCloseable {
-  private static final String LOOPBACK = "127.0.0.1";
-
+  private final ListenAddress address;
   private final Tomcat tomcat = new Tomcat();
 
   /**
@@ -36,7 +36,8 @@ final class EmbeddedServer implements AutoCloseable {
    * @param scratch a directory for Tomcat's working files
    * @throws BindException if the port is in use
    */
-  EmbeddedServer(Beans beans, int port, Path scratch) throws IOException {
+  EmbeddedServer(Beans beans, ListenAddress address, int port, Path scratch) throws IOException {
+    this.address = address;
     Registry.disableRegistry();
     tomcat.setBaseDir(Files.createDirectories(scratch).toString());
     tomcat.setConnector(connector(port));
@@ -58,7 +59,7 @@ final class EmbeddedServer implements AutoCloseable {
   }
 
   URI url() {
-    return URI.create("http://" + LOOPBACK + ":" + tomcat.getConnector().getLocalPort());
+    return address.url(tomcat.getConnector().getLocalPort());
   }
 
   @Override
@@ -74,10 +75,10 @@ final class EmbeddedServer implements AutoCloseable {
     }
   }
 
-  private static Connector connector(int port) {
+  private Connector connector(int port) {
     Connector connector = new Connector();
     connector.setPort(port);
-    connector.setProperty("address", LOOPBACK);
+    connector.setProperty("address", address.address().getHostAddress());
     connector.setThrowOnFailure(true);
     // Like Payara and WildFly, accept any encoded character in a key.
     connector.setEncodedSolidusHandling("passthrough");

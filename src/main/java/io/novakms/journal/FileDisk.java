@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,8 +29,7 @@ public final class FileDisk implements Disk {
   private static final String WITHIN_PROCESS = ".process";
 
   private final Path directory;
-  private final boolean posix =
-      FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
+  private final boolean posix;
 
   /**
    * The files of {@code directory}, which is made where it does not exist.
@@ -40,6 +38,7 @@ public final class FileDisk implements Disk {
    */
   public FileDisk(Path directory) throws IOException {
     this.directory = directory;
+    this.posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory, owner("rwx------"));
       Path parent = directory.toAbsolutePath().getParent();
@@ -158,7 +157,11 @@ public final class FileDisk implements Disk {
     return Optional.empty();
   }
 
-  private static void syncDirectory(Path directory) throws IOException {
+  /** Windows refuses to open a directory, and offers no other way to sync one. */
+  private void syncDirectory(Path directory) throws IOException {
+    if (!posix) {
+      return;
+    }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }

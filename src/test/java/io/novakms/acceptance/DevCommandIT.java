@@ -57,6 +57,22 @@ class DevCommandIT {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
+  void listensAtAnotherAddressWithAWarning() {
+    Result result =
+        new Launcher(directory)
+            .run(
+                """
+                nova-kms dev --port 0 --listen 127.0.0.2 -- sh -ec '
+                  echo "$NOVA_KMS_CLIENT_RPC_URL $NOVA_KMS_CLIENT_CAPSULE_URL"
+                  nova-kms derive a'
+                """);
+
+    assertThat(result.ok()).matches("(http://127.0.0.2:\\d+\\s){2}[0-9a-f]{64}");
+    assertThat(result.err()).contains("Serving at http://127.0.0.2:", "WARNING: everyone");
+  }
+
+  @Test
   void missingProgramExitsAsInAShell() {
     Result result = new Launcher(directory).run("nova-kms dev --port 0 -- ./missing");
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
+import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
@@ -132,7 +133,8 @@ public final class ClusterOnAnvil implements AutoCloseable {
       // Each transaction may move the chain's time ahead by a second.
       settings.put("MAX_CLOCK_SKEW_MS", "3600000");
       settings.putAll(more);
-      DevNode node = new DevNode(settings, keys, url.getPort(), home.resolve("work"));
+      DevNode node =
+          new DevNode(settings, keys, ListenAddress.LOOPBACK, url.getPort(), home.resolve("work"));
       running = node;
       startTicking(node);
       return this;

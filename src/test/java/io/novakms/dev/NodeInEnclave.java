@@ -3,6 +3,7 @@ package io.novakms.dev;
 import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.dev.capsule.CapsuleEmulator;
+import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ServerWorld;
@@ -35,7 +36,8 @@ public final class NodeInEnclave implements AutoCloseable {
         new ServerWorld(
             Egress.DIRECT, Optional.of(Path.of(all.get("KMS_CA_FILE"))), workers, workers);
     this.graph = new NodeGraph(config, world);
-    this.server = new EmbeddedServer(new Beans(graph, config, world), 0, scratch);
+    this.server =
+        new EmbeddedServer(new Beans(graph, config, world), ListenAddress.LOOPBACK, 0, scratch);
     timer.scheduleWithFixedDelay(graph.heartbeat()::beat, 0, 200, TimeUnit.MILLISECONDS);
   }
 

@@ -5,6 +5,7 @@ import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.NodeCaller;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.DevChain.NewInstance;
 import io.novakms.model.AppId;
@@ -38,7 +39,7 @@ public final class NodeOnAnvil implements AutoCloseable {
     // Tests move the chain's time ahead of the node's clock.
     settings.put("MAX_CLOCK_SKEW_MS", "3600000");
     TeeKeys keys = TeeKeys.generate(CRYPTO);
-    this.node = new DevNode(settings, keys, 0, scratch);
+    this.node = new DevNode(settings, keys, ListenAddress.LOOPBACK, 0, scratch);
     this.address =
         new NodeAddress(node.url(), keys.walletKey().wallet(), keys.envelopeKeys().publicKey());
     register(chain.kmsAppId(), DevChain.FIRST_VERSION, keys);

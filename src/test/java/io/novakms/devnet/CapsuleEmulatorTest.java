@@ -152,9 +152,9 @@ class CapsuleEmulatorTest {
   @CsvSource({
     "GET,/v1/eth/sign,405",
     "POST,/v1/eth/address,405",
-    "GET,/v1/random/more,404",
-    "GET,/,404",
-    "POST,/v1/eth/other,404"
+    "GET,/v1/random/more,501",
+    "GET,/,501",
+    "POST,/v1/eth/other,501"
   })
   void otherCallsAreRefused(String method, String path, int status) throws Exception {
     assertThat(send(method, path, "{}").statusCode()).isEqualTo(status);

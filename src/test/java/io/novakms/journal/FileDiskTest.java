@@ -8,10 +8,13 @@ import io.novakms.testing.Jvm;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,17 @@ class FileDiskTest {
       assertThat(read).containsOnly(0);
     }
     assertThat(disk.list()).containsExactly("file");
+  }
+
+  /** Like Windows, the zip file system has no POSIX attributes and can't open a directory. */
+  @Test
+  void syncsOnAFileSystemThatCannotOpenADirectory() throws IOException {
+    Path zip = parent.resolve("disk.zip");
+    try (FileSystem other = FileSystems.newFileSystem(zip, Map.of("create", "true"))) {
+      new FileDisk(other.getPath("data", "journal")).sync();
+
+      assertThat(Files.isDirectory(other.getPath("data", "journal"))).isTrue();
+    }
   }
 
   @Test

@@ -48,7 +48,7 @@ abstract class TeeContractTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "NovaKMS:Auth:abc:0x00:1", "подпись 鍵 \uD83D\uDD11", "line\nline"})
+  @ValueSource(strings = {" ", "NovaKMS:Auth:abc:0x00:1", "подпись 鍵 \uD83D\uDD11", "line\nline"})
   void signatureNamesTheWallet(String message) {
     String signature = tee().sign(message);
 

@@ -59,6 +59,11 @@ public final class CapsuleAttestation {
         userData(request.path("user_data")));
   }
 
+  /** Returns the document for {@code include_attestation}, which names the signing key in DER. */
+  byte[] ofSignature(byte[] hash, byte[] walletKey) {
+    return document(hash, walletKey, userData(MissingNode.getInstance()));
+  }
+
   private byte[] document(byte[] nonce, byte[] key, byte[] userData) {
     Map<String, Object> payload = new LinkedHashMap<>();
     payload.put("module_id", "capsule-emulator");

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.Transport;
+import io.novakms.dev.capsule.CapsuleServer.Response;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
@@ -34,6 +36,7 @@ public final class CapsuleEmulator implements AutoCloseable {
   private final CapsuleServer server;
   private final CapsuleServer auxiliary;
   private final CapsuleKms kms;
+  private final CapsuleStorage storage = new CapsuleStorage();
   private final SecureRandom random = new SecureRandom();
 
   private CapsuleEmulator(
@@ -65,10 +68,25 @@ public final class CapsuleEmulator implements AutoCloseable {
   public static CapsuleEmulator start(
       CapsuleIdentity identity, int port, AttestationAuthority authority, EnclaveImage image)
       throws IOException {
+    return start(identity, ListenAddress.LOOPBACK, port, authority, image);
+  }
+
+  /** As above, at {@code address}. The auxiliary API stays on loopback. */
+  public static CapsuleEmulator start(
+      CapsuleIdentity identity,
+      ListenAddress address,
+      int port,
+      AttestationAuthority authority,
+      EnclaveImage image)
+      throws IOException {
     CapsuleAttestation attestation =
         new CapsuleAttestation(authority, image, identity.identity(), Clock.systemUTC());
     CapsuleEmulator emulator =
-        new CapsuleEmulator(identity, attestation, CapsuleServer.bind(port), CapsuleServer.bind(0));
+        new CapsuleEmulator(
+            identity,
+            attestation,
+            CapsuleServer.bind(address, port),
+            CapsuleServer.bind(ListenAddress.LOOPBACK, 0));
     emulator.routes();
     emulator.server.start();
     emulator.auxiliary.start();
@@ -84,6 +102,11 @@ public final class CapsuleEmulator implements AutoCloseable {
    */
   public void useKms(Supplier<List<NodeAddress>> nodes, Transport transport) {
     kms.connect(nodes, transport);
+  }
+
+  /** Enables {@code /v1/s3/*}, with the objects in {@code directory}. */
+  public void useStorage(Path directory) throws IOException {
+    storage.open(directory);
   }
 
   /** Where it listens, for {@code CAPSULE_API_URL}. */
@@ -112,14 +135,22 @@ public final class CapsuleEmulator implements AutoCloseable {
     CapsuleWallet wallet = new CapsuleWallet(identity.wallet());
     CapsuleEnvelopes envelopes = new CapsuleEnvelopes(identity.teeKeys());
     server.json("GET", ADDRESS, request -> wallet.address());
-    server.json("POST", "/v1/eth/sign", wallet::sign);
-    server.json("POST", "/v1/eth/sign-tx", wallet::signTransaction);
+    server.json(
+        "POST", "/v1/eth/sign", request -> wallet.attested(wallet.sign(request), attestation));
+    server.json(
+        "POST",
+        "/v1/eth/sign-tx",
+        request -> wallet.attested(wallet.signTransaction(request), attestation));
     server.json("GET", "/v1/random", request -> random());
     server.json("GET", "/v1/encryption/public_key", request -> envelopes.publicKey());
     server.json("POST", "/v1/encryption/encrypt", envelopes::encrypt);
     server.json("POST", "/v1/encryption/decrypt", envelopes::decrypt);
     server.route("POST", ATTESTATION, CBOR, attestation::document);
     kms.addTo(server);
+    storage.addTo(server);
+    new CapsuleAppWallet(identity, kms).addTo(server);
+    // The platform's SDK would take a 404 for "no such value".
+    server.otherwise(path -> Response.text(501, path + " is not emulated by nova-kms dev"));
     auxiliary.json("GET", ADDRESS, request -> wallet.address());
     auxiliary.route(
         "POST", ATTESTATION, CBOR, request -> attestation.document(withoutKey(request)));
@@ -146,7 +177,8 @@ public final class CapsuleEmulator implements AutoCloseable {
   static String text(JsonNode json, String field) {
     String text = json.path(field).textValue();
     if (text == null) {
-      throw new IllegalArgumentException(field + " is missing");
+      throw new IllegalArgumentException(
+          json.has(field) ? field + " must be a string" : "missing field `" + field + "`");
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
       throw new IllegalArgumentException(field + " holds half of a surrogate pair");

@@ -14,6 +14,7 @@ import io.novakms.model.KmsException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +37,6 @@ final class CapsuleKms {
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
   private static final int NOT_FOUND = 404;
-  private static final int UNAVAILABLE = 503;
 
   private final CapsuleIdentity identity;
   private final Map<NodeAddress, NodeCaller> callers = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ final class CapsuleKms {
             "kv/get", this::get,
             "kv/put", this::put,
             "kv/delete", this::delete)
-        .forEach((name, op) -> server.post("/v1/kms/" + name, body -> respond(op, body)));
+        .forEach((name, op) -> server.serve("POST", "/v1/kms/" + name, body -> respond(op, body)));
   }
 
   void connect(Supplier<List<NodeAddress>> nodes, Transport transport) {
@@ -69,24 +69,46 @@ final class CapsuleKms {
         Optional.of(new Cluster(nodes, transport, new CallerKeys(identity.keys(crypto), crypto)));
   }
 
+  /**
+   * Returns the app's value of {@code key}.
+   *
+   * @throws CallException if no node answered
+   */
+  Optional<byte[]> read(String key) {
+    return find(connected(), key).map(Base64.getDecoder()::decode);
+  }
+
+  /**
+   * Stores a value of the app, without an expiry.
+   *
+   * @throws CallException if no node succeeded
+   */
+  void write(String key, byte[] value) {
+    put(
+        connected(),
+        object().put("key", key).put("value", Base64.getEncoder().encodeToString(value)));
+  }
+
+  private Cluster connected() {
+    return cluster.orElseThrow(
+        () -> new IllegalArgumentException("KMS integration not configured"));
+  }
+
   private Response respond(Operation operation, byte[] body) {
     try {
-      Cluster known =
-          cluster.orElseThrow(() -> new IllegalArgumentException("KMS integration not configured"));
-      return operation.apply(known, CapsuleServer.parse(body));
-    } catch (IllegalArgumentException e) {
-      return Response.text(BAD_REQUEST, e.getMessage());
+      return operation.apply(connected(), CapsuleServer.parse(body));
     } catch (CallException e) {
       return Response.text(BAD_REQUEST, describe(e));
     } catch (KmsException e) {
-      return Response.text(UNAVAILABLE, e.getMessage()).with("Retry-After", "10");
+      return Response.unavailable(e.getMessage());
     }
   }
 
   private Response derive(Cluster known, JsonNode request) {
     String path = filled(request, "path");
     if (path.strip().startsWith(RESERVED_PATHS)) {
-      throw new IllegalArgumentException("paths under " + RESERVED_PATHS + " are reserved");
+      throw new IllegalArgumentException(
+          "KMS derive path is reserved and cannot be requested by app");
     }
     ObjectNode body =
         object()
@@ -98,16 +120,21 @@ final class CapsuleKms {
   }
 
   private Response get(Cluster known, JsonNode request) {
-    String route = DATA + "/" + URLEncoder.encode(filled(request, "key"), StandardCharsets.UTF_8);
+    Optional<String> value = find(known, filled(request, "key"));
+    return Response.json(
+        value.isPresent() ? OK : NOT_FOUND,
+        object().put("found", value.isPresent()).put("value", value.orElse(null)));
+  }
+
+  private Optional<String> find(Cluster known, String key) {
+    String route = DATA + "/" + URLEncoder.encode(key, StandardCharsets.UTF_8);
     try {
-      JsonNode found = ask(known, "GET", route, Optional.empty());
-      return Response.json(
-          OK, object().put("found", true).put("value", found.path("value").asText()));
+      return Optional.of(ask(known, "GET", route, Optional.empty()).path("value").asText());
     } catch (CallException e) {
       if (e.status() != NOT_FOUND) {
         throw e;
       }
-      return Response.json(NOT_FOUND, object().put("found", false).putNull("value"));
+      return Optional.empty();
     }
   }
 
@@ -158,12 +185,14 @@ final class CapsuleKms {
   private static String filled(JsonNode request, String field) {
     String text = CapsuleEmulator.text(request, field);
     if (text.isBlank()) {
-      throw new IllegalArgumentException(field + " must not be empty");
+      // Clients recognize a refusal by these words.
+      String subject = field.equals("path") ? "KMS derive " : "KMS KV ";
+      throw new IllegalArgumentException(subject + field + " cannot be empty");
     }
     return text;
   }
 
-  private static long number(JsonNode request, String field, long otherwise) {
+  static long number(JsonNode request, String field, long otherwise) {
     JsonNode number = request.path(field);
     if (number.isMissingNode()) {
       return otherwise;

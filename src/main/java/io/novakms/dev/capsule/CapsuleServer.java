@@ -10,20 +10,19 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * HTTP on the loopback interface as Capsule speaks it: calls that take JSON, whatever its content
- * type, with a body of 10 MiB at most.
+ * HTTP as Capsule speaks it: calls that take JSON, whatever its content type, with a body of 10 MiB
+ * at most.
  */
 public final class CapsuleServer implements AutoCloseable {
   /** The longest body that it takes. */
@@ -31,6 +30,7 @@ public final class CapsuleServer implements AutoCloseable {
 
   private static final int THREADS = 8;
   private static final String CONTENT_TYPE = "Content-Type";
+  private static final String TEXT = "text/plain; charset=utf-8";
   private static final ObjectMapper JSON =
       new ObjectMapper(
               JsonFactory.builder()
@@ -50,25 +50,34 @@ public final class CapsuleServer implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newFixedThreadPool(THREADS, CapsuleServer::daemon);
 
-  private CapsuleServer(HttpServer server) {
+  private final ListenAddress address;
+  private final Map<String, Route> routes = new ConcurrentHashMap<>();
+  private volatile Function<String, Response> otherwise =
+      path -> Response.text(404, "no such call");
+
+  private record Route(String method, Function<byte[], Response> handler) {}
+
+  private CapsuleServer(HttpServer server, ListenAddress address) {
     this.server = server;
+    this.address = address;
   }
 
   /** Listens on {@code port}, 0 for a free one; it answers once it is started. */
-  public static CapsuleServer bind(int port) throws IOException {
-    InetSocketAddress address = new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port);
-    return new CapsuleServer(HttpServer.create(address, 0));
+  public static CapsuleServer bind(ListenAddress address, int port) throws IOException {
+    InetSocketAddress socket = new InetSocketAddress(address.address(), port);
+    return new CapsuleServer(HttpServer.create(socket, 0), address);
   }
 
   /** Begins to answer. */
   public void start() {
+    server.createContext("/", this::handle);
     server.setExecutor(threads);
     server.start();
   }
 
   /** Where it listens. */
   public URI url() {
-    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    return address.url(server.getAddress().getPort());
   }
 
   /** Stops at once. */
@@ -92,9 +101,14 @@ public final class CapsuleServer implements AutoCloseable {
     serve(method, path, body -> answer(body, type, answerer));
   }
 
-  /** Answers {@code POST path} with a response that the handler chooses. */
-  void post(String path, Function<byte[], Response> handler) {
-    serve("POST", path, handler);
+  /** Answers one call with a response that the handler chooses, or with 400 if it throws. */
+  void serve(String method, String path, Function<byte[], Response> handler) {
+    routes.put(path, new Route(method, handler));
+  }
+
+  /** Answers every path that has no route with {@code response}, instead of 404. */
+  void otherwise(Function<String, Response> response) {
+    otherwise = response;
   }
 
   /**
@@ -110,48 +124,44 @@ public final class CapsuleServer implements AutoCloseable {
     }
   }
 
-  private void serve(String method, String path, Function<byte[], Response> handler) {
-    server.createContext(
-        path,
-        exchange -> {
-          try (exchange) {
-            Response response = respond(exchange, method, path, handler);
-            response.headers().forEach(exchange.getResponseHeaders()::set);
-            exchange.sendResponseHeaders(response.status(), response.body().length);
-            exchange.getResponseBody().write(response.body());
-          }
-        });
+  private void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      Response response = respond(exchange);
+      response.headers().forEach(exchange.getResponseHeaders()::set);
+      exchange.sendResponseHeaders(response.status(), response.body().length);
+      exchange.getResponseBody().write(response.body());
+    }
   }
 
-  private static Response respond(
-      HttpExchange exchange, String method, String path, Function<byte[], Response> handler)
-      throws IOException {
-    if (!exchange.getRequestURI().getPath().equals(path)) {
-      return refusal(404, "no such call");
-    }
-    if (!exchange.getRequestMethod().equals(method)) {
-      return refusal(405, "this call requires the method " + method);
-    }
+  private Response respond(HttpExchange exchange) throws IOException {
     byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
     if (body.length > MAX_BODY_BYTES) {
       // Else the rest would stand in the way of the answer.
       exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
-      return refusal(413, "a body must have at most " + MAX_BODY_BYTES + " bytes");
+      return Response.text(413, "a body must have at most " + MAX_BODY_BYTES + " bytes");
     }
-    return handler.apply(body);
+    String path = exchange.getRequestURI().getRawPath();
+    Route route = routes.get(path);
+    if (route == null) {
+      return otherwise.apply(path);
+    }
+    if (!exchange.getRequestMethod().equals(route.method())) {
+      return Response.text(405, "this call requires the method " + route.method());
+    }
+    try {
+      return route.handler().apply(body);
+    } catch (RuntimeException e) {
+      // The one place where all that web3j and the JDK may throw at bad input ends up.
+      return Response.text(400, String.valueOf(e.getMessage()));
+    }
   }
 
   private static Response answer(byte[] body, String type, Answerer<byte[]> answerer) {
     try {
       return new Response(200, Map.of(CONTENT_TYPE, type), answerer.answer(parse(body)));
-    } catch (IOException | GeneralSecurityException | RuntimeException e) {
-      // The one place where all that web3j and the JDK may throw at bad input ends up.
-      return refusal(400, String.valueOf(e.getMessage()));
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
     }
-  }
-
-  private static Response refusal(int status, String why) {
-    return Response.json(status, JSON.createObjectNode().put("error", why));
   }
 
   /** A complete response. */
@@ -161,7 +171,7 @@ public final class CapsuleServer implements AutoCloseable {
     }
 
     static Response text(int status, String text) {
-      return of(status, "text/plain; charset=utf-8", text);
+      return of(status, TEXT, text);
     }
 
     private static Response of(int status, String type, String body) {
@@ -169,10 +179,12 @@ public final class CapsuleServer implements AutoCloseable {
           status, Map.of(CONTENT_TYPE, type), body.getBytes(StandardCharsets.UTF_8));
     }
 
-    Response with(String header, String value) {
-      Map<String, String> more = new HashMap<>(headers);
-      more.put(header, value);
-      return new Response(status, more, body);
+    /** Returns the runtime's response to a failure that may pass. */
+    static Response unavailable(String text) {
+      return new Response(
+          503,
+          Map.of(CONTENT_TYPE, TEXT, "Retry-After", "10"),
+          text.getBytes(StandardCharsets.UTF_8));
     }
   }
 

@@ -10,28 +10,36 @@ import io.novakms.model.Hex;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import org.web3j.crypto.Credentials;
 import org.web3j.crypto.ECDSASignature;
 import org.web3j.crypto.Hash;
-import org.web3j.crypto.RawTransaction;
 import org.web3j.crypto.Sign;
-import org.web3j.crypto.SignedRawTransaction;
-import org.web3j.crypto.TransactionDecoder;
-import org.web3j.crypto.TransactionEncoder;
 import org.web3j.utils.Numeric;
 
 /**
- * The {@code /v1/eth} calls of the Capsule API. Signs through web3j, which shares no code with the
- * node's own signatures and transactions, so that each checks the other. Only the recovery id of a
- * message's signature is found with the node's library: web3j takes ten times as long for it.
+ * Signs for the {@code /v1/eth} and {@code /v1/app-wallet} routes. It uses web3j, which shares no
+ * code with the node's own signatures and transactions, so that each checks the other. Only the
+ * recovery id of a signature is found with the node's library: web3j takes ten times as long for
+ * it.
  */
 final class CapsuleWallet {
-  private static final int V_OFFSET = 27;
-  private static final int ADDRESS_BYTES = 20;
   private static final int NUMBER_BYTES = 32;
+
+  /** The DER of a SubjectPublicKeyInfo on secp256k1, up to its point. */
+  private static final String SPKI_HEADER = "3056301006072a8648ce3d020106052b8104000a034200";
 
   private final Credentials wallet;
   private final Eip191 recovery = new Eip191(CryptoProviders.available());
+
+  /**
+   * A signature.
+   *
+   * @param response the fields of the response, without an attestation
+   * @param hash the hash that an attestation of this signature has as its nonce
+   * @param wantsAttestation whether the request asked for one
+   */
+  record Signed(ObjectNode response, String hash, boolean wantsAttestation) {}
 
   CapsuleWallet(Credentials wallet) {
     this.wallet = wallet;
@@ -39,16 +47,57 @@ final class CapsuleWallet {
 
   /** Answers {@code GET /v1/eth/address}. */
   ObjectNode address() {
-    BigInteger publicKey = wallet.getEcKeyPair().getPublicKey();
-    return answer()
-        .put("public_key", "0x04" + Numeric.toHexStringNoPrefixZeroPadded(publicKey, 128));
+    return answer().put("public_key", "0x" + point());
   }
 
-  /** Answers {@code POST /v1/eth/sign}. */
-  ObjectNode sign(JsonNode request) {
-    requireFlag(request);
-    byte[] message = text(request, "message").getBytes(StandardCharsets.UTF_8);
-    byte[] hash = Sign.getEthereumMessageHash(message);
+  /** Signs the {@code message} of a request by EIP-191. */
+  Signed sign(JsonNode request) {
+    String message = CapsuleEmulator.text(request, "message");
+    if (message.isEmpty()) {
+      throw new IllegalArgumentException("Message cannot be empty");
+    }
+    byte[] hash = Sign.getEthereumMessageHash(message.getBytes(StandardCharsets.UTF_8));
+    return new Signed(
+        answer().put("signature", signature(hash).hex()),
+        Hex.encode(hash),
+        wantsAttestation(request));
+  }
+
+  /** Signs the transaction in the {@code payload} of a request. */
+  Signed signTransaction(JsonNode request) {
+    CapsuleTransaction transaction = CapsuleTransaction.parse(request.path("payload"));
+    String signature = signature(Hash.sha3(transaction.unsigned())).hex();
+    byte[] raw = transaction.signed(Hex.decode(signature));
+    String hash = Hex.encodePrefixed(Hash.sha3(raw));
+    ObjectNode response =
+        answer()
+            .put("raw_transaction", Hex.encodePrefixed(raw))
+            .put("transaction_hash", hash)
+            .put("signature", signature);
+    return new Signed(response, hash, wantsAttestation(request));
+  }
+
+  /** Returns the response of a {@code /v1/eth} route, whose attestation is Base64 or null. */
+  ObjectNode attested(Signed signed, CapsuleAttestation attestation) {
+    if (!signed.wantsAttestation()) {
+      return signed.response().putNull("attestation");
+    }
+    byte[] document =
+        attestation.ofSignature(Hex.decode(signed.hash()), Hex.decode(SPKI_HEADER + point()));
+    return signed.response().put("attestation", Base64.getEncoder().encodeToString(document));
+  }
+
+  /** Returns a response that names this wallet. */
+  ObjectNode answer() {
+    return JsonNodeFactory.instance.objectNode().put("address", wallet.getAddress());
+  }
+
+  private String point() {
+    BigInteger publicKey = wallet.getEcKeyPair().getPublicKey();
+    return "04" + Hex.encode(Numeric.toBytesPadded(publicKey, 2 * NUMBER_BYTES));
+  }
+
+  private WalletSignature signature(byte[] hash) {
     ECDSASignature signature = wallet.getEcKeyPair().sign(hash);
     byte[] rs =
         ByteBuffer.allocate(2 * NUMBER_BYTES)
@@ -57,61 +106,14 @@ final class CapsuleWallet {
             .array();
     WalletSignature even = new WalletSignature(rs, 0);
     boolean isEven = recovery.recover(hash, even).address().equals(wallet.getAddress());
-    return answer()
-        .put("signature", (isEven ? even : new WalletSignature(rs, 1)).hex())
-        .putNull("attestation");
+    return isEven ? even : new WalletSignature(rs, 1);
   }
 
-  /** Answers {@code POST /v1/eth/sign-tx}. */
-  ObjectNode signTransaction(JsonNode request) {
-    requireFlag(request);
-    JsonNode payload = request.path("payload");
-    if (!text(payload, "kind").equals("structured") || !payload.path("access_list").isEmpty()) {
-      throw new IllegalArgumentException("a structured payload without access list is needed");
-    }
-    RawTransaction transaction =
-        RawTransaction.createTransaction(
-            number(payload, "chain_id").longValueExact(),
-            number(payload, "nonce"),
-            number(payload, "gas_limit"),
-            Hex.encodePrefixed(Hex.decode(text(payload, "to"), ADDRESS_BYTES)),
-            number(payload, "value"),
-            Hex.encodePrefixed(Hex.decode(text(payload, "data"))),
-            number(payload, "max_priority_fee_per_gas"),
-            number(payload, "max_fee_per_gas"));
-    byte[] raw = TransactionEncoder.signMessage(transaction, wallet);
-    SignedRawTransaction signed =
-        (SignedRawTransaction) TransactionDecoder.decode(Numeric.toHexString(raw));
-    return answer()
-        .put("raw_transaction", Numeric.toHexString(raw))
-        .put("transaction_hash", Numeric.toHexString(Hash.sha3(raw)))
-        .put("signature", hex(signed.getSignatureData()));
-  }
-
-  private ObjectNode answer() {
-    return JsonNodeFactory.instance.objectNode().put("address", wallet.getAddress());
-  }
-
-  /** r, s and v, v 0 or 1 as the real one gives it, and not 27 or 28 as web3j does. */
-  private static String hex(Sign.SignatureData signature) {
-    int v = signature.getV()[0];
-    return Numeric.toHexString(signature.getR())
-        + Numeric.toHexStringNoPrefix(signature.getS())
-        + Hex.encode(new byte[] {(byte) (v >= V_OFFSET ? v - V_OFFSET : v)});
-  }
-
-  private static void requireFlag(JsonNode request) {
+  private static boolean wantsAttestation(JsonNode request) {
     JsonNode flag = request.path("include_attestation");
     if (!flag.isMissingNode() && !flag.isBoolean()) {
       throw new IllegalArgumentException("include_attestation must be true or false");
     }
-  }
-
-  private static BigInteger number(JsonNode json, String field) {
-    return Numeric.decodeQuantity(text(json, field));
-  }
-
-  private static String text(JsonNode json, String field) {
-    return CapsuleEmulator.text(json, field);
+    return flag.asBoolean();
   }
 }
