@@ -633,6 +633,18 @@ tests:
         eval_time: 30m
         exp_samples: []
 
+  - name: an exceeded budget is reported like a denial
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_budget_exceeded_total{cluster="c",instance="a"}'
+        values: '0x5 1x30'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsPolicyDenied",alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsPolicyDenied",alertstate="firing",severity="warning",cluster="c",part="budgets"}'
+            value: 1
+
   - name: many more refusals than usual are a surge, as many as always are not
     interval: 1m
     input_series:

@@ -510,7 +510,10 @@ groups:
 
       # Any denial matters: a correct app does not ask for what its own policy forbids.
       - alert: KmsPolicyDenied
-        expr: sum by (cluster, part) (increase(nova_kms_policy_denied_total[15m])) > 0
+        expr: >-
+          sum by (cluster, part) (increase(nova_kms_policy_denied_total[15m])) > 0
+          or label_replace(sum by (cluster) (increase(nova_kms_budget_exceeded_total[15m])) > 0,
+          "part", "budgets", "", "")
         labels:
           severity: warning
         annotations:
@@ -518,7 +521,7 @@ groups:
           description: >-
             Nothing was signed or derived. An app has exhausted its budget, has a bug or is under
             attack, or a new version asked for a restricted key. Search the audit log for
-            policy_denied to find the app and the key, and tell the app's team.
+            policy_denied or budget_exceeded to find the app and the key, and tell the app's team.
           runbook: docs/policies.md#when-requests-are-denied
 
   - name: nova-kms-store

@@ -7,6 +7,7 @@ import io.novakms.signing.Signable;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /** Counts what was signed with keys of apps, by algorithm and by what it was; and denials. */
@@ -15,7 +16,13 @@ public final class SignatureMeters {
       new EnumMap<>(SigningAlgorithm.class);
   private final Counts<Part> denials = new Counts<>(List.of(Part.values()));
 
+  private final LongAdder budgetsExceeded = new LongAdder();
+
   SignatureMeters(Meters meters) {
+    meters.counter(
+        "budget_exceeded",
+        "Signatures that were refused because a budget lacked room",
+        budgetsExceeded::sum);
     meters.counters(
         "policy_denied",
         "Requests that a key's policy denied, by the part of the policy",
@@ -46,6 +53,11 @@ public final class SignatureMeters {
   /** Counts a request to sign or derive that {@code part} of a key's policy denied. */
   public void countDenial(Part part) {
     denials.add(part);
+  }
+
+  /** Counts a signature that was refused because a budget lacked room. */
+  public void countBudgetExceeded() {
+    budgetsExceeded.increment();
   }
 
   /** How many things of {@code kind} were signed since the node started, by any algorithm. */

@@ -1,5 +1,6 @@
 package io.novakms.model;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -29,6 +30,11 @@ public final class Attempt<T> {
   /** Returns an attempt that ended with {@code failure}. */
   public static <T> Attempt<T> failed(RuntimeException failure) {
     return new Attempt<>(null, failure);
+  }
+
+  /** Returns the result; empty if the work failed or returned null. */
+  public Optional<T> result() {
+    return Optional.ofNullable(result);
   }
 
   /** Returns the result, or throws the exception with which the work ended. */

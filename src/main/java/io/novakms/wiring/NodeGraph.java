@@ -8,6 +8,7 @@ import io.novakms.auth.NonceStore;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
+import io.novakms.budget.Ledgers;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.SensitiveText;
 import io.novakms.crypto.CryptoProviders;
@@ -149,6 +150,7 @@ public final class NodeGraph implements AutoCloseable {
   // Replication.
   private final KnownIncarnations incarnations;
   private final ReplicationGraph replication;
+  private final BudgetGraph budgets;
   private final StaleData stale;
   private final WarmUp warmUp;
 
@@ -305,6 +307,7 @@ public final class NodeGraph implements AutoCloseable {
             new ReplicationGraph.Cluster(peers, transport, health, incarnations, registered),
             rotation.handlers,
             metrics);
+    this.budgets = new BudgetGraph(config, world, replication.ledgers, values, agreed, chainFacts);
     this.stale =
         new StaleData(
             new StaleData.Parts(store, journal, replication.pull, replication.catchUp, health::of),
@@ -393,6 +396,7 @@ public final class NodeGraph implements AutoCloseable {
           // Before anything else: what this node forgot keeps the writes of others waiting.
           Optional<NotReady> behind = replication.membership.read(members);
           replication.keptClaims.tick(verified, members);
+          budgets.sweeper.tick(verified);
           return behind.or(() -> conditions.missing(verified, members));
         },
         new ReplicationRound(
@@ -674,6 +678,13 @@ public final class NodeGraph implements AutoCloseable {
   @Singleton
   public ConditionalWrites claims() {
     return replication.claims;
+  }
+
+  /** Charges and reads the budgets of signing keys. */
+  @Produces
+  @Singleton
+  public Ledgers ledgers() {
+    return budgets.ledgers;
   }
 
   /** Comparisons with other members. */

@@ -216,7 +216,8 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   }
 
   private KeyOperations keys() {
-    return new KeyOperations(node.graph.chainFacts(), node.graph.attested(), node.metrics);
+    return new KeyOperations(
+        node.graph.chainFacts(), node.graph.attested(), node.graph.ledgers(), node.metrics);
   }
 
   private PersonBeans persons() {

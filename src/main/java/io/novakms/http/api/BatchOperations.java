@@ -15,7 +15,9 @@ import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.registry.AppCaller;
 import jakarta.ws.rs.core.Response;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -50,6 +52,8 @@ final class BatchOperations {
     ReadAllowance reads = new ReadAllowance(data.maxResponseBytes(), request::reserveTexts);
     List<RequestAudit> audits = new ArrayList<>();
     List<Supplier<DataStep>> operations = new ArrayList<>();
+    List<AuthenticatedRequest<AppCaller>> toSign = new ArrayList<>();
+    Deque<Attempt<JsonNode>> signatures = new ArrayDeque<>();
     for (BatchRequest.Entry entry : batch.entries()) {
       AuthenticatedRequest<AppCaller> single =
           request.operation(
@@ -57,8 +61,13 @@ final class BatchOperations {
               auditAction(entry.operation()),
               entry.operation() == BatchOperation.GET ? reads : request::reserveTexts);
       audits.add(single.audit());
-      operations.add(() -> firstStep(entry.operation(), single));
+      operations.add(() -> firstStep(entry.operation(), single, signatures));
+      if (entry.operation() == BatchOperation.SIGN) {
+        toSign.add(single);
+      }
     }
+    // Together, so that the charges of one key share one write of its ledger.
+    signatures.addAll(keys.signAll(request, toSign));
     List<Attempt<JsonNode>> attempts =
         data.steps().runAll(request, operations, metrics.requests()::now);
 
@@ -78,11 +87,17 @@ final class BatchOperations {
     return response;
   }
 
-  private DataStep firstStep(BatchOperation operation, AuthenticatedRequest<AppCaller> request) {
+  private DataStep firstStep(
+      BatchOperation operation,
+      AuthenticatedRequest<AppCaller> request,
+      Deque<Attempt<JsonNode>> signatures) {
     return switch (operation) {
       case DERIVE -> new DataStep.Done(keys.derive(request));
-      case PUBLIC_KEY -> new DataStep.Done(keys.publicKey(request));
-      case SIGN -> new DataStep.Done(keys.sign(request));
+      case PUBLIC_KEY ->
+          new Fields(request.body()).flag("usage")
+              ? new DataStep.Alone(() -> keys.publicKey(request))
+              : new DataStep.Done(keys.publicKey(request));
+      case SIGN -> new DataStep.Done(signatures.remove().get());
       case PUT -> data.beginWrite(request);
       case DELETE -> data.beginDelete(request);
       case GET -> {

@@ -4,13 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.auth.AttestedCallers;
+import io.novakms.budget.Ledgers;
+import io.novakms.budget.Spending;
 import io.novakms.crypto.KeyDerivation;
 import io.novakms.crypto.SigningKey;
+import io.novakms.http.api.KeyBudgets.Withheld;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -27,6 +31,7 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Derives keys, returns public keys and signs for authenticated callers (protocol, sections 3 and
@@ -38,10 +43,13 @@ public class KeyOperations {
   private final ChainFacts chain;
   private final NodeMetrics metrics;
   private final CallerImages images;
+  private final KeyBudgets budgets;
 
   /** Creates the operations of a node that reads {@code chain} and counts in {@code metrics}. */
   @Inject
-  public KeyOperations(ChainFacts chain, AttestedCallers attested, NodeMetrics metrics) {
+  public KeyOperations(
+      ChainFacts chain, AttestedCallers attested, Ledgers ledgers, NodeMetrics metrics) {
+    this.budgets = new KeyBudgets(ledgers, metrics.signatures());
     this.chain = chain;
     this.images = new CallerImages(attested);
     this.metrics = metrics;
@@ -69,7 +77,10 @@ public class KeyOperations {
     return scope.echoedIn(DeriveResponse.of(app, asked.path(), key));
   }
 
-  /** Returns the public half of a signing key of the calling app, and on request its proof. */
+  /**
+   * Returns the public half of a signing key of the calling app, and on request its proof and the
+   * usage of its budgets.
+   */
   public JsonNode publicKey(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
     Fields fields = new Fields(request.body());
@@ -86,6 +97,15 @@ public class KeyOperations {
       request.reserveTexts(Policy.MAX_BYTES);
       response.set("policy", scope.policy().get().json());
     }
+    if (fields.flag("usage")) {
+      ObjectNode usage = response.putObject("budgets");
+      scope
+          .policy()
+          .map(Policy::budgets)
+          .filter(all -> !all.isEmpty())
+          .ifPresent(
+              all -> budgets.writeUsage(request, Wallet.parse(publicKey.address()), all, usage));
+    }
     if (fields.flag("proof")) {
       // The newest generation signs, because an older one may be known to a thief.
       AppKeyStatement statement = scope.statement(asked, publicKey.publicKey());
@@ -94,8 +114,19 @@ public class KeyOperations {
     return response;
   }
 
-  /** Signs with a key of the calling app, if the key's policy allows it. */
+  /** Signs with a key of the calling app, if the key's policy and budgets allow it. */
   public JsonNode sign(AuthenticatedRequest<AppCaller> request) {
+    return signAll(request, List.of(request)).get(0).get();
+  }
+
+  /** Signs the {@code operations} of {@code request} in their order. Each fails on its own. */
+  List<Attempt<JsonNode>> signAll(
+      AuthenticatedRequest<AppCaller> request, List<AuthenticatedRequest<AppCaller>> operations) {
+    return budgets.release(
+        request, operations.stream().map(one -> Attempt.of(() -> signWithheld(one))).toList());
+  }
+
+  private Withheld signWithheld(AuthenticatedRequest<AppCaller> request) {
     AppId app = request.caller().appId();
     // Before the rest is checked, so that the event of a refusal names the key.
     Target target = Target.key(new Fields(request.body()).key("key"));
@@ -106,8 +137,14 @@ public class KeyOperations {
     images.accept(request);
     Signable signable = asked.signable();
     byte[] signature;
+    Optional<Spending> spending;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
-      scope.policy().ifPresent(policy -> enforce(policy, request.caller(), signable, key));
+      spending =
+          scope
+              .policy()
+              .map(policy -> enforce(policy, request.caller(), signable, key))
+              .filter(charges -> !charges.isEmpty())
+              .map(charges -> Spending.of(key.address().orElseThrow(), signable, charges));
       if (signable instanceof EthereumTransaction transaction) {
         transaction.from().ifPresent(from -> requireSender(from, key));
         // The response holds the transaction in hex.
@@ -115,8 +152,8 @@ public class KeyOperations {
       }
       signature = key.sign(signable.input());
     }
-    metrics.signatures().count(asked.algorithm(), asked.kind());
-    return scope.echoedIn(SignResponse.of(app, asked, signable, signature));
+    ObjectNode response = scope.echoedIn(SignResponse.of(app, asked, signable, signature));
+    return new Withheld(request, asked, response, spending);
   }
 
   /** Checks that the caller may use a key that has {@code policy}. */
@@ -134,9 +171,7 @@ public class KeyOperations {
 
   /** Checks that the caller may sign {@code signable} with {@code key}, and returns the charges. */
   private List<Charge> enforce(Policy policy, AppCaller caller, Signable signable, SigningKey key) {
-    if (!policy.budgets().isEmpty()) {
-      throw new KmsException(Kind.BAD_REQUEST, "this node does not support 'policy.budgets'");
-    }
+
     enforce(policy, caller);
     try {
       return policy.checkSignable(

@@ -2,6 +2,7 @@ package io.novakms.http.message;
 
 import io.novakms.auth.BusyException;
 import io.novakms.auth.RateLimitedException;
+import io.novakms.budget.BudgetExceededException;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -63,6 +64,9 @@ public final class Errors {
   }
 
   private static ErrorBody body(KmsException error) {
+    if (error instanceof BudgetExceededException exceeded) {
+      return ErrorBody.of(exceeded);
+    }
     return error instanceof ConflictException conflict
         ? conflict.body()
         : new ErrorBody(error.code(), error.getMessage());

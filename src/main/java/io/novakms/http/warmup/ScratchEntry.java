@@ -52,7 +52,8 @@ public record ScratchEntry(OwnCaller caller, Tee tee, DirectRoutes routes, NodeM
             node.claims(),
             node.catchUp(),
             config);
-    KeyOperations keys = new KeyOperations(node.chainFacts(), node.attested(), parts.metrics());
+    KeyOperations keys =
+        new KeyOperations(node.chainFacts(), node.attested(), node.ledgers(), parts.metrics());
     return new ScratchEntry(
         caller,
         parts.tee(),

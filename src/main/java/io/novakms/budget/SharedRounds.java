@@ -1,0 +1,139 @@
+package io.novakms.budget;
+
+import io.novakms.model.Attempt;
+import io.novakms.sync.WaitingRequests;
+import io.novakms.sync.lookup.UndecidedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Group commit: runs one round for a key at a time, and gives the next round all jobs that arrived
+ * meanwhile. One of the waiting threads runs the round for the others. Thread-safe.
+ *
+ * @param <J> a job
+ * @param <R> the result of a job
+ */
+final class SharedRounds<J, R> {
+  private final WaitingRequests waiting;
+  private final Duration maxWait;
+
+  /** The callers that wait for the next round of each key that has a round under way. */
+  private final Map<String, List<Caller>> queues = new HashMap<>();
+
+  private final class Caller {
+    final List<J> jobs;
+
+    /** Completes when the caller has its results, or has to run a round. */
+    final CompletableFuture<Boolean> woken = new CompletableFuture<>();
+
+    // Both guarded by the lock of the enclosing object.
+    List<Caller> toLead;
+    Attempt<List<R>> results;
+
+    Caller(List<J> jobs) {
+      this.jobs = jobs;
+    }
+  }
+
+  /** Creates rounds for which a caller waits at most {@code maxWait}, unless it runs them. */
+  SharedRounds(WaitingRequests waiting, Duration maxWait) {
+    this.waiting = waiting;
+    this.maxWait = maxWait;
+  }
+
+  /**
+   * Returns the results of {@code jobs}, which run in their order in a round that starts after this
+   * call.
+   *
+   * @param round returns one result for each job. It may get the jobs of other callers too, or
+   *     another caller's function may be used instead
+   * @throws UndecidedException if the wait is too long; the jobs may still run
+   */
+  List<R> run(String key, List<J> jobs, Function<List<J>, List<R>> round) {
+    if (!waiting.begin()) {
+      throw new UndecidedException(
+          "too many requests already wait for the other members. Nothing was charged or signed");
+    }
+    try {
+      Caller caller = new Caller(jobs);
+      if (!enter(key, caller)) {
+        waiting.await(caller.woken, maxWait);
+      }
+      List<Caller> group = leave(key, caller);
+      if (group != null) {
+        lead(key, group, round);
+      }
+      List<R> results = resultsOf(caller).get();
+      waiting.answered();
+      return results;
+    } finally {
+      waiting.end();
+    }
+  }
+
+  /** Queues the caller, and returns whether it can run a round at once. */
+  private synchronized boolean enter(String key, Caller caller) {
+    List<Caller> queue = queues.putIfAbsent(key, new ArrayList<>());
+    if (queue == null) {
+      caller.toLead = List.of(caller);
+    } else {
+      queue.add(caller);
+    }
+    return queue == null;
+  }
+
+  /** Ends the caller's wait, and returns the group whose round it must run, or null. */
+  private synchronized List<Caller> leave(String key, Caller caller) {
+    if (queues.containsKey(key)) {
+      queues.get(key).remove(caller);
+    }
+    return caller.toLead;
+  }
+
+  private void lead(String key, List<Caller> group, Function<List<J>, List<R>> round) {
+    List<J> jobs = group.stream().flatMap(caller -> caller.jobs.stream()).toList();
+    try {
+      distribute(group, Attempt.of(() -> round.apply(jobs)));
+    } finally {
+      Caller next = handOver(key);
+      if (next != null) {
+        next.woken.complete(true);
+      }
+      group.forEach(caller -> caller.woken.complete(true));
+    }
+  }
+
+  private synchronized void distribute(List<Caller> group, Attempt<List<R>> all) {
+    int offset = 0;
+    for (Caller caller : group) {
+      int from = offset;
+      caller.results = Attempt.of(() -> all.get().subList(from, from + caller.jobs.size()));
+      offset += caller.jobs.size();
+    }
+  }
+
+  /** Returns the caller that runs the next round; null if none waits. */
+  private synchronized Caller handOver(String key) {
+    List<Caller> group = queues.remove(key);
+    if (group.isEmpty()) {
+      return null;
+    }
+    queues.put(key, new ArrayList<>());
+    group.get(0).toLead = group;
+    return group.get(0);
+  }
+
+  private synchronized Attempt<List<R>> resultsOf(Caller caller) {
+    return caller.results != null
+        ? caller.results
+        : Attempt.failed(
+            new UndecidedException(
+                "the members did not update the key's budgets in time. Nothing was signed. A charge"
+                    + " may have been made, and repeating the same request does not charge it again"));
+  }
+}
