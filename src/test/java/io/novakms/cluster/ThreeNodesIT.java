@@ -6,10 +6,16 @@ import static io.novakms.cluster.Clusters.awaitServing;
 import static io.novakms.cluster.Clusters.awaitTicks;
 import static io.novakms.cluster.Clusters.status;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.novakms.caller.CallerKeys;
+import io.novakms.caller.HttpTransport;
+import io.novakms.caller.RuntimeAttestation;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
 import io.novakms.devnet.AppHttp;
@@ -105,6 +111,34 @@ class ThreeNodesIT implements MonitoringContract, PythonClientContract, JavaClie
   @Override
   public Devnet devnet() {
     return devnet;
+  }
+
+  @Test
+  void everyNodeVerifiesTheAttestationOfAnAppForItself() {
+    ObjectNode request = TestApp.object().put("path", "attested");
+    request
+        .putObject("policy")
+        .put("policy", 1)
+        .putObject("callers")
+        .putObject("attested")
+        .putArray("measurements")
+        .add(DevnetApp.IMAGE.codeMeasurement());
+    CryptoProviders crypto = CryptoProviders.available();
+    CallerKeys keys = new CallerKeys(writer.identity().keys(crypto), crypto);
+    ObjectNode proven = request.deepCopy();
+    try (HttpTransport http = new HttpTransport(Optional.empty())) {
+      proven.set("attestation", new RuntimeAttestation(writer.capsule().url(), keys, http).fetch());
+    }
+
+    List<JsonNode> derived = new ArrayList<>();
+    for (AppClient node : app) {
+      assertThatThrownBy(() -> node.call("POST", "/kms/derive", Optional.of(request)))
+          .isInstanceOfSatisfying(
+              AppCallException.class, e -> assertThat(e.code()).isEqualTo("attestation_required"));
+      derived.add(node.call("POST", "/kms/derive", Optional.of(proven)).required("key"));
+    }
+
+    assertThat(derived).hasSize(3).containsOnly(derived.get(0));
   }
 
   @Test

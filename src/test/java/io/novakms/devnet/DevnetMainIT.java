@@ -69,7 +69,8 @@ class DevnetMainIT {
             "walletPrivateKey",
             "teePubkey",
             "teePrivateKeyPkcs8",
-            "capsuleApiUrl");
+            "capsuleApiUrl",
+            "attestedMeasurement");
     assertThat(ProcessHandle.of(file.at("/nodes/0/pid").asLong())).isEmpty();
   }
 
