@@ -74,6 +74,7 @@ class MockNode:
         self.asked: list[Asked] = []
         self.calls = 0
         self.is_older = False
+        self.protocol: list[str] = []
         self.v = 0
         self.refuse: Callable[[Asked], Refusal | None] = lambda asked: None
         self.lie: Callable[[Asked, Reply], Reply] = lambda asked, reply: reply
@@ -96,6 +97,8 @@ class MockNode:
 
     def answer(self, method: str, route: str, headers: Any, body: bytes) -> Reply:
         self.calls += 1
+        if route == "/status":
+            return Reply(200, {"node": {"protocol": self.protocol}})
         if route == "/nonce":
             return Reply(200, {"nonce": self.new_nonce()})
         signature, nonce = headers["x-app-signature"], headers["x-app-nonce"]

@@ -1,4 +1,5 @@
 import {
+  BudgetExceeded,
   Conflict,
   Expired,
   NotReplicated,
@@ -9,7 +10,7 @@ import {
   Undecided,
   type NovaKmsError,
 } from './errors.js';
-import { optionalNumber, optionalText, type Json } from './json.js';
+import { optionalAmount, optionalNumber, optionalText, type Json } from './json.js';
 
 /** The code of a refusal that holds for one node only, which may not have seen a rotation yet. */
 export const UNKNOWN_GENERATION = 'unknown_generation';
@@ -41,6 +42,16 @@ export function errorOf({ status, fields, isProven }: Answer): NovaKmsError {
   if (status === 503 && code === 'undecided') return new Undecided(message);
   if (status === 503 && code === 'not_replicated') return new NotReplicated(message);
   if (status === 429 || status >= 500) return new Unavailable(message);
+  const remaining = optionalAmount(fields.remaining);
+  if (code === 'budget_exceeded' && remaining !== undefined) {
+    const seconds = optionalNumber(fields.retry_after_seconds);
+    return new BudgetExceeded(
+      message,
+      printable(fields.budget),
+      remaining,
+      seconds && 1000 * seconds,
+    );
+  }
   return code === 'policy_denied' ? new PolicyDenied(message) : new Refused(message, code);
 }
 

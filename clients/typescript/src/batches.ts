@@ -6,6 +6,7 @@ import type { Operation } from './operations.js';
 import {
   BATCH,
   DATA,
+  extensionsOf,
   ignored,
   isEchoed,
   isWrite,
@@ -131,6 +132,8 @@ function outcomeOf(request: Request, answer: Answer): Entry['outcome'] {
       : undefined;
   }
   if (status === 404 && mayBeAbsent(request)) return { response: undefined };
+  // The node may be too old for the policy. A single request finds out, and tries the others.
+  if (status === 400 && extensionsOf(request).length > 0) return undefined;
   if (isFinal(answer) && !(status === 507 && request.once?.mayHaveActed)) return errorOf(answer);
   if (request.once && status >= 500) request.once.mayHaveActed = true;
   return undefined;

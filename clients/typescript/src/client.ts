@@ -1,5 +1,6 @@
 import { kmsAccount, type KmsAccount } from './account.js';
 import { Batches } from './batches.js';
+import { usage } from './budgets.js';
 import { Capsule } from './capsule.js';
 import { Cluster } from './cluster.js';
 import { Deadline, Session } from './deadline.js';
@@ -31,7 +32,15 @@ import { PROBE_PATH, type Way } from './request.js';
 import { ADMINS, awaitSecret, secretKey } from './secrets.js';
 import { Settings, type Environment } from './settings.js';
 import { base58 } from './solana.js';
-import type { KeyList, PublicKey, Secret, Signature, Value, Written } from './values.js';
+import type {
+  BudgetUsage,
+  KeyList,
+  PublicKey,
+  Secret,
+  Signature,
+  Value,
+  Written,
+} from './values.js';
 
 export interface CallOptions {
   /** The time limit of a call, including its wait in the client's queue. The default is 30 s. */
@@ -281,6 +290,14 @@ export class NovaKms {
   /** Returns the checksummed Ethereum address of a signing key. */
   async address(key: string, options?: PolicyOptions & CallOptions): Promise<Hex> {
     return (await this.publicKey(key, { ...options, algorithm: 'secp256k1' })).address as Hex;
+  }
+
+  /** Returns the state of each budget of a signing key, by name, with all charges so far. */
+  async usage(
+    key: string,
+    options: PolicyOptions & { policy: PolicyLike } & CallOptions,
+  ): Promise<Record<string, BudgetUsage>> {
+    return this.#perform(usage(key, options), this.#deadline(options));
   }
 
   /** Returns the Solana address of an Ed25519 signing key. */

@@ -9,6 +9,7 @@ import type { Json } from './json.js';
 import type { Keys } from './keys.js';
 import {
   BATCH,
+  extensionsOf,
   ignored,
   mayBeAbsent,
   NoBatches,
@@ -141,6 +142,11 @@ async function ask(
     return reason
       ? { error: new Refused(reason), code: 'unsupported' }
       : { response: answer.fields };
+  }
+  const missing = status === 400 ? await client.lacks(extensionsOf(request), signal) : [];
+  if (missing.length > 0) {
+    const reason = `the policy needs ${missing.join(' and ')}; upgrade the node to 1.2.0 or later`;
+    return { error: new Refused(reason), code: 'unsupported' };
   }
   if (request.path === BATCH && [404, 405, 413].includes(status)) throw new NoBatches();
   if (status === 404 && mayBeAbsent(request)) {

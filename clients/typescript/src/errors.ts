@@ -48,8 +48,26 @@ export class Refused extends NovaKmsError {
 
 /** The key's policy forbids the request. The message names the closest rule and the field. */
 export class PolicyDenied extends Refused {
-  constructor(message: string) {
-    super(message, 'policy_denied');
+  constructor(message: string, code = 'policy_denied') {
+    super(message, code);
+  }
+}
+
+/** The signature would exceed a budget of the key's policy. Nothing was charged. */
+export class BudgetExceeded extends PolicyDenied {
+  /**
+   * @param budget the budget's name
+   * @param remaining what the budget still allows, in the unit of the charged values
+   * @param retryAfterMs when the same request fits, unless others are charged first. It is
+   *   undefined if the request exceeds the budget's maximum, and so can never fit.
+   */
+  constructor(
+    message = "the signature would exceed a budget of the key's policy",
+    readonly budget = '',
+    readonly remaining = 0n,
+    readonly retryAfterMs?: number,
+  ) {
+    super(message, 'budget_exceeded');
   }
 }
 

@@ -53,6 +53,20 @@ export class NodeClient {
     return this.#isOlder === true;
   }
 
+  /** Returns those of `extensions` that the node's unsigned status does not list. */
+  async lacks(extensions: string[], signal: AbortSignal): Promise<string[]> {
+    if (extensions.length === 0) return [];
+    const { status, json } = await this.#http.send(this.#url, {
+      method: 'GET',
+      route: '/status',
+      signal,
+    });
+    if (status !== 200 || !isObject(json.node))
+      throw new NoAnswer(`it answered /status with status ${status}`, false);
+    const listed = json.node.protocol;
+    return extensions.filter((name) => !Array.isArray(listed) || !listed.includes(name));
+  }
+
   async #fetchNonce(signal: AbortSignal): Promise<string> {
     const { status, json } = await this.#http
       .send(this.#url, { method: 'GET', route: '/nonce', signal })

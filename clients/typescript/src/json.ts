@@ -32,6 +32,11 @@ export function optionalNumber(value: unknown): number | undefined {
   return typeof value === 'number' ? value : undefined;
 }
 
+/** Returns the number in `value` if it is decimal text. */
+export function optionalAmount(value: unknown): bigint | undefined {
+  return typeof value === 'string' && /^\d{1,100}$/.test(value) ? BigInt(value) : undefined;
+}
+
 /** Returns a copy without the members that are null or undefined. */
 export function defined(object: object): Json {
   return Object.fromEntries(Object.entries(object).filter(([, value]) => value != null));
@@ -40,7 +45,9 @@ export function defined(object: object): Json {
 /** Checks that `value` is text that UTF-8 can encode. Node would replace a lone surrogate. */
 export function readText(name: string, value: unknown): string {
   if (typeof value !== 'string') {
-    throw new TypeError(`'${name}' must be a string, not ${value === null ? 'null' : typeof value}`);
+    throw new TypeError(
+      `'${name}' must be a string, not ${value === null ? 'null' : typeof value}`,
+    );
   }
   if (/\p{Surrogate}/u.test(value)) {
     throw new TypeError(`'${name}' must be a string without lone surrogates`);

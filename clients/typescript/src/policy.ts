@@ -1,13 +1,28 @@
 // Key policies: their normal form and hash, which are inputs of the key derivation.
-import { keccak256, readAddress, readBytes, readUnsigned, toHex, type Hex } from './ethereum.js';
-import { byUtf8, isObject, readText, type Json } from './json.js';
-import { functionParameters, primaryMembers } from './signatures.js';
-import { sized } from './typed-data.js';
+import { budgetName, Constraints } from './constraints.js';
+import { keccak256, readAddress, toHex, type Hex } from './ethereum.js';
+import { isObject, type Json } from './json.js';
+import {
+  canonical,
+  fail,
+  hexBytes,
+  integer,
+  later,
+  list,
+  object,
+  positive,
+  setOf,
+  someOf,
+  text,
+  type Reader,
+} from './policy-values.js';
+import { structTypes } from './signatures.js';
 
 const MAX_BYTES = 8192;
 const MAX_RULES = 32;
-
-type Reader = (path: string, value: unknown) => unknown;
+const MAX_BUDGETS = 8;
+const MIN_WINDOW_SECONDS = 60;
+const MAX_WINDOW_SECONDS = 31_622_400;
 
 /** A `Policy`, a policy as an object, or its JSON text. */
 export type PolicyLike = Policy | object | string;
@@ -18,16 +33,29 @@ export class Policy {
   readonly normalForm: string;
   /** The keccak256 hash of the normal form. */
   readonly hash: Hex;
+  readonly #extensions: readonly string[];
 
   /** Checks and normalizes a policy. Throws a TypeError that names the invalid member. */
   constructor(policy: PolicyLike) {
     const given = policy instanceof Policy ? policy.normalForm : policy;
-    this.normalForm = canonical(readPolicy(typeof given === 'string' ? parse(given) : given));
+    const constraints = new Constraints();
+    const members = readPolicy(typeof given === 'string' ? parse(given) : given, constraints);
+    this.normalForm = canonical(members);
     if (Buffer.byteLength(this.normalForm) > MAX_BYTES) {
       throw new TypeError(`'policy' must have at most ${MAX_BYTES} bytes in normal form`);
     }
     this.hash = toHex(keccak256(this.normalForm));
+    this.#extensions = Object.entries({
+      nested_policies: constraints.isNested,
+      budgets: 'budgets' in members,
+      attested_callers: isObject(members.callers) && 'attested' in members.callers,
+    }).flatMap(([name, isNeeded]) => (isNeeded ? [name] : []));
     Object.freeze(this);
+  }
+
+  /** What a node must list in its status to accept the policy. Empty if release 1.1.0 accepts it. */
+  get extensions(): readonly string[] {
+    return this.#extensions;
   }
 
   /** Returns the normal form as a new object. */
@@ -56,7 +84,7 @@ function parse(given: string): unknown {
   )) {
     if (token === '{') open.push(new Set());
     else if (token === '}') open.pop();
-    else if (!string && /\D/.test(token))
+    else if (!string && token !== '-0' && /\D/.test(token))
       fail('policy', 'have only integers without a sign, fraction or exponent');
     else if (string && colon) {
       if (open.at(-1)?.has(JSON.parse(string))) fail('policy', 'not have duplicate members');
@@ -66,118 +94,72 @@ function parse(given: string): unknown {
   return value;
 }
 
-function canonical(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
-  if (!isObject(value)) return JSON.stringify(value);
-  const names = Object.keys(value).sort(byUtf8);
-  return `{${names.map((name) => `${JSON.stringify(name)}:${canonical(value[name])}`).join(',')}}`;
-}
-
-function fail(path: string, requirement: string): never {
-  throw new TypeError(`'${path}' must ${requirement}`);
-}
-
-function object(
-  path: string,
-  value: unknown,
-  required: Record<string, Reader>,
-  optional: Record<string, Reader> = {},
-): Json {
-  // A Map has no members, so it would be read as {}, which allows anything.
-  if (!isObject(value) || Symbol.iterator in value) fail(path, 'be a plain object');
-  const readers = new Map(Object.entries({ ...required, ...optional }));
-  const names = new Set([...Object.keys(value), ...Object.keys(required)]);
-  return Object.fromEntries(
-    [...names].map((name) => {
-      const read = readers.get(name);
-      const where = `${path}.${name}`;
-      if (!read)
-        throw new TypeError(
-          `'${where}' is unknown; expected one of ${[...readers.keys()].join(', ')}`,
-        );
-      // An undefined limit is refused too: dropping it would silently loosen the policy.
-      if (value[name] == null) fail(where, 'have a value');
-      return [name, read(where, value[name])];
-    }),
-  );
-}
-
-function list(path: string, value: unknown): unknown[] {
-  if (!Array.isArray(value) || value.length === 0) fail(path, 'be an array that is not empty');
-  return Array.from<unknown>(value);
-}
-
-function setOf(read: Reader): Reader {
-  return (path, value) => {
-    const texts = list(path, value).map((element, i) => canonical(read(`${path}[${i}]`, element)));
-    return [...new Set(texts)].sort(byUtf8).map((element): unknown => JSON.parse(element));
-  };
-}
-
-function integer(path: string, value: unknown, bits = 256): string {
-  if (typeof value === 'string' && /^(-|0X)/.test(value))
-    fail(path, 'be decimal or 0x text without a sign');
-  return readUnsigned(path, value, bits).toString();
-}
-
-const positive: Reader = (path, value) =>
-  integer(path, value) === '0' ? fail(path, 'be at least 1') : integer(path, value);
-const text: Reader = (path, value) => readText(path, value) || fail(path, 'not be empty');
-const boolean: Reader = (path, value) =>
-  typeof value === 'boolean' ? value : fail(path, 'be true or false');
-const later: Reader = (_path, value) => value;
-
-function fixedBytes(length: number): Reader {
-  return (path, value) => toHex(readBytes(path, value, length));
-}
-
-function readPolicy(value: unknown): Json {
-  const policy = object('policy', value, { policy: integer }, { callers, allow: setOf(rule) });
+function readPolicy(value: unknown, constraints: Constraints): Json {
+  const allow = setOf((path, given) => rule(path, given, constraints));
+  const policy = object('policy', value, { policy: integer }, { callers, allow, budgets });
   if (policy.policy !== '1') fail('policy.policy', 'be 1');
   if (!policy.callers && !policy.allow) fail('policy', "have 'callers', 'allow' or both");
   if (Array.isArray(policy.allow) && policy.allow.length > MAX_RULES) {
     fail('policy.allow', `have at most ${MAX_RULES} rules`);
   }
+  const defined = Object.keys(policy.budgets ?? {});
+  for (const name of [...defined, ...constraints.charged]) {
+    if (!defined.includes(name))
+      fail(`policy.budgets.${name}`, 'be defined, because it is charged');
+    if (!constraints.charged.has(name)) fail(`policy.budgets.${name}`, "be named in a 'charge'");
+  }
   return policy;
 }
 
-function callers(path: string, value: unknown): Json {
-  const measurements = setOf(fixedBytes(32));
-  const read = object(
-    path,
-    value,
-    {},
-    { min_version: integer, min_version_age_seconds: integer, measurements },
-  );
-  return Object.keys(read).length > 0 ? read : fail(path, 'have at least one condition');
+function callers(path: string, value: unknown): unknown {
+  const measurements = setOf(hexBytes(32));
+  return someOf({
+    min_version: integer,
+    min_version_age_seconds: integer,
+    measurements,
+    attested: someOf({ measurements, signers: setOf(hexBytes(48)) }),
+  })(path, value);
 }
 
-function rule(path: string, value: unknown): Json {
-  const message: Reader = (where, given) => object(where, given, { prefix: text });
-  const read = object(path, value, {}, { transaction, typed_data: typedData, message });
+function budgets(path: string, value: unknown): Json {
+  const names = isObject(value) ? Object.keys(value) : [];
+  if (names.length < 1 || names.length > MAX_BUDGETS)
+    fail(path, `be an object with 1 to ${MAX_BUDGETS} members`);
+  const readers = names.map((name): [string, Reader] => [
+    budgetName(`${path}.${name}`, name),
+    budget,
+  ]);
+  return object(path, value, Object.fromEntries(readers));
+}
+
+function budget(path: string, value: unknown): Json {
+  const read = object(path, value, { max: positive, seconds: integer });
+  const seconds = Number(read.seconds);
+  return seconds >= MIN_WINDOW_SECONDS && seconds <= MAX_WINDOW_SECONDS
+    ? read
+    : fail(`${path}.seconds`, `be from ${MIN_WINDOW_SECONDS} to ${MAX_WINDOW_SECONDS}`);
+}
+
+function rule(path: string, value: unknown, constraints: Constraints): Json {
+  const kinds: Record<string, Reader> = {
+    transaction: (where, given) => transaction(where, given, constraints),
+    typed_data: (where, given) => typedData(where, given, constraints),
+    message: (where, given) => object(where, given, { prefix: text }),
+  };
+  const read = object(path, value, {}, kinds);
   return Object.keys(read).length === 1
     ? read
     : fail(path, 'have exactly one of transaction, typed_data and message');
 }
 
-function transaction(path: string, value: unknown): Json {
+function transaction(path: string, value: unknown, constraints: Constraints): Json {
   const read = object(
     path,
     value,
     { chain_id: positive, to: setOf(readAddress), max_value: integer, max_fee: integer },
-    { function: text, arguments: list, nonce_limit: nonceLimit },
+    { function: text, arguments: list, nonce_limit: nonceLimit, charge: constraints.charge },
   );
-  const parameters =
-    typeof read.function === 'string' ? functionParameters(`${path}.function`, read.function) : [];
-  const given = read.arguments;
-  if (Array.isArray(given)) {
-    if (given.length !== parameters.length)
-      fail(`${path}.arguments`, "have one entry for each parameter of 'function'");
-    read.arguments = parameters.map(({ type }, i) =>
-      constraint(`${path}.arguments[${i}]`, type, given[i]),
-    );
-  }
-  return read;
+  return constraints.call(path, read, 1);
 }
 
 function nonceLimit(path: string, value: unknown): Json {
@@ -187,36 +169,16 @@ function nonceLimit(path: string, value: unknown): Json {
     : fail(path, "have both 'since' and 'every_seconds', or neither");
 }
 
-function typedData(path: string, value: unknown): Json {
+function typedData(path: string, value: unknown, constraints: Constraints): Json {
   const read = object(
     path,
     value,
     { chain_id: integer, verifying_contract: readAddress, type: text },
     { fields: later },
   );
-  const readers = [...primaryMembers(`${path}.type`, read.type as string)].map(
-    ([name, type]): [string, Reader] => [name, (where, given) => constraint(where, type, given)],
-  );
-  if ('fields' in read) {
-    const fields = object(`${path}.fields`, read.fields, {}, Object.fromEntries(readers));
-    read.fields = Object.keys(fields).length > 0 ? fields : fail(`${path}.fields`, 'not be empty');
-  }
+  const structs = structTypes(`${path}.type`, read.type as string);
+  const [primary = ''] = structs.keys();
+  if ('fields' in read)
+    read.fields = constraints.fields(primary, structs, 1)(`${path}.fields`, read.fields);
   return read;
-}
-
-function constraint(path: string, type: string, value: unknown): Json {
-  const [family, size = 0] = sized(type) ?? [];
-  const readers: Record<string, Reader> = {};
-  if (family === 'uint') {
-    readers.max = (where, number) => integer(where, number, size);
-    readers.one_of = setOf(readers.max);
-  } else if (family === 'bytes') {
-    readers.one_of = setOf(fixedBytes(size));
-  } else if (type === 'address' || type === 'bool') {
-    readers.one_of = setOf(type === 'address' ? readAddress : boolean);
-  } else if (isObject(value) && Object.keys(value).length > 0) {
-    fail(path, `be {}, because a ${type} can't be constrained`);
-  }
-  const read = object(path, value, {}, readers);
-  return Object.keys(read).length <= 1 ? read : fail(path, "not have both 'max' and 'one_of'");
 }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Deadline } from './deadline.js';
 import { isObject, type Json } from './json.js';
+import { Policy } from './policy.js';
 
 export const BATCH = '/kms/batch';
 export const DATA = '/kms/data';
@@ -87,6 +88,12 @@ export function mayBeAbsent({ op }: Request): boolean {
 /** Returns the identities of the writes in a request. */
 export function writesOf(request: Request): Once[] {
   return [request, ...(request.entries ?? [])].flatMap((entry) => entry.once ?? []);
+}
+
+/** Returns what a node must list in its status to accept the policies in a request. */
+export function extensionsOf(request: Request): string[] {
+  const policies = [request, ...(request.entries ?? [])].map(({ fields }) => fields.policy);
+  return [...new Set(policies.flatMap((policy) => (policy ? new Policy(policy).extensions : [])))];
 }
 
 /** Returns whether a successful response names the request's key or path. */

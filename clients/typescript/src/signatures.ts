@@ -1,12 +1,18 @@
 // Parses the canonical function signatures and EIP-712 type strings that policies contain.
-import { DOMAIN, encodeType, sized, type Types } from './typed-data.js';
+import { DOMAIN, DOMAIN_MEMBERS, encodeType, sized, type Types } from './typed-data.js';
+
+/** The types of each struct's members, by name. */
+export type Structs = ReadonlyMap<string, ReadonlyMap<string, string>>;
 
 const FUNCTION = /^[A-Za-z_$][\w$]*\((.*)\)$/;
-const STRUCT = /([A-Za-z_$][\w$:]*)\(([^()]*)\)/g;
-const MEMBER = /^([\w$:]+)((?:\[(?:[1-9]\d*)?\])*) ([A-Za-z_$][\w$]*)$/;
+const STRUCT = /([A-Za-z_$][\w$:]{0,99})\(([^()]*)\)/g;
+const MEMBER = /^([\w$:]+)((?:\[(?:[1-9]\d{0,5})?\])*) ([A-Za-z_$][\w$]*)$/;
 const PARAMETER = /^(\(.+\)|[a-z\d]+)((?:\[(?:[1-9]\d*)?\])*)$/;
 const FIXED = /^u?fixed([1-9]\d*)x([1-9]|[1-7]\d|80)$/;
+const RESERVED = /^(address|bool|string|(bytes|u?int)\d*)$/;
 const MAX_DEPTH = 32;
+const MAX_STRUCTS = 100;
+const MAX_NAME_LENGTH = 100;
 
 function isAtomic(type: string): boolean {
   return ['address', 'bool', 'string', 'bytes'].includes(type) || sized(type) !== undefined;
@@ -27,13 +33,26 @@ function split(types: string): string[] {
   return types ? [...parts, types.slice(start)] : [];
 }
 
+/** Returns the element type and the fixed length of a valid array type. */
+export function arrayOf(type: string): { element: string; length?: number } | undefined {
+  if (!type.endsWith(']')) return undefined;
+  const bracket = type.lastIndexOf('[');
+  const digits = type.slice(bracket + 1, -1);
+  return { element: type.slice(0, bracket), length: digits ? Number(digits) : undefined };
+}
+
+/** Returns the component types of a valid tuple type. */
+export function components(type: string): string[] {
+  return split(type.slice(1, -1));
+}
+
 /** Returns the encoded size of a static ABI type, and NaN for a dynamic one. */
 function staticBytes(type: string, depth: number, problem: Error): number {
   const [, base, brackets = ''] = PARAMETER.exec(type) ?? [];
   if (!base || depth > MAX_DEPTH) throw problem;
   let size = base === 'string' || base === 'bytes' ? NaN : 32;
   if (base.startsWith('(')) {
-    size = split(base.slice(1, -1)).reduce((sum, t) => sum + staticBytes(t, depth + 1, problem), 0);
+    size = components(base).reduce((sum, t) => sum + staticBytes(t, depth + 1, problem), 0);
   } else if (!isAtomic(base) && base !== 'function' && !sized(`int${FIXED.exec(base)?.[1]}`)) {
     throw problem;
   }
@@ -59,26 +78,39 @@ export function functionParameters(
   });
 }
 
-/** Returns the types of the primary struct's members in an `encodeType` string. */
-export function primaryMembers(name: string, encoded: string): Map<string, string> {
+/** Returns the structs of an `encodeType` string. The primary one is the first. */
+export function structTypes(name: string, encoded: string): Structs {
   const problem = new TypeError(
     `'${name}' must be a complete, canonical EIP-712 encodeType string`,
   );
   const used: string[] = [];
-  const structs = [...encoded.matchAll(STRUCT)].map(([, struct = '', list = '']) => {
-    const members = split(list).map((text) => {
-      const [, base, brackets = '', member] = MEMBER.exec(text) ?? [];
-      if (!base || !member) throw problem;
-      used.push(base);
-      return { name: member, type: base + brackets };
-    });
-    if (isAtomic(struct) || new Set(members.map((m) => m.name)).size < members.length)
-      throw problem;
-    return [struct, members] as const;
-  });
-  const types: Types = Object.fromEntries(structs);
-  const [primary, members] = structs[0] ?? [DOMAIN, []];
-  const isComplete = used.every((type) => Object.hasOwn(types, type) || isAtomic(type));
-  if (primary === DOMAIN || !isComplete || encodeType(types, primary) !== encoded) throw problem;
-  return new Map(members.map((member) => [member.name, member.type]));
+  const structs = new Map(
+    [...encoded.matchAll(STRUCT)].map(([, struct = '', list = '']) => {
+      const members = split(list).map((text): [string, string] => {
+        const [, base, brackets = '', member] = MEMBER.exec(text) ?? [];
+        if (!base || !member || text.split(' ').some((word) => word.length > MAX_NAME_LENGTH))
+          throw problem;
+        used.push(base);
+        return [member, base + brackets];
+      });
+      return [struct, new Map(members)];
+    }),
+  );
+  const types: Types = Object.fromEntries(
+    [...structs].map(([struct, members]) => [
+      struct,
+      [...members].map(([name, type]) => ({ name, type })),
+    ]),
+  );
+  const [primary] = structs.keys();
+  const domain = new Map(Object.entries(DOMAIN_MEMBERS));
+  const isValid =
+    primary !== undefined &&
+    structs.size <= MAX_STRUCTS &&
+    encodeType(types, primary) === encoded &&
+    ![...structs.keys()].some((struct) => RESERVED.test(struct)) &&
+    used.every((type) => structs.has(type) || isAtomic(type)) &&
+    [...(structs.get(DOMAIN) ?? [])].every(([member, type]) => domain.get(member) === type);
+  if (!isValid) throw problem;
+  return structs;
 }

@@ -31,7 +31,7 @@ export interface WireTypedData {
 }
 
 export const DOMAIN = 'EIP712Domain';
-const DOMAIN_MEMBERS = {
+export const DOMAIN_MEMBERS = {
   name: 'string',
   version: 'string',
   chainId: 'uint256',

@@ -91,6 +91,16 @@ export interface PublicKey extends Generations {
   proof?: Json;
 }
 
+/** The state of one budget of a key, in the unit of the charged values. */
+export interface BudgetUsage {
+  /** The highest total in the budget's window. */
+  max: bigint;
+  /** The total of the charges that still count. */
+  used: bigint;
+  /** What the key can still sign for. */
+  remaining: bigint;
+}
+
 /** A signed EIP-7702 authorization, ready for an `authorizationList`. */
 export interface SignedAuthorization {
   address: Hex;

@@ -4,6 +4,7 @@ import { request as forward, type IncomingMessage, type ServerResponse } from 'n
 import { test, type TestContext } from 'node:test';
 import { AppKeys, NovaKms, Policy, Registry, verifyKeyProof, type Keys } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
+import { budgets } from './budgets.js';
 import { contract } from './contract.js';
 import { generations } from './generations.js';
 import { libraries } from './libraries.js';
@@ -54,6 +55,8 @@ test('with a real node and anvil', async (t) => {
     await t.test(`the ${name} keeps the contract`, (t) => contract(t, kms));
     await t.test(`the ${name} works with viem and ethers`, (t) => libraries(t, kms, anvil, name));
   }
+
+  await t.test('budgets', (t) => budgets(t, real, dev, anvil));
 
   await t.test('generations', (t) => generations(t, dev, rotated));
 

@@ -7,6 +7,7 @@ from .cluster import Directory
 from .encryption import ciphertext_generation
 from .envelope import Envelope
 from .errors import (
+    BudgetExceeded,
     Conflict,
     Expired,
     InvalidCiphertext,
@@ -39,7 +40,7 @@ from .proofs import VerifiedKey, verify_key_proof, verify_key_proof_async
 from .registry import Registry
 from .request import Deadline, Node
 from .signing_keys import Ed25519Key, P256Key
-from .values import KeyList, PublicKey, Secret, Signature, Value, Written
+from .values import BudgetUsage, KeyList, PublicKey, Secret, Signature, Value, Written
 
 __all__ = [
     "Algorithm",
@@ -47,6 +48,8 @@ __all__ = [
     "AsyncKeyIterator",
     "AsyncNovaKms",
     "BatchResult",
+    "BudgetExceeded",
+    "BudgetUsage",
     "CapsuleKeys",
     "Conflict",
     "Deadline",

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from .errors import (
+    BudgetExceeded,
     Conflict,
     Expired,
     NotReplicated,
@@ -19,6 +20,7 @@ from .errors import (
 )
 
 OK = 200
+BAD_REQUEST = 400
 FORBIDDEN = 403
 NOT_FOUND = 404
 NOT_ALLOWED = 405
@@ -79,6 +81,9 @@ class Answer:
             return _UNAVAILABLE.get(self.code, Unavailable)(words)
         if self.status == TOO_MANY or self.status >= SERVER_ERROR:
             return Unavailable(words)
+        if self.code == "budget_exceeded" and self._text("remaining").isdecimal():
+            wait = self.fields.get("retry_after_seconds")
+            return BudgetExceeded(words, self._text("budget"), int(self._text("remaining")), wait)
         return (PolicyDenied if self.code == "policy_denied" else Refused)(words, self.code)
 
     def _text(self, name: str) -> str:

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from .answer import (
+    BAD_REQUEST,
     FINAL,
     FORBIDDEN,
     NOT_FOUND,
@@ -141,6 +142,9 @@ def _is_final(entry: _Entry, answer: Answer) -> bool:
         request = entry.request
         return request.is_echoed_by(answer.fields) and not request.ignored_by(answer.fields)
     if answer.code == UNKNOWN_GENERATION:
+        return False
+    if answer.status == BAD_REQUEST and entry.request.extensions():
+        # The node may be too old for the policy. A single request finds out, and tries the others.
         return False
     once = entry.request.once
     if answer.status == STORAGE_FULL and once is not None and once.may_have_acted:

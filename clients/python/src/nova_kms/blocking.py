@@ -18,7 +18,7 @@ from .policy import PolicyLike
 from .request import Node
 from .runtime import PerProcess, Session
 from .signing_keys import Ed25519Key, P256Key
-from .values import KeyList, PublicKey, Signature, Value, Written
+from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
 
 if TYPE_CHECKING:
     from .account import KmsAccount
@@ -408,6 +408,18 @@ class NovaKms:
             self._client.checksum_address(
                 key, policy=policy, generation=generation, timeout=timeout
             )
+        )
+
+    def usage(
+        self, key: str, *, policy: PolicyLike, generation: int = 0, timeout: float | None = None
+    ) -> dict[str, BudgetUsage]:
+        """Returns the state of each budget of a signing key, by name, with all charges so far.
+
+        Raises:
+            ValueError: If the policy has no budgets.
+        """
+        return self._run(
+            self._client.usage(key, policy=policy, generation=generation, timeout=timeout)
         )
 
     def solana_address(

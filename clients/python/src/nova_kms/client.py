@@ -12,6 +12,7 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any, Literal, overload
 
 from .batches import Batches, BatchResult
+from .budgets import usage_of, usage_request
 from .capsule import Capsule
 from .cluster import Cluster, Directory, Listed
 from .encryption import (
@@ -49,14 +50,14 @@ from .operations import (
     malformed,
     seconds,
 )
-from .policy import PolicyLike, as_policy
+from .policy import Policy, PolicyLike, as_policy
 from .registry import Registry
 from .request import PROBE_PATH, Deadline, Node, Request, Way
 from .runtime import PerProcess, Session, sleep
 from .settings import Settings
 from .signing_keys import Ed25519Key, P256Key, base58
 from .transport import Http
-from .values import KeyList, PublicKey, Signature, Value, Written
+from .values import BudgetUsage, KeyList, PublicKey, Signature, Value, Written
 
 if TYPE_CHECKING:
     from .account import KmsAccount
@@ -350,6 +351,13 @@ class AsyncNovaKms:
         return checksummed(
             await self.address(key, policy=policy, generation=generation, timeout=timeout)
         )
+
+    async def usage(
+        self, key: str, *, policy: PolicyLike, generation: int = 0, timeout: float | None = None
+    ) -> dict[str, BudgetUsage]:
+        """As :meth:`nova_kms.NovaKms.usage`."""
+        rules = Policy(policy)
+        return usage_of(await self._ask(usage_request(key, rules, generation), timeout), rules)
 
     async def solana_address(
         self,

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from .answer import (
+    BAD_REQUEST,
     FINAL,
     FORBIDDEN,
     NOT_ALLOWED,
@@ -258,6 +259,9 @@ class Cluster:
             )
         if answer.is_proven and answer.code == UNKNOWN_GENERATION:
             return _Failure(node, Refused, str(answer.error()), code=UNKNOWN_GENERATION)
+        if answer.status == BAD_REQUEST and (missing := await client.lacks(request.extensions())):
+            words = f"the policy needs {' and '.join(missing)}; upgrade the node to 1.2.0 or later"
+            return _Failure(node, Refused, words, code="unsupported")
         if request.path == BATCH and answer.status in (NOT_FOUND, NOT_ALLOWED, TOO_LARGE):
             raise NoBatches
         if "limit" in request.fields and answer.status == TOO_LARGE:

@@ -77,6 +77,29 @@ class UnexpectedKey(Refused):
         super().__init__(message, code)
 
 
+class BudgetExceeded(PolicyDenied):
+    """The signature would exceed a budget of the key's policy. Nothing was charged.
+
+    Attributes:
+        budget: The budget's name.
+        remaining: What the budget still allows, in the unit of the charged values.
+        retry_after_seconds: When the same request fits, unless others are charged first. None if
+            it exceeds the budget's maximum, and so can never fit.
+    """
+
+    def __init__(
+        self,
+        message: str = "the signature would exceed a budget of the key's policy",
+        budget: str = "",
+        remaining: int = 0,
+        retry_after_seconds: int | None = None,
+    ) -> None:
+        super().__init__(message, "budget_exceeded")
+        self.budget = budget
+        self.remaining = remaining
+        self.retry_after_seconds = retry_after_seconds
+
+
 class SecretNotSet(NovaKmsError):
     """The app's secret has no value. An admin sets it with ``nova-kms secret set``."""
 

@@ -59,6 +59,23 @@ class NodeClient:
             await self.ask(Request("POST", "/kms/derive", fields, "path"))
         return self._is_older is True
 
+    async def lacks(self, extensions: frozenset[str]) -> list[str]:
+        """Returns those of ``extensions`` that the node's unsigned status does not list.
+
+        Raises:
+            NoAnswer: If the status can't be read.
+        """
+        if not extensions:
+            return []
+        response = await self._http.send("GET", self.node.url + "/status")
+        node = response.json().get("node")
+        if response.status != OK or not isinstance(node, dict):
+            raise NoAnswer(f"it answered /status with {response.status}", may_have_acted=False)
+        listed = node.get("protocol")
+        return sorted(
+            name for name in extensions if not isinstance(listed, list) or name not in listed
+        )
+
     def _kept_nonce(self) -> str | None:
         try:
             return self._nonces.pop()

@@ -12,6 +12,7 @@ from urllib.parse import quote, urlencode, urlsplit
 from .envelope import public_key
 from .keys import from_hex
 from .once import Once
+from .policy import Policy
 
 BATCH = "/kms/batch"
 DATA = "/kms/data"
@@ -76,6 +77,11 @@ class Request:
     def writes(self) -> list[Once]:
         """The identities of the writes in this request."""
         return [r.once for r in (self, *(entry for _, entry in self.entries)) if r.once]
+
+    def extensions(self) -> frozenset[str]:
+        """Returns what a node must list in its status to accept the policies in this request."""
+        given = (r.fields.get("policy") for r in (self, *(entry for _, entry in self.entries)))
+        return frozenset(name for policy in given if policy for name in Policy(policy).extensions)
 
     def next_attempt(self) -> dict[str, Any]:
         """Returns the body of the attempt that is about to be sent."""

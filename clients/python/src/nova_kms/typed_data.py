@@ -20,7 +20,7 @@ from .ethereum import (
 Types = Mapping[str, Sequence[Mapping[str, str]]]
 
 DOMAIN = "EIP712Domain"
-_DOMAIN_MEMBERS = {
+DOMAIN_MEMBERS = {
     "name": "string",
     "version": "string",
     "chainId": "uint256",
@@ -61,7 +61,7 @@ def typed_data_fields(data: Mapping[str, Any]) -> dict[str, Any]:
         raise ValueError("each member in 'typed_data.types' needs a 'name' and a 'type'") from None
     domain = {name: value for name, value in data["domain"].items() if value is not None}
     types.setdefault(
-        DOMAIN, [{"name": n, "type": kind} for n, kind in _DOMAIN_MEMBERS.items() if n in domain]
+        DOMAIN, [{"name": n, "type": kind} for n, kind in DOMAIN_MEMBERS.items() if n in domain]
     )
     if unsigned := domain.keys() - {member["name"] for member in types[DOMAIN]}:
         raise ValueError(f"'typed_data.domain.{min(unsigned)}' is not a member of {DOMAIN}")

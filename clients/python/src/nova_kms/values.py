@@ -89,6 +89,21 @@ class PublicKey:
 
 
 @dataclass(frozen=True, slots=True)
+class BudgetUsage:
+    """The state of one budget of a key, in the unit of the charged values.
+
+    Attributes:
+        max: The highest total in the budget's window.
+        used: The total of the charges that still count.
+        remaining: What the key can still sign for.
+    """
+
+    max: int
+    used: int
+    remaining: int
+
+
+@dataclass(frozen=True, slots=True)
 class Signature:
     """A signature.
 

@@ -1,7 +1,7 @@
 // Evaluates a policy in normal form against a converted request, as a node does.
 import { PolicyDenied } from '../errors.js';
 import { fromHex, keccak256, toHex, toNumber } from '../ethereum.js';
-import { functionParameters, primaryMembers } from '../signatures.js';
+import { functionParameters } from '../signatures.js';
 import type { WireTransaction } from '../transactions.js';
 import { DOMAIN, encodeType, encodeValue, type WireTypedData } from '../typed-data.js';
 
@@ -135,7 +135,7 @@ function* typedData(
   const isSameType = encodeType(types, primaryType) === rule.type;
   yield ["'type'", isSameType];
   const constraints = new Map(Object.entries(rule.fields ?? {}));
-  for (const [name, type] of isSameType ? primaryMembers('type', rule.type) : []) {
+  for (const { name, type } of isSameType ? (types[primaryType] ?? []) : []) {
     yield [
       `'fields.${name}'`,
       meets(constraints.get(name) ?? {}, type, encodeValue(types, type, message[name])),

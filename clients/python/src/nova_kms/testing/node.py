@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from ..errors import NovaKmsError, Refused
 from ..request import BATCH, DATA, Deadline, NoBatches, Request
 from .keyring import Keyring
-from .rules import Caller
+from .rules import Caller, check_supported
 from .store import Store
 
 _MAX_KEY_BYTES = 2048
@@ -71,6 +71,8 @@ class FakeNode:
             return self.store.get(fields["key"]) if "key" in fields else self.store.page(fields)
         if path == DATA:
             return self.store.write(fields)
+        if path != "/kms/public-key" or fields.get("usage"):
+            check_supported(fields.get("policy"))
         if path == "/kms/public-key":
             return self._keyring.public_key(fields)
         use = self._keyring.derive if path == "/kms/derive" else self._keyring.sign

@@ -6,9 +6,10 @@ import base64
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 
-from ..errors import PolicyDenied
+from ..errors import PolicyDenied, Refused
 from ..ethereum import WORD_BYTES, keccak256
-from ..signatures import function_parameters, primary_members
+from ..policy import Policy
+from ..signatures import function_parameters
 from ..typed_data import DOMAIN, encode_type, encode_value
 
 _Json = Mapping[str, Any]
@@ -28,6 +29,16 @@ def message_of(fields: _Json) -> bytes | None:
     if "message" in fields:
         return str(fields["message"]).encode()
     return base64.b64decode(fields["message_base64"]) if "message_base64" in fields else None
+
+
+def check_supported(policy: _Json | None) -> None:
+    """Raises :class:`Refused` for a policy with members that only a real node evaluates."""
+    if policy and (extensions := Policy(policy).extensions):
+        raise Refused(
+            f"the fake does not evaluate {' or '.join(sorted(extensions))}. Test this policy"
+            " against `nova-kms dev`, or inject a refusal with fail_next(BudgetExceeded())",
+            "unsupported",
+        )
 
 
 def check_caller(policy: _Json, caller: Caller, now: int) -> None:
@@ -110,7 +121,7 @@ def _typed_data(rule: _Json, data: _Json) -> _Checks:
     is_same_type = encode_type(types, data["primaryType"]) == rule["type"]
     yield "'type'", is_same_type
     if is_same_type:
-        members = primary_members("type", rule["type"])
+        members = {member["name"]: member["type"] for member in types[data["primaryType"]]}
         for name, constraint in rule.get("fields", {}).items():
             value = encode_value(types, members[name], data["message"][name])
             yield f"'fields.{name}'", _meets(constraint, members[name], value)

@@ -149,6 +149,10 @@ final class Batches {
         succeed(Optional.empty());
         return true;
       }
+      if (status == 400 && !single.extensions().isEmpty()) {
+        // The node may be too old for the policy. A single request finds out, and tries the others.
+        return false;
+      }
       Optional<NovaKmsException> failure = Failures.finalRefusal("the node", refusal);
       failure.ifPresent(this::report);
       mayBeDone |= failure.isEmpty() && status >= 500;

@@ -101,7 +101,7 @@ final class Cluster implements Requests {
                   && !client(node).announces("once", patience(deadline, 2));
           return Optional.of(new Outcome(Optional.empty(), mayHaveDeleted));
         }
-        failures.add(node, e);
+        failures.add(node, client(node).explain(e, request, patience(deadline, round.size() - i)));
       }
     }
     return Optional.empty();

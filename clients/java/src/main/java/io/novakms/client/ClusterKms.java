@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -131,6 +132,13 @@ sealed class ClusterKms implements NovaKms permits FakeKms {
   @Override
   public PublicKey publicKey(String key, Algorithm algorithm, Policy policy) {
     return run(Operation.publicKey(key, algorithm, policy));
+  }
+
+  @Override
+  public Map<String, BudgetUsage> usage(String key, Policy policy) {
+    Request request = Generations.select(Budgets.usageRequest(key, policy), generation.orElse(0));
+    return Budgets.usage(
+        Responses.echoing(ask(request, Deadline.in(deadline)), "key", key), policy);
   }
 
   @Override

@@ -80,6 +80,9 @@ final class Failures {
     if (failure.isProven() && failure.code().equals("policy_denied")) {
       return Optional.of(new PolicyDenied(message, failure));
     }
+    if (failure.isProven() && failure.code().equals(Budgets.EXCEEDED)) {
+      return Optional.of(Budgets.exceeded(message, failure));
+    }
     if (failure.code().equals(Generations.UNKNOWN)) {
       // Another node may already have seen the rotation.
       return Optional.empty();

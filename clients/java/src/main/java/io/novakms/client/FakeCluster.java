@@ -11,10 +11,13 @@ import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Function;
 
 /** Answers the protocol's requests from memory, so that the fake shares the real client's code. */
 final class FakeCluster implements Requests {
-  private record Injected(Failure failure, boolean isAfterEffect) {}
+  private static final String INJECTED = "the test injected this failure into the fake";
+
+  private record Injected(Function<String, NovaKmsException> failure, boolean isAfterEffect) {}
 
   private final FakeStore store = new FakeStore();
   private final Queue<Injected> injected = new ArrayDeque<>();
@@ -35,7 +38,7 @@ final class FakeCluster implements Requests {
     }
     Injected failure = injected.poll();
     if (failure != null && !failure.isAfterEffect()) {
-      throw exception(failure.failure());
+      throw failure.failure().apply(INJECTED);
     }
     Optional<JsonNode> response;
     try {
@@ -44,13 +47,22 @@ final class FakeCluster implements Requests {
       throw new NovaKmsException.Refused("the fake says 400 bad_request: " + e.getMessage(), e);
     }
     if (failure != null) {
-      throw exception(failure.failure());
+      throw failure.failure().apply(INJECTED);
     }
     return new Outcome(response, false);
   }
 
   private Optional<JsonNode> answer(Request request) {
     Fields body = new Fields("", request.body().orElseGet(() -> query(request.route())));
+    boolean isOnlyPublicKey =
+        request.route().equals("/kms/public-key") && !body.json().has("usage");
+    if (!isOnlyPublicKey && !request.extensions().isEmpty()) {
+      throw new NovaKmsException.Refused(
+          "the fake does not evaluate "
+              + String.join(" or ", request.extensions())
+              + ". Test this policy against `nova-kms dev`, or inject a refusal with exceedBudgetNext",
+          null);
+    }
     PolicyCheck check = new PolicyCheck(caller, now.getEpochSecond());
     FakeKeyRoutes routes = new FakeKeyRoutes(keys, body);
     long millis = now.toEpochMilli();
@@ -75,8 +87,7 @@ final class FakeCluster implements Requests {
     return parameters;
   }
 
-  private static NovaKmsException exception(Failure failure) {
-    String message = "the test injected this failure into the fake";
+  private static NovaKmsException exception(Failure failure, String message) {
     return switch (failure) {
       case UNDECIDED -> new NovaKmsException.Undecided(message, null);
       case UNAVAILABLE -> new NovaKmsException.Unavailable(message, null);
@@ -87,7 +98,11 @@ final class FakeCluster implements Requests {
   }
 
   synchronized void failNext(Failure failure, boolean isAfterEffect) {
-    injected.add(new Injected(failure, isAfterEffect));
+    injected.add(new Injected(message -> exception(failure, message), isAfterEffect));
+  }
+
+  synchronized void failNext(Function<String, NovaKmsException> failure) {
+    injected.add(new Injected(failure, false));
   }
 
   synchronized void store(String key, byte[] value) {

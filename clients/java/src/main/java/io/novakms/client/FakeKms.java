@@ -4,13 +4,15 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
  * An in-memory cluster for unit tests. It derives real keys from a seed, signs as a node does,
  * stores values with versions, conditions and lifetimes, and enforces policies. Anyone who knows
- * the seed has the keys, so never send real funds to its addresses. It does not model quotas or
- * rate limits, and no cluster endorses its key proofs. Safe for use by many threads.
+ * the seed has the keys, so never send real funds to its addresses. It refuses to use keys with
+ * budgets, nested constraints or attested callers. It does not model quotas or rate limits, and no
+ * cluster endorses its key proofs. Safe for use by many threads.
  */
 public final class FakeKms extends ClusterKms {
   /** A failure that {@link #failNext} injects, named after the exception that the call throws. */
@@ -51,6 +53,18 @@ public final class FakeKms extends ClusterKms {
   /** Makes the next operation take effect and then fail, as if its response was lost. */
   public FakeKms failNextAfterEffect(Failure failure) {
     cluster.failNext(failure, true);
+    return this;
+  }
+
+  /**
+   * Makes the next operation throw {@link NovaKmsException.BudgetExceeded} with these values. The
+   * fake does not evaluate budgets itself.
+   */
+  public FakeKms exceedBudgetNext(
+      String budget, BigInteger remaining, Optional<Duration> retryAfter) {
+    cluster.failNext(
+        message ->
+            new NovaKmsException.BudgetExceeded(message, budget, remaining, retryAfter, null));
     return this;
   }
 

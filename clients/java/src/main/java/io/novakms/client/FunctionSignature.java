@@ -13,7 +13,7 @@ final class FunctionSignature {
   private static final Pattern NAME = Pattern.compile("[A-Za-z_$][A-Za-z0-9_$]*");
   private static final Pattern WORD = Pattern.compile("[a-z0-9]+");
   private static final Pattern FIXED = Pattern.compile("u?fixed([1-9][0-9]{0,2})x([1-9][0-9]?)");
-  private static final Pattern ARRAY = Pattern.compile("\\[([1-9][0-9]{0,77})?]");
+  private static final Pattern ARRAY = Pattern.compile("\\[([1-9][0-9]*+)?]");
 
   /**
    * A top-level parameter.

@@ -10,6 +10,8 @@ import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 
 /**
@@ -102,13 +104,40 @@ public final class NodeClient {
   /** Returns whether the node's unsigned status lists a protocol extension; false if unknown. */
   boolean announces(String extension, Duration limit) {
     try {
-      HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + "/status")).build();
-      JsonNode status = new Answer(http.send(request, limit), "GET", "/status", "").error();
-      return StreamSupport.stream(status.at("/node/protocol").spliterator(), false)
-          .anyMatch(name -> name.asText().equals(extension));
+      return extensions(limit).contains(extension);
     } catch (NodeException e) {
       return false;
     }
+  }
+
+  /**
+   * Returns {@code failure}, unless it is a 400 from a node that is too old for the request's
+   * policy. Another node may accept such a request.
+   */
+  NodeException explain(NodeException failure, Request request, Duration limit) {
+    if (failure.status() != 400) {
+      return failure;
+    }
+    Set<String> missing = request.extensions();
+    try {
+      if (!missing.isEmpty()) {
+        missing.removeAll(extensions(limit));
+      }
+    } catch (NodeException unknown) {
+      return unknown;
+    }
+    return missing.isEmpty() ? failure : NodeException.lacking(missing);
+  }
+
+  private Set<String> extensions(Duration limit) {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + "/status")).build();
+    Answer answer = new Answer(http.send(request, limit), "GET", "/status", "");
+    if (answer.status() != 200) {
+      throw answer.refusal(false);
+    }
+    return StreamSupport.stream(answer.error().at("/node/protocol").spliterator(), false)
+        .map(JsonNode::asText)
+        .collect(Collectors.toSet());
   }
 
   /** A nonce of {@code GET /nonce}, which {@link #call} fetches for itself. */

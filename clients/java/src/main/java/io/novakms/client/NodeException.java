@@ -75,6 +75,16 @@ public final class NodeException extends RuntimeException {
         200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
   }
 
+  /** Returns the failure of a node that lacks extensions which the request's policy needs. */
+  static NodeException lacking(Set<String> extensions) {
+    String why =
+        "the policy needs "
+            + String.join(" and ", extensions)
+            + "; upgrade the node to 1.2.0 or later";
+    return new NodeException(
+        200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
+  }
+
   /** A refusal with the fields of {@code error}, which the node sealed for this request. */
   static NodeException proven(int status, JsonNode error, Duration retryAfter) {
     return new NodeException(

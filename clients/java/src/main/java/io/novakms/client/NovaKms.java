@@ -294,6 +294,16 @@ public interface NovaKms {
     throw unsupported("policies");
   }
 
+  /**
+   * Returns the state of each budget of the signing key with this name and policy, by name, with
+   * all charges so far.
+   *
+   * @throws IllegalArgumentException if the policy has no budgets
+   */
+  default Map<String, BudgetUsage> usage(String key, Policy policy) {
+    throw unsupported("budgets");
+  }
+
   /** Returns a proof for others that the signing key with this name belongs to this app. */
   default KeyProof keyProof(String key, Algorithm algorithm) {
     throw unsupported("key proofs");

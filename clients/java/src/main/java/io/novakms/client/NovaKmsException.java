@@ -1,5 +1,7 @@
 package io.novakms.client;
 
+import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Optional;
 
 /** Why a call did not do what was asked. Each of its classes means one thing. */
@@ -85,7 +87,7 @@ public abstract sealed class NovaKmsException extends RuntimeException {
   }
 
   /** The key's {@link Policy} forbids the request. The message names the field that failed. */
-  public static final class PolicyDenied extends Refused {
+  public static sealed class PolicyDenied extends Refused {
     private static final long serialVersionUID = 1L;
 
     PolicyDenied(String message, Throwable cause) {
@@ -100,6 +102,45 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     /** Creates the exception, for adapters to other libraries. */
     public UnexpectedKey(String message) {
       super(message, null);
+    }
+  }
+
+  /** The signature would exceed a budget of the key's {@link Policy}. Nothing was charged. */
+  public static final class BudgetExceeded extends PolicyDenied {
+    private static final long serialVersionUID = 1L;
+
+    private final String budget;
+    private final BigInteger remaining;
+    private final Duration retryAfter;
+
+    BudgetExceeded(
+        String message,
+        String budget,
+        BigInteger remaining,
+        Optional<Duration> retryAfter,
+        Throwable cause) {
+      super(message, cause);
+      this.budget = budget;
+      this.remaining = remaining;
+      this.retryAfter = retryAfter.orElse(null);
+    }
+
+    /** Returns the budget's name. */
+    public String budget() {
+      return budget;
+    }
+
+    /** Returns what the budget still allows, in the unit of the charged values. */
+    public BigInteger remaining() {
+      return remaining;
+    }
+
+    /**
+     * Returns when the same request fits, unless others are charged first. It is empty if the
+     * request exceeds the budget's maximum, and so can never fit.
+     */
+    public Optional<Duration> retryAfter() {
+      return Optional.ofNullable(retryAfter);
     }
   }
 

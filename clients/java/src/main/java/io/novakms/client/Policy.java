@@ -3,6 +3,7 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Restrictions that are part of a key: which versions of the app may use it, and what it signs.
@@ -18,9 +19,12 @@ public final class Policy {
   private final JsonNode json;
   private final String normalForm;
   private final String hash;
+  private final Set<String> extensions;
 
   Policy(JsonNode given) {
-    json = PolicyForm.normalize(new Fields("policy", given));
+    PolicyForm form = new PolicyForm(new Fields("policy", given));
+    json = form.json();
+    extensions = form.extensions();
     normalForm = Json.canonical(json);
     byte[] bytes = normalForm.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > MAX_BYTES) {
@@ -56,6 +60,14 @@ public final class Policy {
   /** Returns the keccak256 of the normal form, as {@code 0x} and 64 lower-case hex digits. */
   public String hash() {
     return hash;
+  }
+
+  /**
+   * Returns what a node must list in its status to accept the policy. It is empty if nodes of
+   * release 1.1.0 accept it.
+   */
+  public Set<String> extensions() {
+    return extensions;
   }
 
   /** Returns the normal form as a tree, which the caller must not change. */

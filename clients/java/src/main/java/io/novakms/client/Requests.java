@@ -2,7 +2,10 @@ package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Carries out the protocol's requests: the real cluster, or the in-memory node of the fake. */
@@ -34,6 +37,18 @@ interface Requests {
           || (isBatch()
               && body.orElseThrow().findValuesAsText("op").stream()
                   .anyMatch(op -> op.equals("put") || op.equals("delete")));
+    }
+
+    /** Returns what a node must list in its status to accept the policies in this request. */
+    Set<String> extensions() {
+      Set<String> names = new TreeSet<>();
+      JsonNode fields = body.orElseGet(Json::object);
+      for (JsonNode entry : isBatch() ? fields.path("operations") : List.of(fields)) {
+        if (entry.has("policy")) {
+          names.addAll(new Policy(entry.get("policy")).extensions());
+        }
+      }
+      return names;
     }
 
     boolean isBatch() {

@@ -20,6 +20,11 @@ final class StructTypes {
   private static final Pattern ARRAYS = Pattern.compile("(\\[([1-9][0-9]{0,5})?])*+");
   private static final Pattern DECLARATION = Pattern.compile("\\G([^()]+)\\(([^()]*)\\)");
 
+  private static final int MAX_TYPE_LENGTH = 100;
+
+  /** The types of call data, which has no structs. */
+  static final StructTypes NONE = new StructTypes(new Fields("", Json.object()), Map.of());
+
   private final Map<String, Map<String, String>> structs;
 
   private StructTypes(Fields source, Map<String, Map<String, String>> structs) {
@@ -54,8 +59,8 @@ final class StructTypes {
     return new StructTypes(types, structs);
   }
 
-  /** Returns the members of the primary type of a canonical {@code encodeType} string. */
-  static Map<String, String> primaryOf(Fields encoded) {
+  /** Reads a canonical {@code encodeType} string. */
+  static StructTypes ofEncoded(Fields encoded) {
     String requirement =
         "must be a canonical EIP-712 type such as Mail(Person from,string text)Person(string name)";
     Map<String, Map<String, String>> structs = new LinkedHashMap<>();
@@ -70,12 +75,19 @@ final class StructTypes {
       }
       structs.put(declaration.group(1), members);
     }
-    encoded.require(!structs.isEmpty(), requirement);
-    String primary = structs.keySet().iterator().next();
+    encoded.require(!structs.isEmpty() && structs.size() <= MAX_TYPES, requirement);
+    StructTypes types = new StructTypes(encoded, structs);
     // Whatever the lenient reading above skipped makes the encoding differ from the input.
+    encoded.require(types.encode(types.primary()).equals(encoded.text()), requirement);
     encoded.require(
-        new StructTypes(encoded, structs).encode(primary).equals(encoded.text()), requirement);
-    return structs.get(primary);
+        TypedData.DOMAIN_MEMBERS.containsAll(structs.getOrDefault(DOMAIN, Map.of()).entrySet()),
+        requirement);
+    return types;
+  }
+
+  /** Returns the first struct of an {@code encodeType} string. */
+  String primary() {
+    return structs.keySet().iterator().next();
   }
 
   /** Returns the members of {@code type}, or null if it is not a struct. */
@@ -106,7 +118,8 @@ final class StructTypes {
 
   private boolean isKnown(String type) {
     String base = base(type);
-    return (AbiTypes.isElementary(base) || structs.containsKey(base))
+    return type.length() <= MAX_TYPE_LENGTH
+        && (AbiTypes.isElementary(base) || structs.containsKey(base))
         && ARRAYS.matcher(type.substring(base.length())).matches();
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Hashes EIP-712 typed data as a node does, for key proofs and for the fake. */
 final class TypedData {
-  private static final List<Map.Entry<String, String>> DOMAIN_MEMBERS =
+  static final List<Map.Entry<String, String>> DOMAIN_MEMBERS =
       List.of(
           Map.entry("name", "string"),
           Map.entry("version", "string"),

@@ -1,6 +1,7 @@
 package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.client.web3j.NovaKmsSigner;
 import java.io.IOException;
@@ -75,6 +76,26 @@ class Web3jIT {
       assertThat(receipt.getType()).isEqualTo("0x" + type);
       assertThat(receipt.getFrom()).isEqualToIgnoringCase(signer.getAddress());
     }
+  }
+
+  @Test
+  void spentBudgetReachesTheCallerOfWeb3j() throws Exception {
+    BigInteger ether = BigInteger.TEN.pow(18);
+    BigInteger two = ether.shiftLeft(1);
+    BigInteger used = two.add(FEE.multiply(GAS));
+    BigInteger max = two.add(ether);
+    RawTransactionManager manager = manager(new NovaKmsSigner(kms, "agent", BudgetsTest.POLICY));
+    mined(manager.sendTransaction(FEE, GAS, PAYEE, "", two));
+
+    assertThatExceptionOfType(NovaKmsException.BudgetExceeded.class)
+        .isThrownBy(() -> manager.sendTransaction(FEE, GAS, PAYEE, "", two))
+        .satisfies(
+            e -> {
+              assertThat(e.remaining()).isEqualTo(max.subtract(used));
+              assertThat(e.retryAfter().orElseThrow().toHours()).isBetween(23L, 25L);
+            });
+    assertThat(kms.usage("agent", BudgetsTest.POLICY))
+        .isEqualTo(Map.of("ether", new BudgetUsage(max, used, max.subtract(used))));
   }
 
   @Test

@@ -1,0 +1,81 @@
+package io.novakms.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import java.math.BigInteger;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Validates the values of a policy, and returns their normal form. */
+final class PolicyValues {
+  private static final int WORD_BITS = 256;
+  private static final int EXACT_BITS = 53;
+  private static final Pattern INTEGER = Pattern.compile("0x0*([0-9a-fA-F]{1,64})|0*([0-9]{1,78})");
+
+  private PolicyValues() {}
+
+  static JsonNode value(Fields value, String type) {
+    if (type.equals("address")) {
+      return TextNode.valueOf(value.address());
+    }
+    if (type.equals("bool")) {
+      return BooleanNode.valueOf(value.bool());
+    }
+    if (type.equals("string")) {
+      return TextNode.valueOf(value.text());
+    }
+    if (type.equals("bytes")) {
+      return TextNode.valueOf(Hex.prefixed(value.bytes()));
+    }
+    if (AbiTypes.isSized(type, "bytes")) {
+      return TextNode.valueOf(Hex.prefixed(value.bytes(AbiTypes.size(type))));
+    }
+    value.require(AbiTypes.isSized(type, "uint"), "is not allowed for " + type);
+    return integer(value, AbiTypes.size(type));
+  }
+
+  static JsonNode word(Fields value) {
+    return integer(value, WORD_BITS);
+  }
+
+  static JsonNode positive(Fields value) {
+    JsonNode number = word(value);
+    value.require(!number.asText().equals("0"), "must be at least 1");
+    return number;
+  }
+
+  private static JsonNode integer(Fields value, int bits) {
+    BigInteger number;
+    if (value.json().isIntegralNumber()) {
+      number = value.json().bigIntegerValue();
+      value.require(number.bitLength() <= EXACT_BITS, "must be in quotes from 2^53 on");
+    } else {
+      Matcher text = INTEGER.matcher(value.json().isTextual() ? value.text() : "");
+      value.require(text.matches(), "must be a whole number, or one in decimal or 0x text");
+      number =
+          text.group(1) != null ? new BigInteger(text.group(1), 16) : new BigInteger(text.group(2));
+    }
+    value.require(
+        number.signum() >= 0 && number.bitLength() <= bits, "must be from 0 to 2^" + bits + " - 1");
+    return TextNode.valueOf(number.toString());
+  }
+
+  static JsonNode set(Fields array, Function<Fields, JsonNode> element) {
+    Map<String, JsonNode> sorted = new TreeMap<>(PagedKeys.ORDER);
+    array.elements().stream().map(element).forEach(one -> sorted.put(Json.canonical(one), one));
+    array.require(!sorted.isEmpty(), "must not be empty");
+    return Json.object().arrayNode().addAll(sorted.values());
+  }
+
+  static void optional(
+      ObjectNode normal, Fields parent, String name, Function<Fields, JsonNode> normalizer) {
+    if (parent.json().has(name)) {
+      normal.set(name, normalizer.apply(parent.get(name)));
+    }
+  }
+}

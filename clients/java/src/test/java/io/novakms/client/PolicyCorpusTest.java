@@ -1,0 +1,65 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The client accepts exactly the policies that a node accepts, and gives them the same hash. */
+class PolicyCorpusTest {
+  private static final JsonNode AGENTS = Json.object(Vectors.text("/vectors/agents.json"));
+
+  @Test
+  void everyPolicyOfTheCorpusGetsTheVerdictOfTheNode() {
+    List<? extends JsonNode> cases =
+        Vectors.text("/vectors/policy-corpus.jsonl").lines().map(Json::object).toList();
+
+    assertThat(cases).hasSizeGreaterThan(500).filteredOn(known -> !agrees(known)).isEmpty();
+  }
+
+  private static boolean agrees(JsonNode known) {
+    Set<String> extensions = new TreeSet<>();
+    known.path("extensions").forEach(name -> extensions.add(name.asText()));
+    try {
+      Policy policy = Policy.parse(known.get("policy_json").asText());
+      return policy.hash().equals(known.path("policy_hash").asText())
+          && policy.extensions().equals(extensions);
+    } catch (IllegalArgumentException e) {
+      return !known.get("valid").asBoolean();
+    }
+  }
+
+  static Stream<JsonNode> valid() {
+    return Vectors.cases("agents", "policies");
+  }
+
+  @ParameterizedTest
+  @MethodSource("valid")
+  void policyOfAnAgentHasTheKnownHashAndAddress(JsonNode known) {
+    Policy policy = Policy.parse(known.get("policy").toString());
+
+    assertThat(policy.normalForm()).isEqualTo(known.get("normal_form").asText());
+    assertThat(policy.hash()).isEqualTo(known.get("policy_hash").asText());
+    assertThat(Vectors.fake(AGENTS).address(AGENTS.get("key").asText(), policy))
+        .isEqualTo(known.get("address").asText());
+  }
+
+  static Stream<JsonNode> invalid() {
+    return Vectors.cases("agents", "invalid");
+  }
+
+  @ParameterizedTest
+  @MethodSource("invalid")
+  void invalidPolicyOfAnAgentIsRefused(JsonNode known) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Policy.parse(known.get("policy").toString()))
+        .withMessageStartingWith("'policy");
+  }
+}
