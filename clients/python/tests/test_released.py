@@ -27,7 +27,8 @@ def assert_accepts_released_calls(released: Any, current: Any) -> None:
     parameters = {p["name"]: p for p in current["parameters"]}
     for position, old in enumerate(released["parameters"]):
         new = parameters.pop(old["name"])
-        assert (new["kind"], new["default"]) == (old["kind"], old["default"])
+        assert new["kind"] == old["kind"]
+        assert old["default"] in (None, new["default"])
         assert set(old["type"].split(" | ")) <= set(new["type"].split(" | "))
         if old["kind"] != "KEYWORD_ONLY":
             assert current["parameters"][position] is new

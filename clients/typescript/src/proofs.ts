@@ -1,4 +1,4 @@
-// Checks that a key belongs to an app. This needs the chain, and no identity.
+// Checks that a key belongs to an app. This needs the chain or a pin, and no identity.
 import { Deadline } from './deadline.js';
 import type { Node } from './directory.js';
 import { InvalidProof, Unavailable } from './errors.js';
@@ -18,6 +18,7 @@ import { readGeneration } from './generations.js';
 import { Http } from './http.js';
 import { isObject, parseObject, readText, type Json } from './json.js';
 import { checkOptions } from './options.js';
+import { CLUSTER_KEY_ROUTE } from './pin.js';
 import { Policy } from './policy.js';
 import type { Registry } from './registry.js';
 import { mapLimited } from './slots.js';
@@ -52,6 +53,8 @@ export interface VerifiedKey {
 }
 
 export interface VerifyOptions {
+  /** The address of the only signer to accept, whatever the registry's owner lists. */
+  clusterKey?: string;
   /** The oldest generation to accept. The default is the latest, since a thief may have the others. */
   minGeneration?: number;
   /** A PEM file with the nodes' certificate authority, if it is not a public one. */
@@ -60,21 +63,27 @@ export interface VerifyOptions {
 }
 
 /**
- * Checks a published key proof against the chain and the cluster's current members.
+ * Checks a published key proof against the cluster's current members, a pin, or both.
  *
  * @param proof `PublicKey.proof`, or its JSON text
- * @param registry names the cluster that you trust
+ * @param registry names the cluster that you trust. A majority of its members must endorse the
+ *   proof's signer. Without it, `clusterKey` and `minGeneration` are required, and nothing is asked,
+ *   so a rotation goes unnoticed.
  * @throws InvalidProof if the proof is false, too old, or not from this cluster
  * @throws Unavailable if the chain or too many members did not respond; the proof may be true
  */
 export async function verifyKeyProof(
   proof: unknown,
-  registry: Pick<Registry, 'clusterState'>,
+  registry: Pick<Registry, 'clusterState'> | undefined,
   options: VerifyOptions = {},
 ): Promise<VerifiedKey> {
-  checkOptions(options, 'caFile', 'minGeneration');
-  const { caFile, minGeneration, timeoutMs = 30_000 } = options;
+  checkOptions(options, 'caFile', 'clusterKey', 'minGeneration');
+  const { caFile, clusterKey, minGeneration, timeoutMs = 30_000 } = options;
   if (minGeneration !== undefined) readGeneration('minGeneration', minGeneration);
+  const pin = clusterKey === undefined ? undefined : readAddress('clusterKey', clusterKey);
+  if (!registry && (!pin || minGeneration === undefined)) {
+    throw new TypeError('without a registry, both clusterKey and minGeneration are required');
+  }
   const deadline = new Deadline(timeoutMs);
   let claim;
   try {
@@ -84,7 +93,29 @@ export async function verifyKeyProof(
       ? new InvalidProof(`the proof is invalid: ${error.message}`)
       : error;
   }
-  const { key, chainId, kmsRegistry, signer } = claim;
+  const { key, signer } = claim;
+  if (pin && signer !== pin) {
+    throw new InvalidProof(
+      `the proof is signed by ${signer}, not by the pinned cluster key ${pin}; after a rotation, get the new cluster key from a source that you trust`,
+    );
+  }
+  if (minGeneration !== undefined && key.generation < minGeneration) {
+    throw tooOld(key.generation, minGeneration);
+  }
+  if (registry) {
+    const votes = await collectVotes(registry, claim, caFile, deadline);
+    requireMajority(votes, key.generation, minGeneration === undefined);
+  }
+  return key;
+}
+
+/** Returns one vote for each member, whether or not it can be asked. */
+async function collectVotes(
+  registry: Pick<Registry, 'clusterState'>,
+  { chainId, kmsRegistry, signer }: ReturnType<typeof readClaim>,
+  caFile: string | undefined,
+  deadline: Deadline,
+): Promise<Vote[]> {
   const state = await registry.clusterState(kmsRegistry, deadline);
   if (chainId !== state.chainId)
     throw new InvalidProof(`the proof is for chain ${chainId}, not ${state.chainId}`);
@@ -98,29 +129,35 @@ export async function verifyKeyProof(
   const http = new Http(caFile);
   const votes = await mapLimited(state.members, (node) => vote(http, node, expected, deadline));
   await http.close();
-  const latest = endorsedGeneration(votes);
-  const least = minGeneration ?? latest;
-  const has = `the key has generation ${key.generation}`;
-  if (key.generation > latest) throw new InvalidProof(`${has}, but the latest is ${latest}`);
-  if (key.generation < least) {
-    throw new InvalidProof(
-      `${has}, but at least ${least} is required; pass minGeneration to accept an older generation that was not compromised`,
-    );
-  }
-  return key;
+  const unreachable = state.unreachable ?? [];
+  return [...votes, ...unreachable.map((wallet) => `${wallet}: its registered URL or key is invalid`)];
 }
 
-/** Returns the latest generation with which a majority endorses the proof's signer. */
-function endorsedGeneration(votes: Vote[]): number {
+/** Checks that most members endorse the proof's signer and accept the key's generation. */
+function requireMajority(votes: Vote[], generation: number, onlyLatest: boolean): void {
+  if (votes.length === 0) throw new Unavailable('the registry lists no member of the cluster');
   const endorsed = votes.filter((vote) => typeof vote === 'number');
-  const count = (generation?: number) => endorsed.filter((vote) => vote === generation).length;
-  const [latest] = [...endorsed].sort((a, b) => count(b) - count(a));
-  if (latest !== undefined && 2 * count(latest) > votes.length) return latest;
+  const objecting = endorsed.filter((n) => n < generation || (onlyLatest && n > generation));
+  const count = endorsed.length - objecting.length;
+  if (2 * count > votes.length) return;
   const silent = votes.filter((vote) => typeof vote === 'string');
-  const message = `only ${count(latest)} of ${votes.length} members endorse the proof's signer`;
-  throw 2 * (count(latest) + silent.length) > votes.length
-    ? new Unavailable([message, ...silent].join('; '))
-    : new InvalidProof(`${message}; after a rotation, the app must publish a new proof`);
+  const message = `only ${count} of ${votes.length} members endorse the proof's signer`;
+  if (2 * (count + silent.length) > votes.length) {
+    throw new Unavailable([message, ...silent].join('; '));
+  }
+  if (objecting.length === 0) {
+    throw new InvalidProof(`${message}; after a rotation, the app must publish a new proof`);
+  }
+  const latest = Math.max(...objecting);
+  throw generation > latest
+    ? new InvalidProof(`the key has generation ${generation}, but the latest is ${latest}`)
+    : tooOld(generation, latest);
+}
+
+function tooOld(generation: number, least: number): InvalidProof {
+  return new InvalidProof(
+    `the key has generation ${generation}, but at least ${least} is required; pass a lower minGeneration to accept an older generation that was not compromised`,
+  );
 }
 
 /** Returns the digest that the cluster signs for a response of `/kms/public-key`. */
@@ -145,6 +182,9 @@ export function proofDigest(response: Json, chainId: bigint, verifyingContract: 
 function readClaim(response: unknown) {
   if (!isObject(response) || !isObject(response.proof))
     throw new TypeError("it must be an object with a member 'proof'");
+  for (const optional of ['generation', 'address', 'policy_hash', 'policy']) {
+    if (response[optional] === null) throw new TypeError(`'${optional}' must not be null`);
+  }
   const { proof } = response;
   const chainId = readUnsigned('chain_id', proof.chain_id);
   const kmsRegistry = readAddress('kms_registry', proof.kms_registry);
@@ -184,7 +224,7 @@ async function vote(
   deadline: Deadline,
 ): Promise<Vote> {
   try {
-    const route = '/.well-known/cluster-key';
+    const route = CLUSTER_KEY_ROUTE;
     const { status, json } = await deadline
       .atMost(MS_PER_NODE)
       .run((signal) => http.send(new URL(node.url), { method: 'GET', route, signal }));

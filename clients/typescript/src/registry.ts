@@ -52,6 +52,8 @@ export interface ClusterState {
   chainId: bigint;
   masterSecretHash: Hex;
   members: readonly Node[];
+  /** The wallets of further members, whose registered URL or key is invalid. */
+  unreachable?: readonly string[];
 }
 
 /** The contract refused the call, or does not exist. */
@@ -98,10 +100,12 @@ export class Registry implements Directory {
         );
       }
       const masterSecretHash = toHex(word(hash.number(0)));
+      const members = [...(await this.#members(signal))];
       return {
         chainId: BigInt(`0x0${chainId.slice(2)}`),
         masterSecretHash,
-        members: await this.#members(signal),
+        members: members.flatMap(([, node]) => node ?? []),
+        unreachable: members.filter(([, node]) => !node).map(([wallet]) => wallet),
       };
     };
     return deadline.run(read).catch((error: unknown) => Promise.reject(this.#failure(error)));
@@ -119,7 +123,8 @@ export class Registry implements Directory {
       try {
         // A silent chain leaves time for the nodes that are already known.
         const share = deadline.atMost(deadline.remaining() / (this.#nodes.length > 0 ? 4 : 1));
-        const found = await share.run((signal) => this.#members(signal));
+        const members = await share.run((signal) => this.#members(signal));
+        const found = [...members.values()].flatMap((node) => node ?? []);
         // In the registry's order, all instances would start with the same node.
         const first = Math.floor(Math.random() * found.length);
         if (!areSame(found, this.#nodes))
@@ -140,7 +145,8 @@ export class Registry implements Directory {
     return new Unavailable(`the chain at ${this.#url.origin}: ${error.message}`);
   }
 
-  async #members(signal: AbortSignal): Promise<Node[]> {
+  /** Returns each member's wallet once, without a node if the member can't be called. */
+  async #members(signal: AbortSignal): Promise<Map<string, Node | undefined>> {
     const instances = (await this.#instances(signal)).filter(
       (instance) =>
         instance.number(INSTANCE.appId) === this.#appId &&
@@ -154,7 +160,8 @@ export class Registry implements Directory {
       ).at(0);
       return version.number(VERSION_STATUS) === REVOKED ? undefined : version.number(0);
     });
-    return instances.filter((i) => usable.includes(i.number(INSTANCE.versionId))).flatMap(nodeOf);
+    const members = instances.filter((i) => usable.includes(i.number(INSTANCE.versionId)));
+    return new Map(members.map((i) => [i.address(INSTANCE.wallet), nodeOf(i)]));
   }
 
   async #instances(signal: AbortSignal): Promise<Abi[]> {
@@ -212,8 +219,8 @@ function ifReverted(error: unknown): undefined {
   if (!(error instanceof Reverted)) throw error;
 }
 
-/** An instance with an invalid URL or key is not a member, as the nodes see it too. */
-function nodeOf(instance: Abi): Node[] {
+/** Returns undefined if the instance's URL or key is invalid. */
+function nodeOf(instance: Abi): Node | undefined {
   const url = Buffer.from(instance.bytes(INSTANCE.url)).toString();
   const node = {
     url,
@@ -221,8 +228,8 @@ function nodeOf(instance: Abi): Node[] {
     teePubkey: toHex(instance.bytes(INSTANCE.teePubkey)),
   };
   try {
-    return [readNode(node)];
+    return readNode(node);
   } catch {
-    return [];
+    return undefined;
   }
 }

@@ -1,10 +1,9 @@
-"""Checks that a key belongs to an app. This needs the chain, and no identity."""
+"""Checks that a key belongs to an app. This needs the chain or a pin, and no identity."""
 
 from __future__ import annotations
 
 import functools
 import os
-from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
@@ -21,6 +20,7 @@ from .ethereum import (
     to_hex,
 )
 from .generations import check_generation
+from .pin import CLUSTER_KEY_ROUTE
 from .policy import Policy
 from .registry import ClusterState, Registry
 from .request import Deadline, Node
@@ -79,17 +79,21 @@ class _Claim(NamedTuple):
 
 def verify_key_proof(
     proof: Mapping[str, Any] | str,
-    registry: Registry,
+    registry: Registry | None = None,
     *,
+    cluster_key: str | None = None,
     min_generation: int | None = None,
     ca: str | os.PathLike[str] | None = None,
     timeout: float = 30.0,
 ) -> VerifiedKey:
-    """Checks a published key proof against the chain and the cluster's current members.
+    """Checks a published key proof against the cluster's current members, a pin, or both.
 
     Args:
         proof: ``PublicKey.proof``, or its JSON text.
-        registry: Names the cluster that you trust.
+        registry: Names the cluster that you trust. A majority of its members must endorse the
+            proof's signer. Without it, ``cluster_key`` and ``min_generation`` are required, and
+            nothing is asked, so a rotation goes unnoticed.
+        cluster_key: The address of the only signer to accept, whatever the registry's owner lists.
         min_generation: The oldest generation to accept; the latest if left out. After a compromise,
             a thief has the keys of older generations.
         ca: A PEM file with the nodes' certificate authority, if it is not a public one.
@@ -101,15 +105,21 @@ def verify_key_proof(
     """
     return Session().run(
         verify_key_proof_async(
-            proof, registry, min_generation=min_generation, ca=ca, timeout=timeout
+            proof,
+            registry,
+            cluster_key=cluster_key,
+            min_generation=min_generation,
+            ca=ca,
+            timeout=timeout,
         )
     )
 
 
 async def verify_key_proof_async(
     proof: Mapping[str, Any] | str,
-    registry: Registry,
+    registry: Registry | None = None,
     *,
+    cluster_key: str | None = None,
     min_generation: int | None = None,
     ca: str | os.PathLike[str] | None = None,
     timeout: float = 30.0,
@@ -117,6 +127,9 @@ async def verify_key_proof_async(
     """Does what :func:`verify_key_proof` does, for asyncio."""
     if min_generation is not None:
         check_generation("min_generation", min_generation)
+    pin = None if cluster_key is None else read_address("cluster_key", cluster_key)
+    if registry is None and (pin is None or min_generation is None):
+        raise ValueError("without a registry, both cluster_key and min_generation are required")
     deadline = Deadline(timeout)
     try:
         claim = _claim(parse_object(proof.lstrip("\ufeff")) if isinstance(proof, str) else proof)
@@ -124,6 +137,23 @@ async def verify_key_proof_async(
         raise InvalidProof(f"the proof has no member {e}") from None
     except (ValueError, TypeError) as e:
         raise InvalidProof(f"the proof is invalid: {e}") from None
+    if pin is not None and claim.signer != pin:
+        raise InvalidProof(
+            f"the proof is signed by {claim.signer}, not by the pinned cluster key {pin}; after a "
+            "rotation, get the new cluster key from a source that you trust"
+        )
+    if min_generation is not None and claim.key.generation < min_generation:
+        raise InvalidProof(_too_old(claim.key.generation, min_generation))
+    if registry is not None:
+        votes = await _votes(registry, claim, ca, deadline)
+        _require_majority(votes, claim.key.generation, only_latest=min_generation is None)
+    return claim.key
+
+
+async def _votes(
+    registry: Registry, claim: _Claim, ca: str | os.PathLike[str] | None, deadline: Deadline
+) -> list[int | str | None]:
+    """Returns one result of :func:`_vote` for each member, whether or not it can be asked."""
     state = await registry.cluster_state(claim.kms_registry, deadline)
     if claim.chain_id != state.chain_id:
         raise InvalidProof(f"the proof is for chain {claim.chain_id}, not {state.chain_id}")
@@ -138,30 +168,38 @@ async def verify_key_proof_async(
         votes = await gather([functools.partial(ask, node) for node in state.members])
     finally:
         await http.close()
-    latest, generation = _endorsed_generation(votes), claim.key.generation
-    least = latest if min_generation is None else min_generation
-    if generation > latest:
-        raise InvalidProof(f"the key has generation {generation}, but the latest is {latest}")
-    if generation < least:
-        raise InvalidProof(
-            f"the key has generation {generation}, but at least {least} is required; pass "
-            "min_generation to accept an older generation that was not compromised"
-        )
-    return claim.key
+    return [*votes, *(f"{w}: its registered URL or key is invalid" for w in state.unreachable)]
 
 
-def _endorsed_generation(votes: Sequence[int | str | None]) -> int:
-    """Returns the latest generation with which a majority endorses the proof's signer."""
+def _require_majority(
+    votes: Sequence[int | str | None], generation: int, *, only_latest: bool
+) -> None:
+    """Checks that most members endorse the proof's signer and accept the key's generation."""
+    if not votes:
+        raise Unavailable("the registry lists no member of the cluster")
     # The endorsed text names the proof's KMSRegistry, so a majority also vouches for that address.
-    endorsed = Counter(vote for vote in votes if isinstance(vote, int))
-    latest, count = endorsed.most_common(1)[0] if endorsed else (0, 0)
+    endorsed = [vote for vote in votes if isinstance(vote, int)]
+    objecting = [n for n in endorsed if n < generation or (only_latest and n > generation)]
+    count = len(endorsed) - len(objecting)
     if 2 * count > len(votes):
-        return latest
+        return
     silent = [vote for vote in votes if isinstance(vote, str)]
     words = f"only {count} of {len(votes)} members endorse the proof's signer"
     if 2 * (count + len(silent)) > len(votes):
         raise Unavailable("; ".join([words, *silent]))
-    raise InvalidProof(f"{words}; after a rotation, the app must publish a new proof")
+    if not objecting:
+        raise InvalidProof(f"{words}; after a rotation, the app must publish a new proof")
+    latest = max(objecting)
+    if generation > latest:
+        raise InvalidProof(f"the key has generation {generation}, but the latest is {latest}")
+    raise InvalidProof(_too_old(generation, latest))
+
+
+def _too_old(generation: int, least: int) -> str:
+    return (
+        f"the key has generation {generation}, but at least {least} is required; pass a lower "
+        "min_generation to accept an older generation that was not compromised"
+    )
 
 
 def proof_digest(response: Mapping[str, Any], chain_id: int, kms_registry: str) -> bytes:
@@ -185,6 +223,9 @@ def proof_digest(response: Mapping[str, Any], chain_id: int, kms_registry: str) 
 def _claim(response: Mapping[str, Any]) -> _Claim:
     """Checks everything that needs no network. Unsigned members must agree with signed ones."""
     proof = response["proof"]
+    for optional in ("generation", "address", "policy_hash", "policy"):
+        if optional in response and response[optional] is None:
+            raise ValueError(f"'{optional}' must not be null")
     chain_id = read_unsigned("chain_id", proof["chain_id"])
     kms_registry = read_address("kms_registry", proof["kms_registry"])
     signer = read_address("signer", proof["signer"])
@@ -223,7 +264,7 @@ async def _vote(
         The member's latest generation if it does, None if it does not, or why that is unknown.
     """
     try:
-        asked = http.send("GET", node.url + "/.well-known/cluster-key")
+        asked = http.send("GET", node.url + CLUSTER_KEY_ROUTE)
         response = await within(min(deadline.remaining(), _SECONDS_PER_NODE), asked)
     except (NoAnswer, TimeUp) as e:
         return f"{node}: {str(e) or 'no answer in time'}"

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import itertools
 import math
@@ -42,15 +41,26 @@ _MASTER_SECRET_HASH = "1ef99d10"  # noqa: S105 - a function selector
 
 
 class ClusterState(NamedTuple):
-    """The chain's id, the master secret's hash (zero if it is unset) and the current members."""
+    """The chain's id, the master secret's hash (zero if it is unset) and the current members.
+
+    ``unreachable`` has the wallets of further members, whose registered URL or key is invalid.
+    """
 
     chain_id: int
     master_secret_hash: bytes
     members: Sequence[Node]
+    unreachable: Sequence[str] = ()
 
 
 class _RevertedError(Exception):
     """The contract refused the call, or does not have it."""
+
+
+def _node(url: str, wallet: str, public_key: bytes) -> Node | None:
+    try:
+        return Node(url, wallet, public_key.hex())
+    except ValueError:
+        return None
 
 
 class Registry:
@@ -115,7 +125,10 @@ class Registry:
         except _RevertedError:
             message = f"the proof names {kms_registry}, which is not a KMSRegistry on this chain"
             raise InvalidProof(message) from None
-        return ClusterState(number, secret_hash, await self._read())
+        members = await self._members()
+        nodes = [node for node in members.values() if node]
+        unreachable = [wallet for wallet, node in members.items() if not node]
+        return ClusterState(number, secret_hash, nodes, unreachable)
 
     def _failure(self, error: Exception) -> str:
         return f"the chain at {origin(self._rpc_url)}: {str(error) or 'no answer in time'}"
@@ -146,6 +159,10 @@ class Registry:
             await sleep(_PAUSE)
 
     async def _read(self) -> list[Node]:
+        return [node for node in (await self._members()).values() if node]
+
+    async def _members(self) -> dict[str, Node | None]:
+        """Returns each member's wallet once, with None if the member can't be called."""
         try:
             instances = await self._instances()
             members = [i for i in instances if i[1] == self._app_id and i[7] and i[8] == _ACTIVE]
@@ -154,13 +171,7 @@ class Registry:
         except _RevertedError:
             raise NoAnswer(f"there is no NovaAppRegistry at {self._address}") from None
         valid = {version[0] for version in versions if version[7] != _REVOKED}
-        nodes = []
-        for instance in members:
-            # One that registered what can't be right is left out, as nodes do it.
-            with contextlib.suppress(ValueError):
-                if instance[2] in valid:
-                    nodes.append(Node(instance[4], instance[6], instance[5].hex()))
-        return nodes
+        return {i[6].lower(): _node(i[4], i[6], i[5]) for i in members if i[2] in valid}
 
     async def _instances(self) -> list[Any]:
         try:

@@ -3,6 +3,7 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigInteger;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,6 +26,9 @@ record KeyStatement(VerifiedKey key, BigInteger chainId, String kmsRegistry) {
    * @throws IllegalArgumentException if a field is invalid or contradicts another
    */
   static KeyStatement of(Fields proof) {
+    for (String optional : List.of("generation", "address", "policy_hash", "policy")) {
+      proof.get(optional).require(!proof.get(optional).json().isNull(), "must not be null");
+    }
     Optional<String> hash =
         Optional.of(proof.get("policy_hash"))
             .filter(Fields::isPresent)

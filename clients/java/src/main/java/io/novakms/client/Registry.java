@@ -50,11 +50,20 @@ final class Registry {
    */
   record Membership(BigInteger chainId, BigInteger secretHash, int size, List<Node> reachable) {}
 
+  /** The app whose instances are the members, and the address of the registry that lists them. */
+  record MemberList(String appRegistry, BigInteger kmsAppId) {}
+
+  /** Returns the list that this {@code KMSRegistry} names now. Its owner can change that. */
+  MemberList namedList(Deadline deadline) {
+    return new MemberList(
+        address(call("novaAppRegistry()", deadline).number(0)),
+        call("kmsAppId()", deadline).number(0));
+  }
+
   /** Reads the cluster whose {@code KMSRegistry} this contract is. Fails as {@link #nodes} does. */
-  Membership membership(Deadline deadline) {
-    String apps = address(call("novaAppRegistry()", deadline).number(0));
-    BigInteger appId = call("kmsAppId()", deadline).number(0);
-    List<ContractAnswer> members = new Registry(rpc, apps, http).members(appId, deadline);
+  Membership membership(MemberList list, Deadline deadline) {
+    List<ContractAnswer> members =
+        new Registry(rpc, list.appRegistry(), http).members(list.kmsAppId(), deadline);
     JsonNode chainId = result("eth_chainId", "eth_chainId", List.of(), deadline);
     return new Membership(
         new Fields("eth_chainId", chainId).unsigned(256),

@@ -32,10 +32,16 @@ import org.web3j.crypto.Hash;
 /** A provider for chain 8453. web3j encodes its results, with the structs of the two contracts. */
 final class FakeChain implements AutoCloseable {
   static final String CONTRACT = "0x8f67cb636ac9a06b8e053c5aa61885daffe57570";
+  static final String REDIRECTED = "0x" + "bb".repeat(20);
   static final String API_KEY = "secret-api-key";
 
   /** Changes each response. */
   volatile UnaryOperator<String> tamper = UnaryOperator.identity();
+
+  volatile long chainId = 8453;
+
+  /** The registry at {@link #REDIRECTED}; null if there is none. */
+  private volatile FakeChain redirected;
 
   private final Map<String, String> results = new ConcurrentHashMap<>();
   private final Map<Long, Address> wallets = new ConcurrentSkipListMap<>();
@@ -44,6 +50,10 @@ final class FakeChain implements AutoCloseable {
   FakeChain() throws IOException {
     answer(new Address(CONTRACT), "novaAppRegistry()");
     answer(new Uint256(1), "kmsAppId()");
+    answer(
+        new DynamicArray<>(Address.class, List.of()),
+        "getActiveInstances(uint256)",
+        BigInteger.ONE);
     version(0);
     server = serve(this::respond);
   }
@@ -75,7 +85,12 @@ final class FakeChain implements AutoCloseable {
 
   /** Registers or changes an instance of version 1 of app 1. Status 0 is ACTIVE. */
   void instance(long id, InstanceKeys keys, String url, boolean isVerified, int status) {
-    Address wallet = new Address(keys.wallet());
+    instance(id, keys.wallet(), keys.teePubkey(), url, isVerified, status);
+  }
+
+  void instance(
+      long id, String address, String teePubkey, String url, boolean isVerified, int status) {
+    Address wallet = new Address(address);
     Type<?> instance =
         new DynamicStruct(
             new Uint256(id),
@@ -83,7 +98,7 @@ final class FakeChain implements AutoCloseable {
             new Uint256(1),
             new Address(CONTRACT),
             new Utf8String(url),
-            new DynamicBytes(Hex.decode(keys.teePubkey())),
+            new DynamicBytes(Hex.decode(teePubkey)),
             wallet,
             new Bool(isVerified),
             new Uint256(status),
@@ -110,6 +125,14 @@ final class FakeChain implements AutoCloseable {
 
   void masterSecretHash(byte[] hash) {
     answer(new Bytes32(hash), "masterSecretHash()");
+  }
+
+  /**
+   * Does what the owner of KMSRegistry can do: name a registry with the records of {@code other}.
+   */
+  void redirectTo(FakeChain other) {
+    redirected = other;
+    answer(new Address(REDIRECTED), "novaAppRegistry()");
   }
 
   /** Removes {@code getActiveInstances}, which older registries lack. */
@@ -142,10 +165,11 @@ final class FakeChain implements AutoCloseable {
   private String respond(HttpExchange exchange) throws IOException {
     JsonNode call =
         Json.object(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    FakeChain contract = call.at("/params/0/to").asText().equals(REDIRECTED) ? redirected : this;
     String result =
         call.path("method").asText().equals("eth_chainId")
-            ? "0x2105"
-            : results.get(call.at("/params/0/data").asText());
+            ? "0x" + Long.toHexString(chainId)
+            : contract.results.get(call.at("/params/0/data").asText());
     ObjectNode response = Json.object();
     if (result == null) {
       response.putObject("error").put("code", 3).put("message", "execution reverted");

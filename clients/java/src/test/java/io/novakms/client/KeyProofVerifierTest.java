@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -118,8 +119,7 @@ class KeyProofVerifierTest {
   @Test
   void proofOfAnotherRegistryOrChainIsInvalid() {
     KeyProof proof = new KeyProof(published(PROOFS.get(0)));
-    assertThatThrownBy(() -> KeyProofVerifier.of(chain.url(), OTHER).verify(proof))
-        .isInstanceOf(InvalidProof.class);
+    assertThatThrownBy(() -> verifierOf(OTHER).verify(proof)).isInstanceOf(InvalidProof.class);
 
     chain.tamper = response -> response.replace("\"0x2105\"", "\"0x1\"");
     assertThatThrownBy(() -> verify(published(PROOFS.get(0))))
@@ -173,8 +173,7 @@ class KeyProofVerifierTest {
   void olderClusterKeyProvesNothingAfterARotation() {
     chain.masterSecretHash(Hex.decode(ENDORSEMENTS.get(1).split(":")[4]));
     members.forEach(member -> member.text = ENDORSEMENTS.get(1));
-    KeyProofVerifier lenient =
-        KeyProofVerifier.of(chain.url(), FakeChain.CONTRACT).withMinGeneration(0);
+    KeyProofVerifier lenient = verifierOf(FakeChain.CONTRACT).withMinGeneration(0);
 
     assertThat(lenient.verify(new KeyProof(published(PROOFS.get(2)))).name()).isEqualTo("treasury");
     assertThatThrownBy(() -> lenient.verify(new KeyProof(published(PROOFS.get(0)))))
@@ -182,9 +181,12 @@ class KeyProofVerifierTest {
         .hasMessageContaining("rotation");
   }
 
+  private KeyProofVerifier verifierOf(String kmsRegistry) {
+    return KeyProofVerifier.of(chain.url(), kmsRegistry, FakeChain.CONTRACT, BigInteger.ONE);
+  }
+
   private VerifiedKey verify(ObjectNode proof) {
-    return KeyProofVerifier.of(chain.url(), FakeChain.CONTRACT)
-        .verify(KeyProof.parse(proof.toString()));
+    return verifierOf(FakeChain.CONTRACT).verify(KeyProof.parse(proof.toString()));
   }
 
   private static ObjectNode published(JsonNode known) {

@@ -49,7 +49,9 @@ class RealNodeIT implements StorageContract, SigningContract, GenerationContract
   private static KeyProofVerifier verifier() {
     return KeyProofVerifier.of(
         URI.create(node.description().path("rpc_url").asText()),
-        node.description().path("kms_registry").asText());
+        node.description().path("kms_registry").asText(),
+        node.description().path("app_registry").asText(),
+        node.description().path("kms_app_id").bigIntegerValue());
   }
 
   @Test
