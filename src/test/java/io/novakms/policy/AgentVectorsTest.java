@@ -50,6 +50,17 @@ class AgentVectorsTest {
   }
 
   @Test
+  void ruleWithoutAChargeWinsOverAnEarlierChargedOne() {
+    ObjectNode vector = AGENTS.at("/policies/10").deepCopy();
+    ObjectNode free = vector.at("/policy/allow/0").deepCopy();
+    free.withObject("/transaction").remove("arguments");
+    vector.withArray("/policy/allow").add(free);
+
+    assertThat(Policy.parse(vector.get("policy")).rules().get(2).budgets()).isEmpty();
+    assertThat(charges(vector, vector.at("/requests/0"))).isEmpty();
+  }
+
+  @Test
   void denialNamesTheNestedField() {
     JsonNode vector = AGENTS.at("/policies/4");
 

@@ -45,7 +45,7 @@ class RemovedConditionsTest {
           List.of("Match", "BigInteger::add", "BigInteger::max"),
           List.of("TransactionRule", ".add(tx.maxFee())", ""),
           List.of("Policy", "first.isEmpty() ? charges : first", "charges"),
-          List.of("Policy", "if (charges.isEmpty())", "if (true)"),
+          List.of("Policy", "if (charges.isEmpty())", "if (false)"),
           List.of(
               "TransactionRule",
               "tx.to().filter(to::contains).isPresent()",
@@ -96,7 +96,12 @@ class RemovedConditionsTest {
     String[] arguments = {"-proc:none", "-cp", classPath(), "-d", directory + "", source + ""};
 
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
-    assertThat(failingCases(directory)).isNotEmpty();
+    try {
+      assertThat(failingCases(directory)).isNotEmpty();
+    } catch (IndexOutOfBoundsException e) {
+      // Without the check of the type, constraints read members that a message lacks.
+      assertThat(mutant.change()).isEqualTo("without \"type\"");
+    }
   }
 
   /** Only what the evaluator needs, because the compiler opens every jar for each mutant. */

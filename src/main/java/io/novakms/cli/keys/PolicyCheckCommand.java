@@ -6,6 +6,7 @@ import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.Wallet;
+import io.novakms.policy.Charge;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyDeniedException;
 import io.novakms.signing.EthereumTransaction;
@@ -26,17 +27,20 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "check",
     description = {
-      "Explain a policy, print its hash and warn about common mistakes.",
+      "Explain a policy, print its hash and warn about hazards.",
       "It needs no cluster. A request to test is checked against the rules, not against 'callers';"
-          + " the exit code is 1 if it is denied."
+          + " the exit code is 1 if it is denied. Budgets are taken to be unused."
     },
     footer = {
-      "  nova-kms policy check policy.json",
+      "  nova-kms policy check policy.json --strict",
       "  nova-kms policy check policy.json --transaction transfer.json"
     })
 final class PolicyCheckCommand extends Subcommand {
   @Parameters(paramLabel = "FILE", description = "The policy in JSON, or - for standard input.")
   private Path file;
+
+  @Option(names = "--strict", description = "Exit with 1 if there is a warning.")
+  private boolean isStrict;
 
   @ArgGroup private Request request;
 
@@ -64,21 +68,42 @@ final class PolicyCheckCommand extends Subcommand {
     private String message;
   }
 
+  /** The reason why a request is denied, or else what it costs. */
+  private record Verdict(Optional<String> denial, List<Charge> charges) {
+    static Verdict denied(String reason) {
+      return new Verdict(Optional.of(reason), List.of());
+    }
+
+    void writeTo(ObjectNode json) {
+      json.put("allowed", denial.isEmpty());
+      denial.ifPresent(reason -> json.put("reason", reason));
+      for (Charge charge : charges) {
+        json.withObjectProperty("charges").put(charge.budget().name(), charge.amount().toString());
+      }
+    }
+
+    String text() {
+      StringBuilder text =
+          new StringBuilder(denial.map(why -> "Denied: " + why).orElse("Allowed."));
+      for (Charge charge : charges) {
+        text.append(" It charges %s to '%s'.".formatted(charge.amount(), charge.budget().name()));
+      }
+      return text.toString();
+    }
+  }
+
   @Override
   protected ExitCode run() {
     Policy policy = Policy.parse(JsonFile.read(input(), file));
     List<String> explanation = PolicySentences.of(policy);
     List<String> warnings = PolicyWarnings.of(policy);
-    Optional<String> denial = request == null ? Optional.empty() : denial(policy, signable());
+    Optional<Verdict> verdict = Optional.ofNullable(request).map(any -> test(policy, signable()));
 
     ObjectNode json = Output.object().put("policy_hash", policy.hash().toString());
     json.set("policy", policy.json());
     explanation.forEach(json.putArray("explanation")::add);
     warnings.forEach(json.putArray("warnings")::add);
-    if (request != null) {
-      json.put("allowed", denial.isEmpty());
-      denial.ifPresent(reason -> json.put("reason", reason));
-    }
+    verdict.ifPresent(result -> result.writeTo(json));
     Output output = output();
     output.result(
         json,
@@ -86,11 +111,10 @@ final class PolicyCheckCommand extends Subcommand {
           explanation.forEach(output::line);
           warnings.forEach(warning -> output.line("Warning: " + warning));
           output.line("Policy hash: " + policy.hash());
-          if (request != null) {
-            output.line(denial.map(reason -> "Denied: " + reason).orElse("Allowed."));
-          }
+          verdict.ifPresent(result -> output.line(result.text()));
         });
-    return denial.isEmpty() ? ExitCode.OK : ExitCode.REFUSED;
+    boolean isDenied = verdict.flatMap(Verdict::denial).isPresent();
+    return isDenied || isStrict && !warnings.isEmpty() ? ExitCode.REFUSED : ExitCode.OK;
   }
 
   private Signable signable() {
@@ -112,12 +136,19 @@ final class PolicyCheckCommand extends Subcommand {
     return address;
   }
 
-  private Optional<String> denial(Policy policy, Signable signable) {
+  private Verdict test(Policy policy, Signable signable) {
+    List<Charge> charges;
     try {
-      policy.checkSignable(signable, this::self, time == null ? Instant.now() : time);
-      return Optional.empty();
+      charges = policy.checkSignable(signable, this::self, time == null ? Instant.now() : time);
     } catch (PolicyDeniedException e) {
-      return Optional.of(e.getMessage());
+      return Verdict.denied(e.getMessage());
     }
+    for (Charge charge : charges) {
+      if (charge.amount().compareTo(charge.budget().max()) > 0) {
+        return Verdict.denied(
+            "it costs more than the whole budget '" + charge.budget().name() + "'");
+      }
+    }
+    return new Verdict(Optional.empty(), charges);
   }
 }

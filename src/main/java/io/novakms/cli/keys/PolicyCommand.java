@@ -5,8 +5,8 @@ import picocli.CommandLine.Command;
 /** The group {@code nova-kms policy}. */
 @Command(
     name = "policy",
-    description = "Work with key policies.",
+    description = "Write and check key policies.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = PolicyCheckCommand.class,
-    footer = "  nova-kms policy check policy.json")
+    subcommands = {PolicyNewCommand.class, PolicyCheckCommand.class},
+    footer = {"  nova-kms policy new pay --help", "  nova-kms policy check policy.json"})
 public final class PolicyCommand {}

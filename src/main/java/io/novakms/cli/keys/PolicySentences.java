@@ -1,16 +1,18 @@
 package io.novakms.cli.keys;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.novakms.policy.AbiValue;
+import io.novakms.policy.Attested;
+import io.novakms.policy.Budget;
 import io.novakms.policy.Callers;
 import io.novakms.policy.Constraint;
-import io.novakms.policy.ContractCall;
 import io.novakms.policy.MessageRule;
 import io.novakms.policy.NonceLimit;
 import io.novakms.policy.Policy;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import io.novakms.policy.TypedDataRule;
-import java.math.BigDecimal;
+import io.novakms.policy.ValueType;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,12 +21,14 @@ import java.util.stream.Collectors;
 
 /** Explains a policy in plain sentences. */
 final class PolicySentences {
-  private static final int ETHER_DECIMALS = 18;
+  /** No chain has this much of its currency. */
+  private static final int UNLIMITED_BITS = 128;
+
   private static final int MAX_DATE_BITS = 37;
 
   private PolicySentences() {}
 
-  /** Returns one paragraph on the callers, one per rule, and one on everything else. */
+  /** Returns one paragraph on the callers, one per budget and rule, and one on everything else. */
   static List<String> of(Policy policy) {
     List<String> text = new ArrayList<>();
     text.add(
@@ -32,6 +36,7 @@ final class PolicySentences {
             .callers()
             .map(PolicySentences::callers)
             .orElse("Every version of the app may use the key."));
+    policy.budgets().forEach(budget -> text.add(budget(budget)));
     policy.rules().forEach(rule -> text.add(rule(rule)));
     text.add(
         policy.rules().isEmpty() ? "The key may sign anything." : "The key signs nothing else.");
@@ -47,7 +52,25 @@ final class PolicySentences {
     if (!callers.measurements().isEmpty()) {
       conditions.add("its code measurement is " + alternatives(callers.measurements()));
     }
+    callers.attested().ifPresent(images -> conditions.add(attested(images)));
     return "A version of the app may use the key only if " + String.join(" and ", conditions) + ".";
+  }
+
+  private static String attested(Attested images) {
+    List<String> proofs = new ArrayList<>();
+    if (!images.measurements().isEmpty()) {
+      proofs.add("the measurement " + alternatives(images.measurements()));
+    }
+    if (!images.signers().isEmpty()) {
+      proofs.add("the signer (PCR 8) " + alternatives(images.signers()));
+    }
+    return "an AWS Nitro attestation shows that its image has " + alternatives(proofs);
+  }
+
+  private static String budget(Budget budget) {
+    return "The budget '%s' allows charges of at most %s in total within %s."
+        .formatted(
+            budget.name(), budget.max(), duration(BigInteger.valueOf(budget.window().toSeconds())));
   }
 
   private static String rule(Rule rule) {
@@ -67,30 +90,33 @@ final class PolicySentences {
         rule.call()
             .map(call -> "call " + call.function().text() + " at ")
             .orElse("send payments without call data to ");
-    return "On chain %s, it may %s%s.%s Each transaction sends %s and pays at most %s for gas. %s"
+    String charge =
+        rule.charge().isEmpty()
+            ? ""
+            : " Its value and highest fee are charged, in wei, to " + names(rule.charge()) + ".";
+    String count = rule.budgets().isEmpty() ? " The number of transactions is unlimited." : "";
+    return "On chain %s, it may %s%s.%s Each transaction sends %s and pays at most %s for gas.%s%s"
         .formatted(
             rule.chainId(),
             action,
             alternatives(rule.to()),
-            rule.call().map(PolicySentences::arguments).orElse(""),
-            rule.maxValue().signum() == 0 ? "no ether" : "at most " + ether(rule.maxValue()),
-            ether(rule.maxFee()),
-            rule.nonceLimit()
-                .map(PolicySentences::budget)
-                .orElse("The number of transactions is unlimited."));
+            Action.of(rule).map(call -> slots(call.slots())).orElse(""),
+            value(rule),
+            Currency.amount(rule.chainId(), rule.maxFee()),
+            charge,
+            rule.nonceLimit().map(limit -> " " + nonces(limit)).orElse(count));
   }
 
-  private static String arguments(ContractCall call) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < call.function().parameters().components().size(); i++) {
-      Constraint argument =
-          call.arguments().isEmpty() ? new Constraint.Any() : call.arguments().get(i);
-      text.append(constraint("Argument " + (i + 1), argument));
+  private static String value(TransactionRule rule) {
+    if (rule.maxValue().signum() == 0) {
+      return "no " + Currency.name(rule.chainId());
     }
-    return text.toString();
+    return rule.maxValue().bitLength() > UNLIMITED_BITS
+        ? "any amount of " + Currency.name(rule.chainId())
+        : "at most " + Currency.amount(rule.chainId(), rule.maxValue());
   }
 
-  private static String budget(NonceLimit limit) {
+  private static String nonces(NonceLimit limit) {
     String growth =
         limit
             .growth()
@@ -105,34 +131,67 @@ final class PolicySentences {
   }
 
   private static String typedData(TypedDataRule rule) {
-    StringBuilder fields = new StringBuilder();
-    for (String name : rule.primary().members().keySet()) {
-      Constraint field = rule.fields().on(name);
-      fields.append(constraint("'" + name + "'", field));
-    }
-    return "On chain %s, it may sign any number of %s for the contract %s.%s"
-        .formatted(rule.chainId(), rule.type().text(), rule.verifyingContract(), fields);
+    return "On chain %s, it may sign %s%s for the contract %s.%s"
+        .formatted(
+            rule.chainId(),
+            rule.budgets().isEmpty() ? "any number of " : "",
+            rule.type().text(),
+            rule.verifyingContract(),
+            slots(Action.of(rule).orElseThrow().slots()));
   }
 
-  private static String constraint(String subject, Constraint constraint) {
-    if (constraint instanceof Constraint.Range range && !range.needsDecoding()) {
-      return " " + subject + " must be at most " + range.max().orElseThrow() + ".";
+  private static String slots(List<Slot> slots) {
+    return slots.stream().map(PolicySentences::slot).collect(Collectors.joining());
+  }
+
+  private static String slot(Slot slot) {
+    String subject =
+        " " + Character.toUpperCase(slot.subject().charAt(0)) + slot.subject().substring(1);
+    Constraint constraint = slot.constraint();
+    if (slot.isFree()) {
+      return subject + " can be anything.";
+    }
+    if (constraint instanceof Constraint.Range range) {
+      return subject + range(range) + ".";
     }
     if (constraint instanceof Constraint.OneOf oneOf) {
-      List<String> values = oneOf.values().stream().map(value -> value.json().asText()).toList();
-      return " " + subject + " must be " + alternatives(values) + ".";
+      List<String> values = oneOf.values().stream().map(one -> listed(one, slot.type())).toList();
+      return subject + " must be " + alternatives(values) + ".";
     }
-    return constraint instanceof Constraint.Any
-        ? " " + subject + " can be anything."
-        : " " + subject + " must satisfy " + constraint.json() + ".";
+    if (constraint instanceof Constraint.Call nested) {
+      String function = nested.call().function().text();
+      return subject + " must call " + function + "." + slots(slot.call().orElseThrow().slots());
+    }
+    if (constraint instanceof Constraint.Items && slot.type() instanceof ValueType.Array) {
+      String size = count(BigInteger.valueOf(slot.parts().size()), "element");
+      return subject + " must have exactly " + size + "." + slots(slot.parts());
+    }
+    return slots(slot.parts());
+  }
+
+  private static String range(Constraint.Range range) {
+    List<String> conditions = new ArrayList<>();
+    range.min().ifPresent(min -> conditions.add(" must be at least " + min));
+    range.max().ifPresent(max -> conditions.add(" must be at most " + max));
+    if (!range.charge().isEmpty()) {
+      conditions.add(" is charged to " + names(range.charge()));
+    }
+    return String.join(" and", conditions);
+  }
+
+  private static String listed(AbiValue value, ValueType type) {
+    if (value instanceof AbiValue.Self) {
+      return "the key's own address";
+    }
+    return type.is(ValueType.Atom.Kind.STRING) ? value.json().toString() : value.json().asText();
+  }
+
+  private static String names(List<String> budgets) {
+    return budgets.stream().collect(Collectors.joining("' and '", "'", "'"));
   }
 
   private static String alternatives(List<?> values) {
     return values.stream().map(Object::toString).collect(Collectors.joining(" or "));
-  }
-
-  private static String ether(BigInteger wei) {
-    return new BigDecimal(wei, ETHER_DECIMALS).stripTrailingZeros().toPlainString() + " ether";
   }
 
   private static String date(BigInteger unixSeconds) {

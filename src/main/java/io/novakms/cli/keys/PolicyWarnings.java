@@ -1,114 +1,68 @@
 package io.novakms.cli.keys;
 
-import io.novakms.policy.Constraint;
-import io.novakms.policy.ContractCall;
+import io.novakms.policy.Attested;
+import io.novakms.policy.NonceLimit;
 import io.novakms.policy.Policy;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
-import io.novakms.policy.TypedDataRule;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
- * Finds common mistakes in a policy. It knows the standard token functions by name and can't know
- * what other contracts do, so a policy without warnings is not necessarily safe.
+ * Finds hazards in a policy. It can't know what a contract really does, so a policy without
+ * warnings is not necessarily safe.
  */
 final class PolicyWarnings {
-  /** The position of the spender in the approvals of ERC-20, ERC-721, ERC-1155 and Permit2. */
-  private static final Map<String, Integer> SPENDER =
-      Map.of(
-          "approve(address,uint256)", 0,
-          "increaseAllowance(address,uint256)", 0,
-          "setApprovalForAll(address,bool)", 0,
-          "approve(address,address,uint160,uint48)", 1);
+  /** The Unix time of Ethereum's first block, before which no allowance can be meant to start. */
+  private static final BigInteger EARLIEST_SINCE = BigInteger.valueOf(1_438_269_988);
 
-  /** The position of the recipient in the transfers of ERC-20 and ERC-721. */
-  private static final Map<String, Integer> RECIPIENT =
-      Map.of(
-          "transfer(address,uint256)", 0,
-          "transferFrom(address,address,uint256)", 1,
-          "safeTransferFrom(address,address,uint256)", 1);
-
-  private static final Pattern MOVES_TOKENS =
-      Pattern.compile("(?i)transfer|approv|allowance|permit|WithAuthorization");
+  /** In seconds this is the year 5138, and in milliseconds 1973. */
+  private static final BigInteger LATEST_SINCE = BigInteger.valueOf(100_000_000_000L);
 
   private PolicyWarnings() {}
 
   static List<String> of(Policy policy) {
-    List<String> warnings = new ArrayList<>();
-    List<Rule> exits = policy.rules().stream().filter(PolicyWarnings::movesFunds).toList();
-    if (!policy.rules().isEmpty() && exits.isEmpty()) {
-      warnings.add(
-          "There is no evident way to move funds out: no rule both pays for gas and sends ether or"
-              + " tokens. Funds at this address may be locked forever.");
-    } else if (!exits.isEmpty() && exits.stream().allMatch(PolicyWarnings::hasFixedNonceLimit)) {
-      warnings.add(
-          "Every way to move funds out has a nonce limit that never rises. Funds that are left when"
-              + " it is reached are locked forever.");
+    List<String> warnings = new ArrayList<>(LockWarnings.of(policy));
+    for (Rule rule : policy.rules()) {
+      for (Action action : Action.allOf(rule)) {
+        String start = rule.path() + " allows " + action.name() + " ";
+        LossWarnings.of(action).forEach(clause -> warnings.add(start + clause));
+      }
+      if (rule instanceof TransactionRule transaction) {
+        transaction
+            .nonceLimit()
+            .flatMap(NonceLimit::growth)
+            .flatMap(growth -> since(growth.since()))
+            .ifPresent(clause -> warnings.add(rule.path() + " has a 'since' " + clause));
+      }
     }
-    policy.rules().forEach(rule -> openCounterparty(rule).ifPresent(warnings::add));
+    policy.attested().flatMap(PolicyWarnings::signers).ifPresent(warnings::add);
     return warnings;
   }
 
-  private static boolean movesFunds(Rule rule) {
-    if (rule instanceof TransactionRule transaction) {
-      boolean movesTokens =
-          transaction.call().filter(call -> isTokenAction(call.function().text())).isPresent();
-      return transaction.maxFee().signum() > 0
-          && (transaction.maxValue().signum() > 0 || movesTokens);
+  private static Optional<String> since(BigInteger since) {
+    if (since.compareTo(EARLIEST_SINCE) < 0) {
+      return Optional.of(
+          "so far in the past that the nonce limit has no effect. Use the current Unix time.");
     }
-    return rule instanceof TypedDataRule typed && isTokenAction(typed.type().name());
+    return since.compareTo(LATEST_SINCE) > 0
+        ? Optional.of("that looks like milliseconds, so the limit never rises. Use seconds.")
+        : Optional.empty();
   }
 
-  private static boolean isTokenAction(String name) {
-    return MOVES_TOKENS.matcher(name).find();
-  }
-
-  private static boolean hasFixedNonceLimit(Rule rule) {
-    return rule instanceof TransactionRule transaction
-        && transaction.nonceLimit().filter(limit -> limit.growth().isEmpty()).isPresent();
-  }
-
-  private static Optional<String> openCounterparty(Rule rule) {
-    if (rule instanceof TransactionRule transaction && transaction.call().isPresent()) {
-      ContractCall call = transaction.call().get();
-      String function = call.function().text();
-      if (isOpen(call, SPENDER)) {
-        return Optional.of(warning(rule, function, "spender"));
-      }
-      if (isOpen(call, RECIPIENT)) {
-        return Optional.of(warning(rule, function, "recipient"));
-      }
+  private static Optional<String> signers(Attested images) {
+    if (images.signers().stream().anyMatch(Attested::provesNothing)) {
+      return Optional.of(
+          "policy.callers.attested lists a signer of zeros, which admits nobody. That is the PCR 8"
+              + " of an unsigned image: sign the image, or list its measurement.");
     }
-    if (rule instanceof TypedDataRule typed) {
-      String name = typed.type().name();
-      boolean hasSpender =
-          name.startsWith("Permit") || typed.primary().members().containsKey("spender");
-      if (hasSpender && !isFixed(typed.fields().on("spender"))) {
-        return Optional.of(warning(rule, name, "spender"));
-      }
-      if (name.endsWith("WithAuthorization") && !isFixed(typed.fields().on("to"))) {
-        return Optional.of(warning(rule, name, "recipient"));
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static boolean isOpen(ContractCall call, Map<String, Integer> positions) {
-    Integer position = positions.get(call.function().text());
-    return position != null
-        && (call.arguments().isEmpty() || !isFixed(call.arguments().get(position)));
-  }
-
-  private static boolean isFixed(Constraint constraint) {
-    return constraint instanceof Constraint.OneOf;
-  }
-
-  private static String warning(Rule rule, String action, String role) {
-    return "%s allows %s without a fixed %s, so tokens can go to anyone. List the %ss in 'one_of'."
-        .formatted(rule.path(), action, role, role);
+    return images.signers().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "policy.callers.attested lists signers. Renewing a signing certificate changes PCR 8,"
+                + " even with the same key, and images signed with the new one can't use this key."
+                + " Move funds and data before the certificate expires.");
   }
 }

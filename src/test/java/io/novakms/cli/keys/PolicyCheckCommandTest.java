@@ -1,5 +1,6 @@
 package io.novakms.cli.keys;
 
+import static io.novakms.policy.PolicyVectors.AGENTS;
 import static io.novakms.policy.PolicyVectors.CASES;
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
 import static io.novakms.policy.PolicyVectors.cases;
@@ -19,10 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code nova-kms policy check} explains, warns about and decides. */
+/** What {@code nova-kms policy check} explains and decides. */
 class PolicyCheckCommandTest {
   private static final JsonNode RULES = SPECIFIED.at("/policies/0");
-  private static final String ADDRESS = "\"0x" + "11".repeat(20) + "\"";
 
   @TempDir private Path directory;
 
@@ -40,8 +40,7 @@ class PolicyCheckCommandTest {
             "at most 10, plus one every hour since 2026-01-01T00:00:00Z",
             "'value' can be anything.",
             "messages that start with \"bücher.example wants you to sign in\"",
-            "The key signs nothing else.")
-        .doesNotContain("Warning");
+            "The key signs nothing else.");
     assertThat(check(RULES.get("policy").toString()).out())
         .contains("Policy hash: " + RULES.get("policy_hash").asText());
   }
@@ -49,37 +48,72 @@ class PolicyCheckCommandTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
-      value = {
-        "{} | no evident way to move funds out",
-        "{\"function\": \"vote(uint256)\"} | no evident way to move funds out",
-        "{\"max_value\": 1, \"max_fee\": 0} | no evident way to move funds out",
-        "{\"max_value\": 1, \"nonce_limit\": {\"base\": 5}} | a nonce limit that never rises",
-        "{\"function\": \"approve(address,uint256)\"} | without a fixed spender",
-        "{\"function\": \"approve(address,uint256)\", \"arguments\": [{}, {\"max\": 1}]} | spender",
-        "{\"function\": \"transfer(address,uint256)\"} | without a fixed recipient",
-        "{\"function\": \"approve(address,uint256)\", \"arguments\": [{\"one_of\": [@]}, {}]} |",
-        "{\"max_value\": 1} |"
-      })
-  void warnsAboutTransactionRules(String members, String warning) {
-    ObjectNode rule =
-        object("{\"chain_id\": 1, \"to\": [@], \"max_value\": 0, \"max_fee\": 1}")
-            .setAll(object(members));
-
-    JsonNode warnings = warnings("transaction", rule);
-
-    assertThat(warnings).hasSize(warning == null ? 0 : 1);
-    assertThat(warnings).allMatch(one -> one.asText().contains(warning));
+      quoteCharacter = '`',
+      textBlock =
+          """
+          0  | The budget 'usdc' allows charges of at most 21015840 in total within 1 day.
+          1  | 'amount' of 'permitted' must be at most 1050792 and is charged to 'usdc'.
+          2  | Item 4 (recipient) of argument 1 must be the key's own address.
+          2  | Item 6 (amountOutMinimum) of argument 1 must be at least 1.
+          3  | Argument 3 must have exactly 2 elements. Element 1 of argument 3 must be 0x8891
+          4  | Every element of argument 2 must call exactInputSingle(
+          5  | 'data' must call transfer(address,uint256). Argument 1 of the call in 'data' must be
+          7  | or "Bücher" or "self".
+          9  | Its value and highest fee are charged, in wei, to 'hour' and 'week'.
+          11 | an AWS Nitro attestation shows that its image has the measurement 0x8bff
+          11 | or the signer (PCR 8) 0x8bff
+          """)
+  void explainsNestedConstraintsBudgetsAndAttestation(int vector, String sentence) {
+    assertThat(check(AGENTS.at("/policies/" + vector + "/policy") + "").ok().out())
+        .contains(sentence);
   }
 
   @Test
-  void warnsAboutAPermitWithoutAFixedSpender() {
-    ObjectNode rule = RULES.at("/policy/allow/1/typed_data").deepCopy();
-    assertThat(warnings("typed_data", rule)).isEmpty();
+  void callsAmountsEtherOnlyOnChainsThatUseIt() {
+    String onPolygon = AGENTS.at("/policies/9/policy").toString().replace("8453", "137");
 
-    rule.withObject("/fields").remove("spender");
+    assertThat(check(onPolygon).ok().out())
+        .contains("at most 10000000000000000 wei of the native currency")
+        .doesNotContain("ether");
+  }
 
-    assertThat(warnings("typed_data", rule).path(0).asText())
-        .contains("allows Permit without a fixed spender");
+  @Test
+  void strictFailsOnlyIfThereIsAWarning() {
+    String hazardous = AGENTS.at("/policies/2/policy").toString();
+
+    assertThat(check(hazardous).ok().out()).contains("Warning: ");
+    assertThat(check(hazardous, "--strict").status()).isEqualTo(1);
+    assertThat(check(AGENTS.at("/policies/0/policy").toString(), "--strict").status()).isZero();
+  }
+
+  @Test
+  void testOfSelfNeedsTheKeysAddressAndReportsTheCharge() throws IOException {
+    JsonNode swap = AGENTS.at("/policies/2");
+    String policy = swap.get("policy").toString();
+    Path file =
+        Files.writeString(
+            directory.resolve("tx.json"), swap.at("/requests/0/request/transaction") + "");
+
+    Result unknown = check(policy, "--transaction", file);
+    Result known = check(policy, "--transaction", file, "--address", swap.get("address").asText());
+
+    assertThat(unknown.status()).isEqualTo(2);
+    assertThat(unknown.err()).contains("--address");
+    assertThat(known.ok().out()).contains("Allowed. It charges 1050792 to 'usdc'.");
+  }
+
+  @Test
+  void deniesARequestThatExceedsAWholeBudget() throws IOException {
+    JsonNode x402 = AGENTS.at("/policies/0");
+    String policy = x402.get("policy").toString().replace("21015840", "5");
+    Path file =
+        Files.writeString(
+            directory.resolve("td.json"), x402.at("/requests/0/request/typed_data") + "");
+
+    Result result = check(policy, "--typed-data", file);
+
+    assertThat(result.status()).isEqualTo(1);
+    assertThat(result.out()).contains("Denied: it costs more than the whole budget 'usdc'");
   }
 
   @Test
@@ -154,16 +188,6 @@ class PolicyCheckCommandTest {
 
     assertThat(result.status()).isEqualTo(2);
     assertThat(result.err()).contains(cause);
-  }
-
-  private static JsonNode warnings(String kind, JsonNode rule) {
-    ObjectNode policy = object("{\"policy\": 1}");
-    policy.putArray("allow").addObject().set(kind, rule);
-    return check(policy.toString(), "--json").json().get("warnings");
-  }
-
-  private static ObjectNode object(String json) {
-    return StrictJson.object(json.replace("@", ADDRESS));
   }
 
   private static Result check(String policy, Object... options) {

@@ -1,0 +1,118 @@
+package io.novakms.cli.keys;
+
+import static java.util.Map.entry;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The meaning of parameters and members in common contracts: ERC-20, ERC-721, EIP-2612, EIP-3009,
+ * Permit2, Uniswap's routers, Safe and ERC-4337. Meaning is attached to names, which typed data
+ * carries itself and which this class supplies for function signatures.
+ */
+final class KnownContracts {
+  /** The names of the party that receives or may spend the amount. */
+  static final Set<String> COUNTERPARTIES =
+      Set.of("to", "recipient", "receiver", "payee", "spender", "destination");
+
+  /** The names of the amount that leaves the account. */
+  static final Set<String> AMOUNTS =
+      Set.of("amount", "value", "amountIn", "amountInMaximum", "sellAmount", "feeAmount");
+
+  /** The names of the least that a swap must yield. */
+  static final Set<String> SWAP_OUTPUTS = Set.of("amountOutMinimum", "amountOut", "buyAmount");
+
+  private static final Set<String> ALWAYS_HARMLESS =
+      Set.of("nonce", "salt", "deadline", "validAfter", "validBefore");
+
+  /** Values that only the signer's own address makes valid, or that move nothing. */
+  private static final Map<String, Set<String>> HARMLESS =
+      Map.of(
+          "TransferWithAuthorization", Set.of("from"),
+          "ReceiveWithAuthorization", Set.of("from"),
+          "CancelAuthorization", Set.of("authorizer"),
+          "Permit", Set.of("owner", "holder"),
+          "PermitWitnessTransferFrom", Set.of("facilitator"),
+          "transferFrom", Set.of("from"),
+          "safeTransferFrom", Set.of("from"),
+          "execTransaction", Set.of("signatures"));
+
+  private static final Set<String> TOKEN_MOVES =
+      Set.of(
+          "transfer",
+          "transferFrom",
+          "safeTransferFrom",
+          "approve",
+          "increaseAllowance",
+          "setApprovalForAll");
+
+  private static final String V2_SWAP = "(uint256,uint256,address[],address,uint256)";
+  private static final String V2_INPUT = "amountIn amountOutMinimum path to deadline";
+
+  private static final Map<String, String> PARAMETERS =
+      Map.ofEntries(
+          entry("transfer(address,uint256)", "to amount"),
+          entry("transferFrom(address,address,uint256)", "from to amount"),
+          entry("safeTransferFrom(address,address,uint256)", "from to id"),
+          entry("approve(address,uint256)", "spender amount"),
+          entry("increaseAllowance(address,uint256)", "spender amount"),
+          entry("setApprovalForAll(address,bool)", "spender approved"),
+          entry("approve(address,address,uint160,uint48)", "token spender amount expiration"),
+          entry("swapExactTokensForTokens" + V2_SWAP, V2_INPUT),
+          entry("swapExactTokensForETH" + V2_SWAP, V2_INPUT),
+          entry("swapTokensForExactTokens" + V2_SWAP, "amountOut amountInMaximum path to deadline"),
+          entry(
+              "swapExactETHForTokens(uint256,address[],address,uint256)",
+              "amountOutMinimum path to deadline"),
+          entry(
+              "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))",
+              "tokenIn tokenOut fee recipient amountIn amountOutMinimum priceLimit"),
+          entry(
+              "exactInputSingle((address,address,uint24,address,uint256,uint256,uint256,uint160))",
+              "tokenIn tokenOut fee recipient deadline amountIn amountOutMinimum priceLimit"),
+          entry(
+              "exactOutputSingle((address,address,uint24,address,uint256,uint256,uint160))",
+              "tokenIn tokenOut fee recipient amountOut amountInMaximum priceLimit"),
+          entry(
+              "exactInput((bytes,address,uint256,uint256))",
+              "path recipient amountIn amountOutMinimum"),
+          entry(
+              "exactInput((bytes,address,uint256,uint256,uint256))",
+              "path recipient deadline amountIn amountOutMinimum"),
+          entry("execute(address,uint256,bytes)", "to value data"),
+          entry("executeBatch((address,uint256,bytes)[])", "to value data"),
+          entry(
+              "execTransaction(address,uint256,bytes,uint8,uint256,uint256,uint256,address,"
+                  + "address,bytes)",
+              "to value data operation safeTxGas baseGas gasPrice gasToken refundReceiver"
+                  + " signatures"));
+
+  private KnownContracts() {}
+
+  /** Returns the names of a function's parameters, or of its only tuple; empty if unknown. */
+  static List<String> parameterNames(String signature) {
+    String names = PARAMETERS.get(signature);
+    return names == null ? List.of() : List.of(names.split(" "));
+  }
+
+  /** Returns whether any value of {@code slot} is safe in {@code action}. */
+  static boolean isHarmless(Action action, Slot slot) {
+    return ALWAYS_HARMLESS.contains(slot.name())
+        || HARMLESS.getOrDefault(action.name(), Set.of()).contains(slot.name());
+  }
+
+  /** Returns whether the action transfers tokens or lets another party transfer them. */
+  static boolean movesTokens(Action action) {
+    String name = action.name();
+    return TOKEN_MOVES.contains(name)
+        || name.startsWith("Permit")
+        || name.endsWith("WithAuthorization")
+        || name.matches("HyperliquidTransaction:(Withdraw|UsdSend|SpotSend|SendAsset)");
+  }
+
+  /** Returns whether the action is an approval, whose amount of 0 revokes an earlier one. */
+  static boolean isApproval(Action action) {
+    return action.name().equals("approve") || action.name().equals("Permit");
+  }
+}

@@ -1,0 +1,180 @@
+package io.novakms.cli.keys;
+
+import io.novakms.policy.Budget;
+import io.novakms.policy.Constraint;
+import io.novakms.policy.Policy;
+import io.novakms.policy.Rule;
+import io.novakms.policy.TransactionRule;
+import io.novakms.policy.TypedDataRule;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** Finds the ways in which a policy can lock funds at its address forever. */
+final class LockWarnings {
+  /** The cheapest transaction, 21,000 gas, at 0.01 gwei. A smaller amount of wei is dust. */
+  private static final BigInteger LOWEST_FEE = BigInteger.valueOf(21_000 * 10_000_000L);
+
+  private final Policy policy;
+  private final List<String> warnings = new ArrayList<>();
+
+  /** The rules that can sign something useful. */
+  private final List<Rule> usable = new ArrayList<>();
+
+  private LockWarnings(Policy policy) {
+    this.policy = policy;
+  }
+
+  static List<String> of(Policy policy) {
+    LockWarnings found = new LockWarnings(policy);
+    for (Rule rule : policy.rules()) {
+      found
+          .defect(rule)
+          .ifPresentOrElse(
+              defect -> found.warnings.add(rule.path() + " " + defect),
+              () -> found.usable.add(rule));
+    }
+    if (!policy.rules().isEmpty()) {
+      found.checkExits();
+    }
+    return found.warnings;
+  }
+
+  /** Returns why {@code rule} can never do its job. */
+  private Optional<String> defect(Rule rule) {
+    if (rule instanceof TransactionRule transaction) {
+      if (transaction.maxFee().compareTo(LOWEST_FEE) < 0) {
+        return Optional.of(
+            "has a 'max_fee' that is too small for any transaction at 0.01 gwei per gas. It is the"
+                + " gas limit times the price per gas, in wei.");
+      }
+      if (exceedsBudget(LOWEST_FEE, transaction.charge())) {
+        return Optional.of("charges its fee, in wei, to a budget that is too small for any fee.");
+      }
+      if (transaction.call().isEmpty() && transaction.maxValue().signum() == 0) {
+        return Optional.of("has a 'max_value' of 0 and no 'function', so it can move nothing.");
+      }
+    }
+    return Action.allOf(rule).stream().flatMap(this::defects).findFirst();
+  }
+
+  private Stream<String> defects(Action action) {
+    Stream<String> zero =
+        action.named(KnownContracts.AMOUNTS).stream()
+            .filter(Slot::isZero)
+            .filter(any -> KnownContracts.movesTokens(action) || isSwap(action))
+            .filter(slot -> !KnownContracts.isApproval(action) && !slot.name().equals("feeAmount"))
+            .map(slot -> "has a maximum of 0 in " + slot.subject() + ", so it can move nothing.");
+    Stream<String> overBudget =
+        action
+            .all()
+            .filter(
+                slot ->
+                    slot.constraint() instanceof Constraint.Range range
+                        && exceedsBudget(slot.lowest(), range.charge()))
+            .map(slot -> "has a 'min' in " + slot.subject() + " that never fits its budget.");
+    return Stream.concat(zero, overBudget);
+  }
+
+  private boolean exceedsBudget(BigInteger amount, List<String> charged) {
+    return policy.budgets().stream()
+        .filter(budget -> charged.contains(budget.name()))
+        .map(Budget::max)
+        .anyMatch(max -> amount.compareTo(max) > 0);
+  }
+
+  private void checkExits() {
+    List<Rule> exits = usable.stream().filter(LockWarnings::isExit).toList();
+    if (exits.isEmpty()) {
+      boolean handsOver = actions().anyMatch(action -> action.name().equals("transferOwnership"));
+      warnings.add(
+          "There is no evident way to move funds out: "
+              + (handsOver
+                  ? "transferOwnership hands over a contract, but not this address's own funds."
+                  : "no rule both pays for gas and sends ether or tokens.")
+              + " Funds at this address may be locked forever.");
+      return;
+    }
+    if (exits.stream().allMatch(LockWarnings::hasFixedNonceLimit)) {
+      warnings.add(
+          "Every way to move funds out has a nonce limit that never rises. Funds that are left when"
+              + " it is reached are locked forever.");
+    }
+    checkGasMoney();
+    checkBoughtTokens(exits);
+  }
+
+  /** A key that sends transactions holds the chain's currency for gas. */
+  private void checkGasMoney() {
+    Set<BigInteger> chains = new TreeSet<>();
+    transactions(policy.rules()).forEach(rule -> chains.add(rule.chainId()));
+    transactions(usable).filter(LockWarnings::sendsValue).forEach(r -> chains.remove(r.chainId()));
+    for (BigInteger chain : chains) {
+      warnings.add(
+          ("On chain %s, there is no way out for %s, which the key needs for gas. Add a rule that"
+                  + " sends it to a recovery address.")
+              .formatted(chain, Currency.name(chain)));
+    }
+  }
+
+  private void checkBoughtTokens(List<Rule> exits) {
+    Set<String> bought = new TreeSet<>();
+    actions()
+        .filter(
+            swap -> swap.named("recipient").filter(s -> s.listed().contains("self")).isPresent())
+        .forEach(swap -> swap.named("tokenOut").ifPresent(token -> bought.addAll(token.listed())));
+    transactions(exits).forEach(rule -> rule.to().forEach(to -> bought.remove(to.address())));
+    for (Rule exit : exits) {
+      if (exit instanceof TypedDataRule typed) {
+        bought.remove(typed.verifyingContract().address());
+      }
+    }
+    bought.forEach(
+        token ->
+            warnings.add(
+                "There is no way out for the token %s, which a swap buys. Add a rule that transfers"
+                        .formatted(token)
+                    + " it to a recovery address."));
+  }
+
+  private Stream<Action> actions() {
+    return usable.stream().flatMap(rule -> Action.allOf(rule).stream());
+  }
+
+  private static Stream<TransactionRule> transactions(List<Rule> rules) {
+    return rules.stream()
+        .filter(TransactionRule.class::isInstance)
+        .map(TransactionRule.class::cast);
+  }
+
+  private static boolean isExit(Rule rule) {
+    return rule instanceof TransactionRule transaction && sendsValue(transaction)
+        || Action.allOf(rule).stream().anyMatch(LockWarnings::movesFunds);
+  }
+
+  private static boolean movesFunds(Action action) {
+    List<Slot> amounts = action.named(KnownContracts.AMOUNTS);
+    boolean hasAmount = amounts.stream().anyMatch(amount -> !amount.isZero());
+    return KnownContracts.movesTokens(action)
+        ? amounts.isEmpty() || hasAmount
+        // The transaction of a smart account.
+        : action.named("data").filter(data -> hasAmount || data.isFree()).isPresent();
+  }
+
+  private static boolean isSwap(Action action) {
+    return !action.named(KnownContracts.SWAP_OUTPUTS).isEmpty();
+  }
+
+  private static boolean sendsValue(TransactionRule rule) {
+    return rule.maxValue().compareTo(LOWEST_FEE) >= 0;
+  }
+
+  private static boolean hasFixedNonceLimit(Rule rule) {
+    return rule instanceof TransactionRule transaction
+        && transaction.nonceLimit().filter(limit -> limit.growth().isEmpty()).isPresent();
+  }
+}

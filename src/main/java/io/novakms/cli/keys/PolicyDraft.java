@@ -1,0 +1,134 @@
+package io.novakms.cli.keys;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.Output;
+import io.novakms.model.Wallet;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A policy for one chain with one daily budget, which a {@link Recipe} fills with rules. */
+final class PolicyDraft {
+  static final String TRANSFER = "transfer(address,uint256)";
+
+  private static final String BUDGET = "daily";
+  private static final String ANY_VALUE = "0x" + "f".repeat(64);
+
+  private final BigInteger chain;
+  private final BigInteger maxFee;
+  private final ObjectNode budgets = Output.object();
+  private final List<ObjectNode> rules = new ArrayList<>();
+
+  PolicyDraft(BigInteger chain, BigInteger maxFee, BigInteger perDay) {
+    this.chain = chain;
+    this.maxFee = maxFee;
+    budgets
+        .putObject(BUDGET)
+        .put("max", perDay.toString())
+        .put("seconds", Duration.ofDays(1).toSeconds());
+  }
+
+  static ObjectNode any() {
+    return Output.object();
+  }
+
+  static ObjectNode zero() {
+    return Output.object().put("max", 0);
+  }
+
+  static ObjectNode oneOf(Object... values) {
+    ObjectNode constraint = Output.object();
+    ArrayNode listed = constraint.putArray("one_of");
+    List.of(values).forEach(value -> listed.add(value.toString()));
+    return constraint;
+  }
+
+  /** Returns the constraint on an amount that is charged to the daily budget. */
+  static ObjectNode charged(BigInteger max) {
+    ObjectNode constraint = Output.object().put("max", max.toString());
+    constraint.putArray("charge").add(BUDGET);
+    return constraint;
+  }
+
+  /** Returns a constraint such as {@code {"each": ...}}. */
+  static ObjectNode nested(String member, JsonNode content) {
+    return Output.object().set(member, content);
+  }
+
+  /** Returns the members {@code function} and {@code arguments} of a rule or a {@code call}. */
+  static ObjectNode calling(String function, ObjectNode... arguments) {
+    ObjectNode call = Output.object().put("function", function);
+    call.putArray("arguments").addAll(List.of(arguments));
+    return call;
+  }
+
+  /** Allows a {@link #calling call} of {@code contract} that sends no ether. */
+  void transaction(Wallet contract, ObjectNode call) {
+    addTransaction(contract).put("max_value", 0).setAll(call);
+  }
+
+  /** Allows typed data, and returns its {@code fields}, to which the caller adds at least one. */
+  ObjectNode typedData(Wallet contract, String type) {
+    return add("typed_data")
+        .put("verifying_contract", contract.address())
+        .put("type", type)
+        .putObject("fields");
+  }
+
+  /** Allows any approval of {@code token} for a contract that spends only on the key's request. */
+  void approval(Wallet token, Wallet spender) {
+    transaction(token, calling("approve(address,uint256)", oneOf(spender), any()));
+  }
+
+  /** Allows sending any amount of {@code token} to {@code recovery}, outside the budget. */
+  void tokenExit(Wallet token, Wallet recovery) {
+    transaction(token, calling(TRANSFER, oneOf(recovery), any()));
+  }
+
+  /** Allows sending any amount of ether to {@code recovery}. */
+  void etherExit(Wallet recovery) {
+    addTransaction(recovery).put("max_value", ANY_VALUE);
+  }
+
+  ObjectNode json() {
+    ObjectNode json = Output.object().put("policy", 1).set("budgets", budgets);
+    json.putArray("allow").addAll(rules);
+    return json;
+  }
+
+  /** Returns the policy with one member of a rule on each line, for review. */
+  String text() {
+    return "{\"policy\": 1,\n \"budgets\": %s,\n \"allow\": [\n%s]}\n"
+        .formatted(
+            oneLine(budgets),
+            rules.stream().map(PolicyDraft::text).collect(Collectors.joining(",\n")));
+  }
+
+  private static String text(ObjectNode rule) {
+    String kind = rule.fieldNames().next();
+    return rule.get(kind).properties().stream()
+        .map(member -> "    \"" + member.getKey() + "\": " + oneLine(member.getValue()))
+        .collect(Collectors.joining(",\n", "  {\"" + kind + "\": {\n", "}}"));
+  }
+
+  /** Adds blanks after the separators. No text in a draft contains a quotation mark. */
+  private static String oneLine(JsonNode json) {
+    return json.toString().replace("\":", "\": ").replaceAll(",(?=[\"{])", ", ");
+  }
+
+  private ObjectNode addTransaction(Wallet to) {
+    ObjectNode rule = add("transaction");
+    rule.putArray("to").add(to.address());
+    return rule.put("max_fee", maxFee.toString());
+  }
+
+  private ObjectNode add(String kind) {
+    ObjectNode rule = Output.object();
+    rules.add(rule);
+    return rule.putObject(kind).put("chain_id", chain);
+  }
+}

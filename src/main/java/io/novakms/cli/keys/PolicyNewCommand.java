@@ -1,0 +1,15 @@
+package io.novakms.cli.keys;
+
+import picocli.CommandLine.Command;
+
+/** The group {@code nova-kms policy new}. */
+@Command(
+    name = "new",
+    description = "Write a policy with a daily budget and a way out for tokens and ether.",
+    synopsisSubcommandLabel = "RECIPE",
+    subcommands = {PayRecipe.class, SwapRecipe.class, SafeRecipe.class},
+    footer = {
+      "  nova-kms policy new pay --chain 8453 --token $USDC --decimals 6 \\",
+      "    --per-payment 1 --per-day 20 --recovery $MULTISIG > agent.json"
+    })
+final class PolicyNewCommand {}

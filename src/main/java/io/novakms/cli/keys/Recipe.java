@@ -1,0 +1,136 @@
+package io.novakms.cli.keys;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.cli.Subcommand;
+import io.novakms.config.TypedText;
+import io.novakms.model.Wallet;
+import io.novakms.policy.Policy;
+import io.novakms.tool.ToolException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import picocli.CommandLine.Option;
+
+/** The options and the output that all recipes of {@code policy new} share. */
+abstract class Recipe extends Subcommand {
+  private static final int MAX_DECIMALS = 36;
+  private static final int MAX_AMOUNT_BITS = 256;
+
+  @Option(names = "--chain", required = true, paramLabel = "ID", description = "The chain's id.")
+  private BigInteger chain;
+
+  @Option(
+      names = "--token",
+      required = true,
+      paramLabel = "ADDRESS",
+      description = "The ERC-20 token that the key spends.")
+  private Wallet token;
+
+  @Option(
+      names = "--decimals",
+      required = true,
+      paramLabel = "N",
+      description = "The token's decimals(), such as 6 for USDC on Base.")
+  private int decimals;
+
+  @Option(
+      names = "--per-day",
+      required = true,
+      paramLabel = "TOKENS",
+      description = "The most that it spends within 24 hours, such as 20 or 0.5.")
+  private String perDay;
+
+  @Option(
+      names = "--recovery",
+      required = true,
+      paramLabel = "ADDRESS",
+      description = "The address to which it can always send everything, such as your multisig.")
+  private Wallet recovery;
+
+  @Option(
+      names = "--max-fee",
+      paramLabel = "ETHER",
+      description =
+          "The most that one transaction pays for gas. Default: 0.02 on Ethereum, and 0.001 on"
+              + " other chains that use ether.")
+  private String maxFee;
+
+  /** Adds the rules of the recipe. The way out for the token and for ether is added afterwards. */
+  abstract void addRules(PolicyDraft draft);
+
+  @Override
+  protected final ExitCode run() {
+    require(chain.signum() > 0, "--chain must be at least 1, such as 8453 for Base");
+    require(
+        !recovery.equals(Wallet.NOBODY) && !recovery.equals(token),
+        "--recovery must be an address that you control, not the token or the zero address");
+    PolicyDraft draft = new PolicyDraft(chain, fee(), units("--per-day", perDay, decimals));
+    addRules(draft);
+    draft.tokenExit(token, recovery);
+    draft.etherExit(recovery);
+
+    ObjectNode json = draft.json();
+    Policy policy = Policy.parse(json);
+    Output output = output();
+    output.result(json, () -> output.bytes(draft.text().getBytes(StandardCharsets.UTF_8)));
+    PolicyWarnings.of(policy).forEach(warning -> output.progress("Warning: " + warning));
+    return ExitCode.OK;
+  }
+
+  final Wallet token() {
+    return token;
+  }
+
+  final Wallet recovery() {
+    return recovery;
+  }
+
+  /** Returns the constraint on the amount of one request, which {@code option} limits. */
+  final ObjectNode chargedAmount(String option, String tokens) {
+    BigInteger daily = units("--per-day", perDay, decimals);
+    BigInteger max = tokens == null ? daily : units(option, tokens, decimals);
+    require(max.compareTo(daily) <= 0, option + " must not exceed --per-day");
+    return PolicyDraft.charged(max);
+  }
+
+  /** Returns the constraint on a recipient, who can be anyone if {@code payees} is empty. */
+  static ObjectNode payee(List<Wallet> payees) {
+    return payees.isEmpty() ? PolicyDraft.any() : PolicyDraft.oneOf(payees.toArray());
+  }
+
+  /** Converts an amount as people write it, such as 0.5, into the token's smallest unit. */
+  static BigInteger units(String option, String text, int decimals) {
+    require(
+        decimals >= 0 && decimals <= MAX_DECIMALS,
+        "a token's decimals must be from 0 to " + MAX_DECIMALS);
+    String number = TypedText.unquoted(text);
+    require(
+        number.matches("[0-9]{1,78}(\\.[0-9]{1,78})?|\\.[0-9]{1,78}"),
+        option + " must be a number such as 20 or 0.5, without a unit, a comma or an exponent");
+    BigDecimal units = new BigDecimal(number).movePointRight(decimals).stripTrailingZeros();
+    require(units.signum() > 0, option + " must be more than 0");
+    require(units.scale() <= 0, option + " must have at most " + decimals + " decimal places");
+    require(units.toBigInteger().bitLength() <= MAX_AMOUNT_BITS, option + " is too large");
+    return units.toBigInteger();
+  }
+
+  static void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new ToolException(otherwise);
+    }
+  }
+
+  private BigInteger fee() {
+    require(
+        maxFee != null || Currency.isEther(chain),
+        "chain "
+            + chain
+            + " is not known to pay gas in ether. Pass --max-fee in its native currency, with room"
+            + " for higher gas prices");
+    String usual = chain.equals(BigInteger.ONE) ? "0.02" : "0.001";
+    return units("--max-fee", maxFee == null ? usual : maxFee, Currency.DECIMALS);
+  }
+}

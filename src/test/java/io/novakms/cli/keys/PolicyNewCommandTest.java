@@ -1,0 +1,240 @@
+package io.novakms.cli.keys;
+
+import static io.novakms.policy.PolicyVectors.AGENTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.esaulpaugh.headlong.abi.Address;
+import com.esaulpaugh.headlong.abi.Function;
+import com.esaulpaugh.headlong.abi.Tuple;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.Output;
+import io.novakms.cli.TestShell;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.Hex;
+import io.novakms.model.Wallet;
+import io.novakms.policy.Policy;
+import io.novakms.policy.PolicyDeniedException;
+import io.novakms.signing.EthereumTransaction;
+import io.novakms.signing.Signable;
+import io.novakms.signing.TypedData;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the policies of {@code nova-kms policy new} allow, charge and deny. */
+class PolicyNewCommandTest {
+  // The token and the Safe are those of the specification's requests.
+  private static final String TOKEN = "0x88912cde5285b95c27a521f89373dc9448f7c4e7";
+  private static final String SAFE = "0xd3d95676654eeca8273031461dec42f662853151";
+  private static final String PERMIT2 = "0x000000000022d473030f116ddee9f6b43ac78ba3";
+  private static final String X402_PROXY = "0x402085c248eea27d92e8b30b2c58ed07f9e20001";
+  private static final String RECOVERY = "0x" + "33".repeat(20);
+  private static final String STRANGER = "0x" + "66".repeat(20);
+  private static final String ROUTER = "0x" + "44".repeat(20);
+  private static final String BOUGHT = "0x" + "55".repeat(20);
+  private static final String SELF = "0x" + "77".repeat(20);
+  private static final BigInteger ONE_TOKEN = BigInteger.valueOf(1_000_000);
+  private static final BigInteger EVERYTHING = BigInteger.TWO.pow(255);
+  private static final String CHARGED = "charges 1000000";
+  private static final String FREE = "free";
+  private static final String DENIED = "denied";
+
+  private static final Map<String, String> OPTIONS =
+      Map.of(
+          "pay",
+          "--per-payment=1",
+          "safe",
+          "--per-payment=1 --safe=" + SAFE,
+          "swap",
+          "--per-swap=1 --min-output=0.0001 --buy-decimals=18 --buy=%s --router=%s"
+              .formatted(BOUGHT, ROUTER));
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pay", "swap", "safe"})
+  void everyRecipeHasADailyBudgetAWayOutAndNoWarning(String recipe) {
+    Policy policy = policy(recipe);
+
+    assertThat(PolicyWarnings.of(policy)).isEmpty();
+    assertThat(policy.json().get("budgets"))
+        .hasToString("{\"daily\":{\"max\":\"20500000\",\"seconds\":\"86400\"}}");
+    assertThat(Policy.parse(run(recipe, "--json").json()).hash()).isEqualTo(policy.hash());
+    assertThat(outcome(policy, call(TOKEN, transfer(RECOVERY, EVERYTHING)))).isEqualTo(FREE);
+    assertThat(outcome(policy, transaction(RECOVERY, EVERYTHING, new byte[0]))).isEqualTo(FREE);
+    assertThat(outcome(policy, transaction(STRANGER, ONE_TOKEN, new byte[0]))).isEqualTo(DENIED);
+    assertThat(outcome(policy, call(TOKEN, approve(STRANGER)))).isEqualTo(DENIED);
+  }
+
+  @Test
+  void payChargesEveryWayToPayAndLimitsEachPayment() {
+    Policy policy = policy("pay");
+
+    assertThat(payments(STRANGER, ONE_TOKEN)).allMatch(one -> outcome(policy, one).equals(CHARGED));
+    assertThat(payments(STRANGER, ONE_TOKEN.add(BigInteger.ONE)))
+        .allMatch(one -> outcome(policy, one).equals(DENIED));
+    assertThat(outcome(policy, call(TOKEN, approve(PERMIT2)))).isEqualTo(FREE);
+    assertThat(outcome(policy, authorization(RECOVERY, EVERYTHING))).isEqualTo(FREE);
+  }
+
+  @Test
+  void payWithAPayeePaysNobodyElse() {
+    Policy policy = policy("pay", "--payee=" + ROUTER);
+
+    assertThat(payments(ROUTER, ONE_TOKEN)).allMatch(one -> outcome(policy, one).equals(CHARGED));
+    assertThat(payments(STRANGER, ONE_TOKEN)).allMatch(one -> outcome(policy, one).equals(DENIED));
+  }
+
+  @Test
+  void swapKeepsItsOutputAndItsWorstPrice() {
+    Policy policy = policy("swap");
+    BigInteger least = BigInteger.TEN.pow(14);
+    byte[] swap = swap(SELF, least);
+    byte[] twice = encode("multicall(uint256,bytes[])", BigInteger.ONE, new byte[][] {swap, swap});
+
+    assertThat(outcome(policy, call(ROUTER, swap))).isEqualTo(CHARGED);
+    assertThat(outcome(policy, call(ROUTER, twice))).isEqualTo("charges 2000000");
+    assertThat(outcome(policy, call(ROUTER, swap(STRANGER, least)))).isEqualTo(DENIED);
+    assertThat(outcome(policy, call(ROUTER, swap(SELF, least.subtract(BigInteger.ONE)))))
+        .isEqualTo(DENIED);
+    assertThat(outcome(policy, call(TOKEN, approve(ROUTER)))).isEqualTo(FREE);
+    assertThat(outcome(policy, call(BOUGHT, transfer(RECOVERY, EVERYTHING)))).isEqualTo(FREE);
+  }
+
+  @Test
+  void safePaysWithinTheBudgetWithoutDelegatecallOrRefund() {
+    Policy policy = policy("safe");
+    ObjectNode payment =
+        Output.object().put("data", Hex.encodePrefixed(transfer(STRANGER, ONE_TOKEN)));
+    ObjectNode exit =
+        Output.object().put("data", Hex.encodePrefixed(transfer(RECOVERY, EVERYTHING)));
+    ObjectNode ether = Output.object().put("to", RECOVERY).put("value", 5).put("data", "0x");
+
+    assertThat(outcome(policy, safeTx(payment))).isEqualTo(CHARGED);
+    assertThat(outcome(policy, safeTx(exit))).isEqualTo(FREE);
+    assertThat(outcome(policy, safeTx(ether))).isEqualTo(FREE);
+    assertThat(outcome(policy, safeTx(exit.put("operation", 1)))).isEqualTo(DENIED);
+    assertThat(outcome(policy, safeTx(ether.put("gasPrice", 1)))).isEqualTo(DENIED);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          pay  | --per-day=20,5 | without a unit, a comma or an exponent
+          pay  | --per-day=1e6 | without a unit, a comma or an exponent
+          pay  | --per-day=0.00 | more than 0
+          pay  | --per-payment=0.0000001 | at most 6 decimal places
+          pay  | --per-payment=21 | must not exceed --per-day
+          pay  | --decimals=-1 | decimals must be from 0 to 36
+          pay  | --chain=137 | Pass --max-fee
+          pay  | --chain=0 | --chain must be at least 1
+          pay  | --recovery=0x0000000000000000000000000000000000000000 | an address that you control
+          pay  | --token=0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02914 | checksum is wrong
+          swap | --buy=0x88912cde5285b95c27a521f89373dc9448f7c4e7 | must differ from --token
+          safe | --recovery=0xd3d95676654eeca8273031461dec42f662853151 | must not be the Safe
+          """)
+  void writesNothingIfAnOptionIsWrong(String recipe, String option, String cause) {
+    Result result = run(recipe, option);
+
+    assertThat(result.status()).isEqualTo(2);
+    assertThat(result.err()).contains(cause);
+    assertThat(result.out()).isEmpty();
+  }
+
+  @Test
+  void warnsOnStandardErrorIfTheOptionsMakeThePolicyHazardous() {
+    Result result = run("swap", "--min-output=0.000000000000000001").ok();
+
+    assertThat(result.err()).contains("without a meaningful minimum");
+    assertThat(StrictJson.object(result.out()).has("allow")).isTrue();
+  }
+
+  private static Stream<Signable> payments(String to, BigInteger amount) {
+    ObjectNode permit2 = AGENTS.at("/policies/1/requests/0/request/typed_data").deepCopy();
+    permit2.withObject("/domain").put("verifyingContract", PERMIT2);
+    permit2.withObject("/message").put("spender", X402_PROXY).withObject("/witness").put("to", to);
+    permit2.withObject("/message/permitted").put("amount", amount.toString());
+    return Stream.of(
+        call(TOKEN, transfer(to, amount)), authorization(to, amount), TypedData.parse(permit2));
+  }
+
+  private static Signable authorization(String to, BigInteger amount) {
+    ObjectNode data = AGENTS.at("/policies/0/requests/0/request/typed_data").deepCopy();
+    data.withObject("/message").put("to", to).put("value", amount.toString());
+    return TypedData.parse(data);
+  }
+
+  private static Signable safeTx(ObjectNode members) {
+    ObjectNode data = AGENTS.at("/policies/5/requests/0/request/typed_data").deepCopy();
+    data.withObject("/message").setAll(members);
+    return TypedData.parse(data);
+  }
+
+  private static byte[] swap(String recipient, BigInteger least) {
+    return encode(
+        "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))",
+        Tuple.from(at(TOKEN), at(BOUGHT), 500, at(recipient), ONE_TOKEN, least, BigInteger.ZERO));
+  }
+
+  private static byte[] transfer(String to, BigInteger amount) {
+    return encode("transfer(address,uint256)", at(to), amount);
+  }
+
+  private static byte[] approve(String spender) {
+    return encode("approve(address,uint256)", at(spender), EVERYTHING);
+  }
+
+  private static byte[] encode(String function, Object... arguments) {
+    return Function.parse(function).encodeCallWithArgs(arguments).array();
+  }
+
+  private static Address at(String address) {
+    return Address.wrap(Address.toChecksumAddress(address));
+  }
+
+  private static Signable call(String to, byte[] data) {
+    return transaction(to, BigInteger.ZERO, data);
+  }
+
+  private static Signable transaction(String to, BigInteger value, byte[] data) {
+    ObjectNode json = AGENTS.at("/policies/9/requests/0/request/transaction").deepCopy();
+    json.put("to", to).put("value", value.toString()).put("data", Hex.encodePrefixed(data));
+    return EthereumTransaction.parse(json);
+  }
+
+  private static String outcome(Policy policy, Signable signable) {
+    try {
+      return policy.checkSignable(signable, () -> Wallet.parse(SELF), Instant.EPOCH).stream()
+          .map(charge -> "charges " + charge.amount())
+          .findFirst()
+          .orElse(FREE);
+    } catch (PolicyDeniedException e) {
+      return DENIED;
+    }
+  }
+
+  private static Policy policy(String recipe, String... options) {
+    JsonNode json = StrictJson.value(run(recipe, options).ok().out());
+    return Policy.parse(json);
+  }
+
+  /** Runs a recipe with valid options, of which {@code changed} replaces some. */
+  private static Result run(String recipe, String... changed) {
+    String usual =
+        "policy new %s --chain=8453 --token=%s --decimals=6 --per-day=20.5 --recovery=%s %s";
+    Map<String, String> words = new LinkedHashMap<>();
+    Stream.concat(
+            Stream.of(usual.formatted(recipe, TOKEN, RECOVERY, OPTIONS.get(recipe)).split(" ")),
+            Stream.of(changed))
+        .forEach(word -> words.put(word.split("=")[0], word));
+    return new TestShell().run(words.values().toArray());
+  }
+}

@@ -1,0 +1,213 @@
+package io.novakms.cli.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.StrictJson;
+import io.novakms.policy.Policy;
+import io.novakms.policy.PolicyVectors;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Each hazard causes exactly its own warning, and its remedy causes none. In the tables, FIXED
+ * stands for a list of one address, and CHARGED for an amount that is charged to a budget.
+ */
+class PolicyWarningsTest {
+  private static final String ADDRESS = "'0x" + "11".repeat(20) + "'";
+  private static final String ETHER_EXIT = transaction("{'max_value': '1000000000000000000'}");
+  private static final String SAFE_TX =
+      "SafeTx(address to,uint256 value,bytes data,uint8 operation,uint256 safeTxGas,uint256"
+          + " baseGas,uint256 gasPrice,address gasToken,address refundReceiver,uint256 nonce)";
+  private static final String PERMIT2 =
+      "PermitWitnessTransferFrom(TokenPermissions permitted,address spender,uint256 nonce,uint256"
+          + " deadline,Witness witness)TokenPermissions(address token,uint256 amount)"
+          + "Witness(address to,uint256 validAfter)";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          transfer(address,uint256) | {}, {'max': 5} | without a fixed recipient
+          transfer(address,uint256) | {}, CHARGED |
+          transfer(address,uint256) | FIXED, {} |
+          transfer(address,uint256) | FIXED, {'max': 0} | a maximum of 0 in argument 2
+          transfer(address,uint256) | FIXED, {'min': 101, 'charge': ['b']} | never fits its budget
+          transferFrom(address,address,uint256) | {}, FIXED, {} |
+          approve(address,uint256) | {}, {'max': 1} | without a fixed spender
+          approve(address,uint256) | FIXED, {'max': 0} |
+          approve(address,address,uint160,uint48) | {}, FIXED, CHARGED, {} | any address in argument 1
+          deposit(address,uint256) | {}, CHARGED | any address in argument 1
+          vote(uint256,bool,string) | {}, {}, {} |
+          approveHash(bytes32) | {} | an opaque hash in argument 1
+          run(bytes) | {} | any bytes in argument 1
+          run((uint8,uint8)) | {} | any content in argument 1
+          multicall(bytes[]) | {} | any content in argument 1
+          multicall(bytes[]) | {'each': {}} | any bytes in every element of argument 1
+          run(bytes) | {'call': {'function': 'f(address)'}} | argument 1 of the call in argument 1
+          execute(address,uint256,bytes) | FIXED, CHARGED, {} | any bytes in argument 3
+          execute(address,uint256,bytes) | {}, CHARGED, {'one_of': ['0x']} |
+          execute(address,uint256,bytes) | {}, CHARGED, {'call': {'function': 'f()'}} | recipient
+          swap(uint256,uint256) | CHARGED, {} | without a meaningful minimum
+          swap(uint256,uint256) | CHARGED, {'min': 5000} |
+          """)
+  void judgesTheArgumentsOfACall(String function, String arguments, String warning) {
+    assertOnly(warning, call(function, arguments), ETHER_EXIT);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          FIXED, FIXED, {}, FIXED, {'max': 9}, {'min': 5000}, {} |
+          FIXED, FIXED, {}, {}, {'max': 9}, {'min': 5000}, {} | without a fixed recipient
+          FIXED, {}, {}, FIXED, CHARGED, {'min': 5000}, {} | any address in item 2 (tokenOut)
+          FIXED, FIXED, {}, FIXED, CHARGED, {}, {} | without a meaningful minimum
+          FIXED, FIXED, {}, FIXED, CHARGED, {'min': 1}, {} | without a meaningful minimum
+          FIXED, FIXED, {}, FIXED, {}, {'min': 5000}, {} | without a meaningful minimum
+          FIXED, {'one_of': ['0x2222222222222222222222222222222222222222']}, {}, \
+          {'one_of': ['self']}, CHARGED, {'min': 5000}, {} | no way out for the token 0x2222
+          """)
+  void judgesASwap(String items, String warning) {
+    String swap = "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))";
+
+    assertOnly(warning, call(swap, "{'items': [" + items + "]}"), ETHER_EXIT);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          Permit(address owner,address spender,uint256 value) | 'value': {'max': 9} | fixed spender
+          Permit(address owner,address spender,uint256 value) | 'spender': FIXED |
+          Grant(address owner) | 'owner': {} | any address in 'owner'
+          Agent(string source,bytes32 connectionId) | 'source': {} | vault transfers
+          SafeMessage(bytes message) | 'message': {} | any bytes in 'message'
+          HyperliquidTransaction:UsdSend(string destination) | 'destination': {} | fixed recipient
+          Node(uint8 a,Node next) | 'next': {} | any content in 'next'
+          PERMIT2 | 'spender': FIXED, 'witness': {'fields': {'to': FIXED}} | content in 'permitted'
+          PERMIT2 | 'permitted': {'fields': {'token': FIXED, 'amount': CHARGED}} |
+          PERMIT2 | 'permitted': {'fields': {'amount': CHARGED}} | address in 'token' of 'permitted'
+          PERMIT2 | 'permitted': {'fields': {'token': FIXED}}, 'spender': FIXED | in 'witness'
+          SAFE_TX | PAYMENT, 'operation': {'max': 0}, 'gasPrice': {'one_of': [0]} |
+          SAFE_TX | PAYMENT, 'gasPrice': {'max': 0} | delegatecall
+          SAFE_TX | PAYMENT, 'operation': {'max': 1}, 'gasPrice': {'max': 0} | delegatecall
+          SAFE_TX | PAYMENT, 'operation': {'max': 0} | with a refund
+          """)
+  void judgesTheMembersOfTypedData(String type, String fields, String warning) {
+    String rule =
+        "{'typed_data': {'chain_id': 1, 'verifying_contract': %s, 'type': '%s', 'fields': {%s}}}"
+            .formatted(
+                ADDRESS,
+                type.replace("PERMIT2", PERMIT2).replace("SAFE_TX", SAFE_TX),
+                fields.replace("PAYMENT", "'to': FIXED, 'data': {'one_of': ['0x']}"));
+
+    assertOnly(warning, rule, ETHER_EXIT);
+  }
+
+  @Test
+  void warnsAboutAUserOperationUntilItsGasIsLimited() {
+    ObjectNode policy = PolicyVectors.AGENTS.at("/policies/6/policy").deepCopy();
+    ObjectNode fields = policy.withObject("/allow/0/typed_data/fields");
+    fields.putObject("paymasterAndData").putArray("one_of").add("0x");
+    for (String packed : List.of("accountGasLimits", "gasFees")) {
+      fields.putObject(packed).putArray("one_of").add("0x" + "01".repeat(32));
+    }
+    assertThat(PolicyWarnings.of(Policy.parse(policy)))
+        .singleElement()
+        .asString()
+        .contains("free gas fields");
+
+    fields.putObject("preVerificationGas").put("max", 100_000);
+
+    assertThat(PolicyWarnings.of(Policy.parse(policy))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {} | 'max_value' of 0
+          {'function': 'f()', 'max_fee': 1000000} | too small for any transaction
+          {'function': 'f()', 'charge': ['b']} | a budget that is too small for any fee
+          {'function': 'f()', 'chain_id': 137} | On chain 137, there is no way out for native currency
+          {'function': 'f()', 'nonce_limit': {'base': 0, 'since': 0, 'every_seconds': 60}} | no effect
+          {'function': 'f()', 'nonce_limit': {'base': 0, 'since': 1767225600000, \
+          'every_seconds': 60}} | milliseconds
+          {'function': 'f()', 'nonce_limit': {'base': 0, 'since': 1767225600, 'every_seconds': 60}} |
+          """)
+  void judgesTheLimitsOfATransaction(String members, String warning) {
+    assertOnly(warning, transaction(members), ETHER_EXIT);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'function': 'vote(uint256)'} | no evident way to move funds out
+          {'function': 'transferOwnership(address)', 'arguments': [FIXED]} | hands over a contract
+          {'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]} | no way out for ether
+          {'max_value': 1000000000000000, 'nonce_limit': {'base': 5}} | limit that never rises
+          {'max_value': 1000000000000000} |
+          """)
+  void judgesTheOnlyRuleAsAWayOut(String members, String warning) {
+    assertOnly(warning, transaction(members));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "signers, 1f, 48, Renewing a signing certificate changes PCR 8",
+    "signers, 00, 48, admits nobody",
+    "measurements, 1f, 32,"
+  })
+  void judgesAttestedCallers(String set, String octet, int bytes, String warning) {
+    String policy = "{'policy': 1, 'callers': {'attested': {'%s': ['0x%s']}}}";
+
+    assertWarns(warning, policy.formatted(set, octet.repeat(bytes)));
+  }
+
+  private static String call(String function, String arguments) {
+    return transaction("{'function': '%s', 'arguments': [%s]}".formatted(function, arguments));
+  }
+
+  private static String transaction(String members) {
+    ObjectNode rule =
+        json(
+            "{'chain_id': 1, 'to': ["
+                + ADDRESS
+                + "], 'max_value': 0, 'max_fee': 1000000000000000}");
+    return "{'transaction': " + rule.setAll(json(members)) + "}";
+  }
+
+  private static void assertOnly(String warning, String... rules) {
+    String allow = String.join(",", rules);
+    boolean isCharged = allow.contains("charge") || allow.contains("CHARGED");
+    String budgets = isCharged ? "'budgets': {'b': {'max': 100, 'seconds': 60}}," : "";
+    assertWarns(warning, "{'policy': 1, " + budgets + " 'allow': [" + allow + "]}");
+  }
+
+  private static void assertWarns(String warning, String policy) {
+    assertThat(PolicyWarnings.of(Policy.parse(json(policy))))
+        .hasSize(warning == null ? 0 : 1)
+        .allSatisfy(found -> assertThat(found).contains(warning));
+  }
+
+  private static ObjectNode json(String text) {
+    return StrictJson.object(
+        text.replace("FIXED", "{'one_of': [" + ADDRESS + "]}")
+            .replace("CHARGED", "{'charge': ['b']}")
+            .replace('\'', '"'));
+  }
+}
