@@ -53,6 +53,7 @@ final class Deployment {
           file + " already exists and may name contracts that are in use; choose another file");
     }
     // Before anything is paid for.
+    ToolFiles.requireFileName(file);
     if (!Files.isWritable(file.toAbsolutePath().getParent())) {
       throw new ToolException(file + " can't be written: its directory is missing or read-only");
     }

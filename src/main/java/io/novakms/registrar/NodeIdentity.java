@@ -13,6 +13,7 @@ import io.novakms.tool.ToolException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Who a node is, by its own proof.
@@ -34,9 +35,14 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
    *
    * <p>Native nodes have no such route. Their keys are taken from {@code /status}, with a warning.
    *
+   * @param isRegistered whether the registry has an active instance with exactly these keys
    * @throws ToolException where it does not answer so
    */
-  static NodeIdentity prove(NodeClient node, CryptoProviders crypto, Consumer<String> warn) {
+  static NodeIdentity prove(
+      NodeClient node,
+      CryptoProviders crypto,
+      Predicate<NodeIdentity> isRegistered,
+      Consumer<String> warn) {
     byte[] random = new byte[NONCE_BYTES];
     crypto.random().nextBytes(random);
     String nonce = Hex.encode(random);
@@ -53,6 +59,9 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
       }
     }
     NodeClient.Answer answer = node.json(content);
+    if (answer.body().path("message").asText().startsWith("this node is registered")) {
+      return ofRegisteredNode(node, isRegistered, warn);
+    }
     if (!answer.isGood()) {
       throw new ToolException(
           "the node does not prove who it is: it answered "
@@ -61,6 +70,20 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
               + Terminal.shown(answer.body().path("message").asText()));
     }
     return checked(nonce, answer.body(), crypto);
+  }
+
+  /** A registered node signs no more proofs, so its keys count only if the registry has them. */
+  private static NodeIdentity ofRegisteredNode(
+      NodeClient node, Predicate<NodeIdentity> isRegistered, Consumer<String> warn) {
+    NodeClient.ReportedIdentity reported = node.status();
+    NodeIdentity identity = new NodeIdentity(reported.wallet(), reported.key());
+    if (!isRegistered.test(identity)) {
+      throw new ToolException(
+          "the node says that it is registered already, but this registry has no active instance"
+              + " with its keys. Compare the node's settings with yours, or wait for its next tick");
+    }
+    warn.accept("the node is registered already, so its wallet is from /status and is not proven");
+    return identity;
   }
 
   /**

@@ -195,6 +195,11 @@ final class Owner implements AutoCloseable {
     terminal.out().printf("%-10s %s%n", name, value);
   }
 
+  /** Warns on standard error, which keeps a printed transaction alone on standard output. */
+  void warn(String text) {
+    terminal.err().println("WARNING: " + Terminal.shown(text));
+  }
+
   /** Prints {@code json} alone, for another program. */
   void print(ObjectNode json) {
     terminal.out().println(json);

@@ -65,10 +65,7 @@ final class Registrations {
             .value("--measurement", Measurements::codeMeasurement)
             .orElseGet(() -> new byte[MEASUREMENT_BYTES]);
     requireOwner("The platform enrolls each version that it builds");
-    if (!arguments.has("--new-app")) {
-      // Without a key, nothing else would notice an unknown app.
-      contracts().latestVersion(app());
-    }
+    warnOfDuplicate(name);
     Optional<AppId> app = arguments.has("--new-app") ? registerApp(name) : Optional.of(app());
     if (app.isEmpty()) {
       return;
@@ -88,6 +85,16 @@ final class Registrations {
               owner.line("enrolled", "app " + app.get() + ", version " + version);
               owner.result().put("app_id", app.get().value()).put("version_id", version);
             });
+  }
+
+  /** Also fails for an unknown app, which nothing else would notice without a key. */
+  private void warnOfDuplicate(String name) {
+    Optional<String> existing =
+        arguments.has("--new-app")
+            ? contracts().appNamed(name).map(id -> "app " + id)
+            : contracts().versionNamed(app(), name).map(id -> "version " + id + " of app " + app());
+    existing.ifPresent(
+        what -> owner.warn(what + " is already called '" + name + "'; this creates another one"));
   }
 
   private static String measured(byte[] measurement) {
@@ -226,7 +233,16 @@ final class Registrations {
   private NodeIdentity proven() {
     Optional<Path> authorities = arguments.path("--ca");
     NodeClient node = new NodeClient(arguments.url("--node"), authorities);
-    return NodeIdentity.prove(node, crypto, warning -> owner.line("WARNING", warning));
+    return NodeIdentity.prove(
+        node, crypto, this::isRegistered, warning -> owner.line("WARNING", warning));
+  }
+
+  private boolean isRegistered(NodeIdentity identity) {
+    return active(identity.wallet())
+        .filter(
+            known ->
+                known.teePublicKey().replaceFirst("^0x", "").equalsIgnoreCase(identity.key().hex()))
+        .isPresent();
   }
 
   private void change(Wallet wallet, String what, String data) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What the two contracts say to their owner now, one question after the other, at the newest block:
@@ -30,6 +31,9 @@ import java.util.function.Function;
 public final class OwnedContracts {
   /** An id that no registry has given to an app. */
   private static final AppId UNUSED_APP = AppId.of(Long.MAX_VALUE);
+
+  /** Each name takes one request. */
+  private static final int MAX_COMPARED = 50;
 
   private final PatientRpc rpc;
   private final AppRegistryContract apps;
@@ -56,6 +60,33 @@ public final class OwnedContracts {
   /** How many versions {@code app} has; they count from one. */
   public BigInteger latestVersion(AppId app) {
     return askApp(app, AppRecord::translate).latestVersionId();
+  }
+
+  /** Returns the newest of the last 50 versions of {@code app} that is called {@code name}. */
+  public Optional<BigInteger> versionNamed(AppId app, String name) {
+    return Stream.iterate(
+            latestVersion(app), id -> id.signum() > 0, id -> id.subtract(BigInteger.ONE))
+        .limit(MAX_COMPARED)
+        .filter(id -> ask(apps.getVersion(app, id), VersionRecord::nameOf).equals(name))
+        .findFirst();
+  }
+
+  /** Returns the first of the first 50 apps that is called {@code name}. */
+  public Optional<AppId> appNamed(String name) {
+    for (int id = 1; id <= MAX_COMPARED; id++) {
+      try {
+        if (listing(AppId.of(id)).metadata().equals(name)) {
+          return Optional.of(AppId.of(id));
+        }
+      } catch (KmsException e) {
+        if (e.kind() != Kind.NOT_FOUND) {
+          throw e;
+        }
+        // Ids have no gaps.
+        break;
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the owner, contract and name of {@code app}. */

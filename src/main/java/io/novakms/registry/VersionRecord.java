@@ -5,6 +5,7 @@ import io.novakms.model.Hex;
 import io.novakms.registry.rpc.AbiReader;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 
 /**
  * What a node reads of the struct {@code Version} of {@code NovaAppRegistry}.
@@ -14,6 +15,7 @@ import java.math.BigInteger;
  */
 public record VersionRecord(BigInteger id, VersionStatus status) {
   private static final int ID = 0;
+  private static final int NAME = 1;
   private static final int MEASUREMENT = 2;
   private static final int STATUS = 7;
   private static final int ENROLLED_AT = 8;
@@ -26,6 +28,12 @@ public record VersionRecord(BigInteger id, VersionStatus status) {
   static VersionRecord translate(String hex) {
     AbiReader struct = AbiReader.of(hex).at(0);
     return new VersionRecord(struct.number(ID), struct.constant(STATUS, VersionStatus.values()));
+  }
+
+  /** Decodes the name in the same struct. */
+  static String nameOf(String hex) {
+    return new String(
+        AbiReader.of(hex).at(0).bytes(NAME, Integer.MAX_VALUE), StandardCharsets.UTF_8);
   }
 
   /** Decodes the members of the same struct by which key policies judge a caller. */

@@ -42,12 +42,24 @@ public final class ToolFiles {
   }
 
   /**
+   * Refuses {@code -} as the name of a new file, because users mean standard output by it.
+   *
+   * @throws ToolException if {@code path} is {@code -}
+   */
+  public static void requireFileName(Path path) {
+    if (path.toString().equals("-")) {
+      throw new ToolException("This file can't be written to standard output (-). Name a new file");
+    }
+  }
+
+  /**
    * Makes the file {@code path} with {@code text}. Only its owner may read it, where the file
    * system knows owners.
    *
    * @throws ToolException where it already exists and was not changed, or can't be written
    */
   public static void createForOwner(Path path, String text) {
+    requireFileName(path);
     boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
     FileAttribute<?>[] ownerOnly =
         posix

@@ -49,6 +49,9 @@ final class HttpFailures {
     if (failure instanceof ProxyException proxys) {
       return new PeerException(proxys.fault(), proxys.getMessage(), failure);
     }
+    if (isOrIsDueTo(failure, UnknownHostException.class)) {
+      return new PeerException(Fault.UNREACHABLE, "its host name does not resolve", failure);
+    }
     if (failure instanceof InterruptedIOException) {
       return new PeerException(Fault.TIMED_OUT, "it gave no answer in time", failure);
     }
@@ -61,7 +64,7 @@ final class HttpFailures {
       return new PeerException(
           Fault.UNTRUSTED,
           "TLS with it failed: is its certificate for this host name, current, and from a trusted"
-              + " authority (KMS_CA_FILE)?",
+              + " authority (KMS_CA_FILE, or a command's --ca)?",
           failure);
     }
     if (isOrIsDueTo(failure, SSLException.class)) {

@@ -11,6 +11,7 @@ import io.novakms.testing.BuiltWar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -167,6 +168,52 @@ class LauncherIT {
     launcher.with(variable, "-Xlog:gc -XX:+UseG1GC");
 
     assertThat(launcher.run("nova-kms --version").ok()).contains("Using G1", "nova-kms 1.");
+  }
+
+  @Test
+  void importWarnsOfAnAmbiguousValueAndStrictStoresNothing() throws IOException {
+    Files.writeString(directory.resolve(".env"), "PLAIN=1\nODD=hunter2#def\n");
+
+    Result strict = launcher.run("nova-kms secret import .env --app 2 --strict");
+    assertThat(strict.status()).isEqualTo(2);
+    assertThat(reference.run("secret", "list", "--app", 2).ok().out()).doesNotContain("PLAIN");
+
+    Result lenient = launcher.run("nova-kms secret import .env --app 2");
+    assertThat(List.of(strict.err(), lenient.err()))
+        .allSatisfy(
+            err -> assertThat(err).contains("Line 2", "single quotes").doesNotContain("hunter2"));
+    assertThat(reference.run("kv", "get", "nova-kms/secrets/ODD").ok().out())
+        .isEqualTo("hunter2#def");
+  }
+
+  @Test
+  void backupGoesToStandardOutputAndRestoreOfALocalFileSuggestsUpload() {
+    launcher.with("NODE", cluster.url());
+
+    launcher.run("nova-kms node backup --download - --node $NODE > kms.backup").ok();
+
+    assertThat(directory.resolve("-")).doesNotExist();
+    assertThat(launcher.run("nova-kms node restore kms.backup --node $NODE").err())
+        .contains("use --upload FILE");
+    assertThat(launcher.run("nova-kms node restore --upload kms.backup --node $NODE").ok())
+        .startsWith("Restored");
+  }
+
+  @Test
+  void providerWhoseNameDoesNotResolveIsReportedAsSuch() throws IOException {
+    // With this file, Java asks no name server.
+    Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
+    launcher.with("NOVA_KMS_JAVA_OPTIONS", "-Djdk.net.hosts.file=hosts");
+
+    assertThat(launcher.run("nova-kms registry list --rpc http://rpc.invalid").err())
+        .contains("its host name does not resolve");
+  }
+
+  @Test
+  void registeredNodeIsCalledRegistered() {
+    assertThat(launcher.run("nova-kms registry register --node " + cluster.url()).err())
+        .contains("is instance 1 already")
+        .doesNotContain("does not prove");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.novakms.cli.TestShell.Result;
 import io.novakms.registry.rpc.RpcDouble;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,41 @@ class ImperfectProviderTest extends OnAnvil {
 
     provider.behave();
     assertThat(change("enroll", "1.1.0").ok().out()).contains("app 1, version 1");
+  }
+
+  /** Such a provider reports the new block's number before its state or its pool has the block. */
+  @ParameterizedTest
+  @Tag("ci")
+  @ValueSource(strings = {"eth_getTransactionCount", "eth_estimateGas", SEND})
+  void deploysAlthoughOneMethodIsABlockBehindAfterEachReceipt(String method) {
+    AtomicBoolean isBehind = new AtomicBoolean();
+    provider.misbehave(
+        (exchange, batch) -> {
+          JsonNode call = batch.get(batch.size() - 1);
+          boolean lags = is(method, call) && isBehind.getAndSet(false);
+          boolean namesABlock = call.at("/params/1").asText().startsWith("0x");
+          JsonNode answers;
+          if (lags && (namesABlock || is(SEND, call))) {
+            ArrayNode others = (ArrayNode) batch.deepCopy();
+            others.set(batch.size() - 1, call.<ObjectNode>deepCopy().put("method", "none"));
+            answers = provider.properAnswer(others);
+            ((ObjectNode) answers.get(batch.size() - 1))
+                .putObject("error")
+                .put("code", -32_000)
+                .put("message", namesABlock ? "header not found" : "nonce too high");
+          } else {
+            answers = provider.properAnswer(lags ? atPreviousBlock(batch) : batch);
+          }
+          if (is(RECEIPT, call) && answers.get(0).path("result").isObject()) {
+            isBehind.set(true);
+          }
+          RpcDouble.send(exchange, 200, answers.toString());
+        });
+    long before = transactions();
+
+    deploy().ok();
+
+    assertThat(transactions() - before).isEqualTo(4);
   }
 
   @Test

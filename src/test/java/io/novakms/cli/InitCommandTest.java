@@ -74,6 +74,20 @@ class InitCommandTest {
     }
   }
 
+  @Test
+  void portsOfSetAreConsecutiveUnlessTheyTurnAListenerOff() {
+    Path second = directory.resolve("second");
+
+    shell
+        .run("init", node, second, "--dev-ca", ca, "--set=JMX_PORT=7000", "--set=HTTP_PORT=0")
+        .ok();
+
+    assertThat(SettingsFile.read(node.resolve("node.env"))).containsEntry("JMX_PORT", "7000");
+    assertThat(SettingsFile.read(second.resolve("node.env")))
+        .containsEntry("JMX_PORT", "7001")
+        .containsEntry("HTTP_PORT", "0");
+  }
+
   /** Python 3.13 verifies with the same strict flag of OpenSSL. */
   @ParameterizedTest
   @CsvSource({"kms-1.example.com, -verify_hostname", "10.0.0.7, -verify_ip", "::1, -verify_ip"})

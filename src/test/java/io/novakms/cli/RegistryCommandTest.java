@@ -7,8 +7,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.tee.TeeKeys;
@@ -61,6 +64,17 @@ class RegistryCommandTest extends OnAnvil {
     assertThat(change("enroll", "1.1.0", "--measurement", PCR0).err()).contains("PCR 0, 1 and 2");
   }
 
+  @Test
+  void secondEnrollmentOfANameWarns() {
+    assertThat(change("enroll", "1.1.0").ok().err()).doesNotContain("WARNING");
+    assertThat(change("enroll", "shop", "--new-app").ok().err()).doesNotContain("WARNING");
+
+    assertThat(change("enroll", "1.1.0").ok().err())
+        .contains("WARNING: version 1 of app 1 is already called '1.1.0'");
+    assertThat(change("enroll", "shop", "--new-app").ok().err())
+        .contains("WARNING: app 2 is already called 'shop'");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {404, 405, 503})
   void registersANodeWithoutAnIdentityRouteWithAWarning(int identityStatus) throws IOException {
@@ -75,6 +89,20 @@ class RegistryCommandTest extends OnAnvil {
 
     assertThat(result.err()).contains("does not prove who it is: it answered " + identityStatus);
     assertThat(shell.run("registry", "list", "--json").json().get("instances")).isEmpty();
+  }
+
+  @Test
+  void registeredNodeCanMoveToAnotherUrlOnlyIfThisRegistryHasItsKeys() {
+    change("enroll", "1.1.0").ok();
+    try (DevCluster running = DevCluster.start(DevOptions.defaults())) {
+      NodeAddress node = running.node();
+      assertThat(change("register", "--node", node.url()).err())
+          .contains("registered already, but this registry has no active instance");
+      change("register", "--wallet", node.wallet(), "--tee-pubkey", node.publicKey().hex()).ok();
+
+      assertThat(change("update", "--node", node.url()).ok().out())
+          .containsSubsequence("not proven", "ACTIVE", node.url().toString());
+    }
   }
 
   @Test
@@ -114,7 +142,7 @@ class RegistryCommandTest extends OnAnvil {
       shell.with("NOVA_KMS_SETTINGS", second);
       shell.with("NODE_URL", "https://localhost:" + front.getAddress().getPort());
 
-      assertThat(change("deploy").status()).isNotZero();
+      assertThat(change("deploy").err()).contains("TLS with it failed", "--ca");
       shell.with("KMS_CA_FILE", authority.file());
       change("deploy").ok();
       assertThat(second).content().contains("NODE_URL=https://localhost:", "KMS_APP_ID=1");

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -27,25 +28,42 @@ final class BackupCommand extends NodeSubcommand {
   @Option(
       names = "--download",
       paramLabel = "FILE",
-      description = "Save the backup in this new file. Needs --node, and no disk at the node.")
+      description =
+          "Save the backup in this new file, or - for standard output. Needs --node, and no disk at the node.")
   private Path target;
 
   @Override
   ExitCode run(NodeAccess node) {
+    boolean isPiped = Path.of("-").equals(target);
+    if (isPiped && (output().isJson() || shell().prompt().isPresent())) {
+      throw new ToolException(
+          "--download - writes the backup to standard output. Redirect it, and leave out --json");
+    }
     boolean isCaughtUp =
         node.call(AdminOperation.STATUS, Output.object()).path("vouching").asBoolean();
     output().progress("Making the backup.");
-    output()
-        .result(
-            target == null
-                ? node.call(AdminOperation.BACKUP, Output.object())
-                : NewFile.save(target, file -> download(node, file)));
+    if (target == null) {
+      output().result(node.call(AdminOperation.BACKUP, Output.object()));
+    } else if (isPiped) {
+      pipe(node);
+    } else {
+      output().result(NewFile.save(target, file -> download(node, file)));
+    }
     if (!isCaughtUp) {
       output()
           .progress(
               "The node has not caught up, so this backup may lack values. Keep the former one.");
     }
     return okIf(isCaughtUp);
+  }
+
+  private void pipe(NodeAccess node) {
+    try {
+      output()
+          .progress("Downloaded " + download(node, shell().out()).path("records") + " records.");
+    } catch (IOException e) {
+      throw new IllegalStateException("a PrintStream does not throw", e);
+    }
   }
 
   private ObjectNode download(NodeAccess node, OutputStream file) throws IOException {

@@ -1,6 +1,7 @@
 package io.novakms.cli.node;
 
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -29,6 +30,7 @@ final class NewFile {
    * @throws ToolException if the file exists or can't be written
    */
   static <T> T save(Path target, Content<T> content) {
+    ToolFiles.requireFileName(target);
     Path directory = target.toAbsolutePath().getParent();
     try {
       if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {

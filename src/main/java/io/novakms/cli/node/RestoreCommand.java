@@ -3,10 +3,13 @@ package io.novakms.cli.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
+import io.novakms.caller.CallException;
+import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.journal.BackupTransfers;
 import io.novakms.tool.ToolException;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -52,12 +55,7 @@ final class RestoreCommand extends NodeSubcommand {
       throw new ToolException("Name either a backup on the node, or a file with --upload");
     }
     output().progress("Checking the backup.");
-    JsonNode restored =
-        source == null
-            ? node.call(
-                allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE,
-                Output.object().put("file", name))
-            : upload(node);
+    JsonNode restored = source == null ? restoreByName(node) : upload(node);
     // Release 1.0.0 restores without pushing.
     JsonNode delivery =
         restored.has("delivery")
@@ -73,6 +71,22 @@ final class RestoreCommand extends NodeSubcommand {
               printDelivery(delivery);
             });
     return okIf(delivery.path("not_replicated").asLong(1) == 0);
+  }
+
+  private ObjectNode restoreByName(NodeAccess node) {
+    try {
+      return node.call(
+          allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE,
+          Output.object().put("file", name));
+    } catch (CommandException | CallException e) {
+      if (name.contains("/") || new File(name).isFile()) {
+        output()
+            .progress(
+                "NAME must be a backup in the node's KMS_DATA_DIR. To send a file from elsewhere,"
+                    + " use --upload FILE --node URL.");
+      }
+      throw e;
+    }
   }
 
   /** The node cannot hold the file, so it is sent twice: a damaged backup must change nothing. */

@@ -7,11 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Parses a {@code .env} file. The format has no specification, so this accepts what the common
- * readers (python-dotenv, dotenv for Node.js, Docker Compose) agree on and refuses what they read
- * differently: a wrong secret is worse than an error. Errors name the line, never its content.
+ * readers (python-dotenv, dotenv for Node.js, Docker Compose) agree on. It refuses the worst of
+ * what they read differently, and reports the rest, which release 1.1.0 accepted. Messages name the
+ * line, never its value.
  */
 final class DotEnv {
   private static final String QUOTES = "\"'`";
@@ -23,20 +25,24 @@ final class DotEnv {
   private final String text;
   private final Map<SecretName, String> values = new LinkedHashMap<>();
   private final Map<SecretName, Integer> lines = new HashMap<>();
+  private final Consumer<String> ambiguities;
   private int position;
   private int line = 1;
 
-  private DotEnv(String text) {
+  private DotEnv(String text, Consumer<String> ambiguities) {
+    this.ambiguities = ambiguities;
     this.text = text.replace("\r\n", "\n").replace('\r', '\n') + "\n";
   }
 
   /**
    * Returns the values in the order of the file.
    *
-   * @throws ToolException with the line number, if any part of the file is invalid or ambiguous
+   * @param ambiguities is told of each value that other readers would read differently
+   * @throws ToolException with the line number, if any part of the file is invalid
    */
-  static Map<SecretName, String> parse(byte[] file) {
-    DotEnv parser = new DotEnv(SavedText.decode(file).orElseThrow(() -> notUtf8(file)));
+  static Map<SecretName, String> parse(byte[] file, Consumer<String> ambiguities) {
+    DotEnv parser =
+        new DotEnv(SavedText.decode(file).orElseThrow(() -> notUtf8(file)), ambiguities);
     if (parser.text.indexOf(0) >= 0) {
       throw error(lineOf(parser.text, 0), "it has a NUL character. Save the file as UTF-8");
     }
@@ -88,7 +94,11 @@ final class DotEnv {
       position = start;
       return unquoted(first);
     }
+    int open = position;
     String value = quoted(opening, first);
+    if (DotEnvSpelling.isAmbiguousIn(opening, text.substring(open + 1, position - 1))) {
+      report(first, value);
+    }
     int last = line;
     String rest = TypedText.stripped(restOfLine());
     if (!rest.isEmpty() && !rest.startsWith("#")) {
@@ -100,14 +110,26 @@ final class DotEnv {
   }
 
   private String unquoted(int first) {
-    String value = TypedText.stripped(restOfLine().replaceFirst("(?s)[\\s\\p{Z}]#.*", ""));
+    String written = restOfLine();
+    String value = TypedText.stripped(written.replaceFirst("(?s)[\\s\\p{Z}]#.*", ""));
     if (value.endsWith("\\")) {
       throw error(first, "the value ends with a backslash. Put the value in single quotes");
     }
     if (value.contains("${")) {
       throw variable(first);
     }
+    if (DotEnvSpelling.isAmbiguousUnquoted(written)) {
+      report(first, value);
+    }
     return value;
+  }
+
+  private void report(int first, String value) {
+    ambiguities.accept(
+        "Line "
+            + first
+            + ": the .env readers of Python, Node.js and Compose disagree on this value; "
+            + DotEnvSpelling.advice(value));
   }
 
   private String quoted(char quote, int first) {

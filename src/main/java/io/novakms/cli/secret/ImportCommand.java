@@ -9,8 +9,11 @@ import io.novakms.model.SecretName;
 import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nova-kms secret import}. */
@@ -24,9 +27,20 @@ final class ImportCommand extends SecretSubcommand {
   @Parameters(paramLabel = "FILE", description = "The .env file, or - for standard input.")
   private Path file;
 
+  @Option(
+      names = "--strict",
+      description = "Store nothing if other .env readers would read a value differently.")
+  private boolean isStrict;
+
   @Override
   protected ExitCode run() {
-    Map<SecretName, String> values = DotEnv.parse(input().bytes(file, SetCommand.MAX_VALUE_BYTES));
+    List<String> ambiguities = new ArrayList<>();
+    Map<SecretName, String> values =
+        DotEnv.parse(input().bytes(file, SetCommand.MAX_VALUE_BYTES), ambiguities::add);
+    if (isStrict && !ambiguities.isEmpty()) {
+      throw new ToolException(String.join("\n", ambiguities) + "\nNothing was stored");
+    }
+    ambiguities.forEach(ambiguity -> output().progress("WARNING: " + ambiguity));
     if (values.isEmpty()) {
       throw new ToolException("The file has no NAME=value line. Nothing was stored");
     }

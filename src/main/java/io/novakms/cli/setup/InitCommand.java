@@ -166,9 +166,28 @@ public final class InitCommand extends Subcommand {
     settings.putAll(chosen);
     List<NodeDirectory> nodes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      nodes.add(new NodeDirectory(directories.get(i), url(port + i), healthPort + i, settings));
+      nodes.add(
+          new NodeDirectory(
+              directories.get(i), url(port + i), healthPort + i, withOwnPorts(settings, i)));
     }
     return nodes;
+  }
+
+  /** Returns the settings of the node at {@code index}, with the ports of --set counted up. */
+  private static Map<String, String> withOwnPorts(Map<String, String> settings, int index) {
+    Map<String, String> own = new LinkedHashMap<>(settings);
+    for (String name : List.of("HEALTH_PORT", "HTTP_PORT", "JMX_PORT")) {
+      String first = TypedText.unquoted(own.getOrDefault(name, ""));
+      // A port of 0 turns the listener off.
+      if (index > 0 && first.matches("[1-9][0-9]{0,4}")) {
+        int port = Integer.parseInt(first) + index;
+        if (port > MAX_PORT) {
+          throw new ToolException(name + " leaves too few ports up to " + MAX_PORT);
+        }
+        own.put(name, Integer.toString(port));
+      }
+    }
+    return own;
   }
 
   private URI url(int httpsPort) {

@@ -64,7 +64,8 @@ public sealed interface RpcResponse {
       return code == 0 || isLimit() || isLagging();
     }
 
-    private boolean isLagging() {
+    /** Returns whether the node does not have the requested block yet. */
+    public boolean isLagging() {
       return mentions("header not found", "block not found", "unknown block");
     }
 

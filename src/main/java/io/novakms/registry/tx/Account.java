@@ -34,6 +34,7 @@ public final class Account {
   private final PatientRpc chain;
   private final JsonRpc rpc;
   private final WalletKey key;
+  private BigInteger minNonce = BigInteger.ZERO;
 
   /** The account of {@code key} on {@code chain}. */
   public Account(PatientRpc chain, WalletKey key) {
@@ -110,6 +111,7 @@ public final class Account {
       case REFUSED -> throw refused(rpc.name() + " refused the transaction");
     }
     Receipt receipt = await(hash, patience);
+    minNonce = transaction.nonce().add(BigInteger.ONE);
     if (!hasSucceeded(receipt)) {
       throw refused("transaction " + hash + " was mined, and failed: nothing has changed");
     }
@@ -131,7 +133,12 @@ public final class Account {
   private SubmitOutcome submit(byte[] raw, String hash) {
     RpcCall call = RpcCall.of("eth_sendRawTransaction", Hex.encodePrefixed(raw));
     try {
-      return SubmitOutcome.of(rpc.call(call));
+      // A node that lacks the previous transaction's block sees a gap.
+      return SubmitOutcome.of(
+          chain.awaiting(
+              () -> rpc.call(call),
+              it ->
+                  it instanceof RpcResponse.Failure failure && failure.mentions("nonce too high")));
     } catch (ChainException first) {
       try {
         SubmitOutcome outcome = SubmitOutcome.of(chain.repeating(() -> rpc.call(call)));
@@ -155,6 +162,8 @@ public final class Account {
   }
 
   private ObjectNode fields(Optional<Wallet> to, String data, BigInteger wei) {
+    // First, because it waits until the provider shows the previous transaction.
+    BigInteger nonce = nonce();
     BigInteger gas = gas(to, data, wei);
     Fees fees = fees();
     if (fees.cost(gas).add(wei).compareTo(balance()) > 0) {
@@ -163,7 +172,7 @@ public final class Account {
     return JsonNodeFactory.instance
         .objectNode()
         .put("chain_id", chain.quantity(RpcCall.of("eth_chainId")).toString())
-        .put("nonce", nonce().toString())
+        .put("nonce", nonce.toString())
         .put("max_fee_per_gas", fees.max().toString())
         .put("max_priority_fee_per_gas", fees.priority().toString())
         .put("gas_limit", gas.toString())
@@ -173,7 +182,13 @@ public final class Account {
   }
 
   private BigInteger nonce() {
-    return chain.quantity(RpcCall.of("eth_getTransactionCount", wallet().address(), LATEST));
+    RpcCall count = RpcCall.of("eth_getTransactionCount", wallet().address(), LATEST);
+    BigInteger nonce =
+        chain.awaiting(() -> chain.quantity(count), it -> it.compareTo(minNonce) < 0);
+    if (nonce.compareTo(minNonce) < 0) {
+      throw new ChainException(rpc.name() + " still does not show the previous transaction", null);
+    }
+    return nonce;
   }
 
   /** A quarter above the estimate, since the state may be another when it is mined. */
@@ -183,7 +198,7 @@ public final class Account {
     to.ifPresent(wallet -> call.put("to", wallet.address()));
     call.put("data", data);
     call.put("value", "0x" + wei.toString(16));
-    RpcResponse answer = chain.read(RpcCall.of("eth_estimateGas", call));
+    RpcResponse answer = chain.readAfterLastTransaction("eth_estimateGas", call);
     if (answer instanceof RpcResponse.Failure failure) {
       if (SubmitOutcome.isUnpayable(failure)) {
         throw unpayable();

@@ -7,6 +7,7 @@ import io.novakms.registry.rpc.RpcResponse;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -62,6 +63,36 @@ public final class PatientRpc {
   /** As {@link #read}, for a call whose result is a number. */
   public BigInteger quantity(RpcCall call) {
     return provider.quantity(read(call));
+  }
+
+  /**
+   * As {@link #read}, for a method whose second parameter is a block. After a transaction it names
+   * that transaction's block, because a provider's "latest" may lag behind its block number.
+   */
+  RpcResponse readAfterLastTransaction(String method, Object first) {
+    if (minBlock.signum() > 0) {
+      RpcCall pinned = RpcCall.of(method, first, "0x" + minBlock.toString(16));
+      RpcResponse answer =
+          awaiting(
+              () -> read(pinned),
+              it -> it instanceof RpcResponse.Failure failure && failure.isLagging());
+      if (answer instanceof RpcResponse.Result) {
+        return answer;
+      }
+    }
+    // Some providers refuse the block, and a real refusal comes again.
+    return read(RpcCall.of(method, first));
+  }
+
+  /** Repeats {@code request} while {@code isBehind}, for two minutes at most. Returns the last. */
+  <T> T awaiting(Supplier<T> request, Predicate<T> isBehind) {
+    long start = nanos();
+    T answer = request.get();
+    while (isBehind.test(answer) && nanos() - start < MAX_LAG.toNanos()) {
+      pause();
+      answer = request.get();
+    }
+    return answer;
   }
 
   /** Makes later reads wait for {@code block}. */

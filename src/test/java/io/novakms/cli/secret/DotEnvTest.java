@@ -9,7 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.novakms.tool.ToolException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DotEnvTest {
   private static final String FILE = "# Keys\nexport A=one\n\nB=\"tw\u00f6\nlines\"\n";
@@ -44,6 +47,58 @@ class DotEnvTest {
   @MethodSource("values")
   void readsTheValueThatWasMeant(String file, String value) {
     assertThat(parse(file.getBytes(UTF_8))).isEqualTo(Map.of("A", value));
+  }
+
+  static Stream<Arguments> ambiguous() {
+    return Stream.of(
+        arguments("hunter2#def", "in single quotes"),
+        arguments("hunter2$$word", "in single quotes"),
+        arguments("hunter2\t# comment", "in single quotes"),
+        arguments(" # hunter2", "in single quotes"),
+        arguments("\"hunter2\\$b\"", "in single quotes"),
+        arguments("\"hunter2$HOME\"", "in single quotes"),
+        arguments("\"hunter2\\tb\"", "in single quotes"),
+        arguments("`hunter2`", "in single quotes"),
+        arguments("hunter2's#1", "in double quotes"),
+        arguments("'hunter2\\\\b'", "without quotes"),
+        arguments("'hunter2\\'", "secret set"),
+        arguments("'hunter2${b}'", "secret set"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("ambiguous")
+  void reportsAValueThatReadersDisagreeOnWithASpellingThatTheyAgreeOn(String value, String advice) {
+    List<String> reports = new ArrayList<>();
+
+    DotEnv.parse(("A=1\nB=" + value).getBytes(UTF_8), reports::add);
+
+    assertThat(reports)
+        .singleElement()
+        .asString()
+        .startsWith("Line 2: ")
+        .contains(advice)
+        .doesNotContain("hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "a b # costs $HOME",
+        "a$",
+        "a$1",
+        "a\\\\b",
+        "it's",
+        "\"a\\nb#c\\d\"",
+        "'a$b$$ #\"\\n'",
+        "'x'#c"
+      })
+  void reportsNothingIfReadersAgree(String value) {
+    List<String> reports = new ArrayList<>();
+
+    DotEnv.parse(("A=" + value).getBytes(UTF_8), reports::add);
+
+    assertThat(reports).isEmpty();
   }
 
   static Stream<byte[]> saved() {
@@ -119,7 +174,7 @@ class DotEnvTest {
 
   private static Map<String, String> parse(byte[] file) {
     Map<String, String> values = new LinkedHashMap<>();
-    DotEnv.parse(file).forEach((name, value) -> values.put(name.text(), value));
+    DotEnv.parse(file, ambiguity -> {}).forEach((name, value) -> values.put(name.text(), value));
     return values;
   }
 }
