@@ -1046,10 +1046,10 @@ paths:
       description: >-
         In the envelope of the request: `DeltaRequest` or `SnapshotRequest` or `SnapshotPageRequest`
         or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimPageRequest` or
-        `MembershipRequest` or `RotationRequest` or `MasterSecretRequest`.
+        `MembershipRequest` or `RotationRequest` or `OutageRequest` or `MasterSecretRequest`.
         In that of the answer: `DeltaResponse` or `SnapshotResponse` or
         `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ClaimResponse` or
-        `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or
+        `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or `OutageResponse` or
         `MasterSecretResponse`.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
       parameters:
@@ -1079,6 +1079,7 @@ paths:
                 - {$ref: "#/components/schemas/ClaimPageRequest"}
                 - {$ref: "#/components/schemas/MembershipRequest"}
                 - {$ref: "#/components/schemas/RotationRequest"}
+                - {$ref: "#/components/schemas/OutageRequest"}
                 - {$ref: "#/components/schemas/MasterSecretRequest"}
         required: true
       responses:
@@ -1098,6 +1099,7 @@ paths:
                   - {$ref: "#/components/schemas/ClaimPageResponse"}
                   - {$ref: "#/components/schemas/MembershipResponse"}
                   - {$ref: "#/components/schemas/RotationResponse"}
+                  - {$ref: "#/components/schemas/OutageResponse"}
                   - {$ref: "#/components/schemas/MasterSecretResponse"}
           headers:
             <<: *always
@@ -2122,6 +2124,13 @@ components:
           format: date-time
         lease_left_ms:
           description: When an open gate closes unless a tick renews it
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+        grace_left_ms:
+          description: >-
+            The rest of the grace period, in which the node serves keys and stored values without
+            the chain; null at other times
           type: [integer, "null"]
           format: int64
           minimum: 0
@@ -3767,6 +3776,33 @@ components:
       description: The keccak256 of the master secret that a rotation proposes.
       type: string
       pattern: "^0x[0-9a-f]{64}$"
+    OutageRequest:
+      description: >-
+        Asks whether the receiver can read the chain. Sent only to a node that lists `chain_grace`
+        under `node.protocol`. It is the only request that a node answers in its grace period.
+      type: object
+      required: [type]
+      properties:
+        type: {description: "`outage`", type: string, const: outage}
+        sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    OutageResponse:
+      description: Whether the receiver can read the chain.
+      type: object
+      required: [status, reads_fail, read_age_ms]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        reads_fail: {description: Whether its latest reading failed or is overdue, type: boolean}
+        read_age_ms:
+          description: How long ago its last successful reading began
+          type: integer
+          format: int64
+          minimum: 0
+        bound:
+          $ref: "#/components/schemas/BoundAnswer"
+          description: What the message belongs to.
     RotationRequest:
       description: >-
         One step of a rotation of the master secret. Sent only to a node that lists `generations`
@@ -4409,6 +4445,13 @@ components:
           format: date-time
         lease_left_ms:
           description: When an open gate closes unless a tick renews it
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+        grace_left_ms:
+          description: >-
+            The rest of the grace period, in which the node serves keys and stored values without
+            the chain; null at other times
           type: [integer, "null"]
           format: int64
           minimum: 0

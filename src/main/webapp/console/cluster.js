@@ -10,7 +10,7 @@ export const STATES = {
   faulty: ['s-failed', 'Faulty'],
   unreachable: ['s-unreachable', 'Unreachable'],
   unusable: ['s-unreachable', 'Unusable record'],
-  unknown: ['s-none', 'Not asked yet'],
+  unknown: ['s-none', 'Unknown'],
 };
 
 const FAULTS = {
@@ -54,7 +54,7 @@ export function renderCluster(state) {
     if (body.children[i] !== row.line) body.insertBefore(row.line, body.children[i] ?? null);
     fill(row, member, i, members);
   });
-  text($('cluster-line'), state.chain.block === null ? 'The registry was not read yet' : `${total === 1 ? 'One node' : `${count(total)} nodes`}${rejected ? `, and ${some(rejected, 'rejected instance')}` : ''}`);
+  text($('cluster-line'), state.chain.block === null ? 'The registry was not read yet' : `${total === 1 ? 'One node' : `${count(total)} nodes`}${rejected ? `, and ${some(rejected, 'rejected instance')}` : ''}${isStale(state) ? ', as last read. The present members are unknown' : ''}`);
   show($('cut'), members.length < total);
   text($('cut'), members.length > MOST_SHOWN ? `${count(members.length)} of ${count(total)} are shown, those in trouble first.`
     : `${some(total - members.length, 'more node')} can’t be contacted; the reasons are below.`);
@@ -69,6 +69,9 @@ export function renderClusterClock(state, now) {
     text(row.asked, member.probe ? ago(now - Date.parse(member.probe.checked_at)) : '');
   }
 }
+
+/** Whether the registry was last read more than a lease ago. */
+const isStale = (state) => state.chain.age_ms > state.gate.lease_ms;
 
 const keyOf = (member) => (member.self ? 'self' : member.wallet);
 

@@ -4,20 +4,22 @@ import { $, attr, show, text } from './dom.js';
 import { bounded, place, shortWallet, span, timeOfDay } from './format.js';
 import { REASONS } from './reasons.js';
 
-const WORDS = { open: 'Open', doubt: 'Open, in doubt', closed: 'Closed', lost: 'No answer' };
-const BARS = { open: 'up', doubt: 'up', closed: 'down', lost: 'unknown' };
+const WORDS = { open: 'Open', doubt: 'Open, in doubt', grace: 'Open, without the chain', closed: 'Closed', lost: 'No answer' };
+const BARS = { open: 'up', doubt: 'up', grace: 'up', closed: 'down', lost: 'unknown' };
 
 const MAX_RECORDS = 8;
 
 let spokenLast = null;
 
-/** What the gate is for the eye: `open`, `doubt` (open, but not renewed), `closed`. */
-const kindOf = (gate) => (gate.open ? (gate.reason ? 'doubt' : 'open') : 'closed');
+/** What the gate is for the eye: `open`, `doubt` (open, but not renewed), `grace`, `closed`. */
+const kindOf = (gate) => (isInGrace(gate) ? 'grace' : gate.open ? (gate.reason ? 'doubt' : 'open') : 'closed');
+
+const isInGrace = (gate) => typeof gate.grace_left_ms === 'number';
 
 /** Shows the gate of `state`; `lost` where the node does not answer any more. */
 export function renderGate(state, lost) {
   const kind = lost ? 'lost' : kindOf(state.gate);
-  attr(document.body, 'data-gate', kind);
+  attr(document.body, 'data-gate', kind === 'grace' ? 'doubt' : kind);
   text($('gate-word'), WORDS[kind]);
   attr($('gate-bars'), 'href', `#s-bars-${BARS[kind]}`);
   attr($('icon'), 'href', `icon-${lost ? 'unknown' : state.gate.open ? 'open' : 'closed'}.svg`);
@@ -46,6 +48,11 @@ export function renderGateClock(state, now, lost, next) {
   const lasted = `since ${timeOfDay(new Date(since))}, for ${span(now - since)}`;
   const left = gate.open ? Math.max(0, gate.lease_left_ms - (now - state.saidAt)) : 0;
   ring(gate.open ? left / gate.lease_ms : 0);
+  if (isInGrace(gate)) {
+    text($('gate-lead'), 'No member can read the chain. Known apps get keys, signatures and stored values. Writes get 503.');
+    text($('gate-lease'), `Grace period: ${span(Math.max(0, gate.grace_left_ms - (now - state.saidAt)))} left. Do not restart nodes.`);
+    return;
+  }
   text($('gate-lead'), gate.open ? `Serving apps ${lasted}.${noWrites(state.journal)}${noMajority(state.replication)}` : `Apps get 503 ${lasted}.`);
   text($('gate-lease'), gate.open
     ? `Lease: ${(left / 1000).toFixed(1)} s left of ${gate.lease_ms / 1000} s${gate.reason ? '; the latest tick did not renew it' : ''}`
@@ -83,7 +90,9 @@ function renderReason(gate) {
   show($('reason'), code !== null);
   if (code === null) return;
   const known = REASONS[code];
-  const means = gate.open
+  const means = isInGrace(gate)
+    ? 'the gate closes when the grace period ends, or when the other members no longer confirm the outage'
+    : gate.open
     ? 'the latest tick could not verify this node; the gate closes when the lease ends, unless a tick succeeds first'
     : known?.means ?? 'a reason that this page does not know, from another release';
   text($('reason-code'), code);
@@ -101,6 +110,7 @@ function speak(kind, state) {
   spokenLast = now;
   text($('spoken'), kind === 'lost'
     ? 'This node does not answer.'
+    : kind === 'grace' ? 'The gate is open without the chain: this node takes no writes.'
     : state.gate.open
       ? 'The gate is open: this node serves.'
       : `The gate is closed: ${REASONS[state.gate.reason]?.means ?? state.gate.reason}.`);

@@ -2,6 +2,7 @@ package io.novakms.node;
 
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerSet;
+import io.novakms.quorum.Majority;
 import io.novakms.registry.rpc.ChainBlock;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,7 +15,9 @@ import java.util.function.Function;
 /**
  * Compares this node's clock with two others: the chain's, by the times of its blocks, and the
  * peers'. A fault is reported only where one of them shows it and the other does not contradict it,
- * so neither a provider that lags nor a minority of peers with wrong clocks closes a node.
+ * so neither a provider that lags nor a minority of peers with wrong clocks closes a node. The
+ * chain is overruled only by a majority of the members, in authenticated responses: a host can
+ * forge the {@code Date} header of any peer.
  *
  * <p>Blocks bound the offset. No block is made in the future, so a block's time is an upper bound
  * of how far this clock is ahead. A block that was not there at the read before was made since, so
@@ -35,6 +38,7 @@ public final class ClockSkewMonitor {
   private final long maxMs;
   private final int confirmations;
   private final Function<PeerSet, List<Duration>> peers;
+  private final Function<PeerSet, List<Duration>> proven;
 
   private Seen seen;
   private long lastRead;
@@ -71,18 +75,21 @@ public final class ClockSkewMonitor {
    * @param max how far it may be off: {@code MAX_CLOCK_SKEW_MS}; five seconds where it is less
    * @param confirmations how many blocks behind the head the chain is read
    * @param peers how far it is ahead of each peer whose time is known
+   * @param proven the same, from authenticated responses only
    */
   public ClockSkewMonitor(
       Clock clock,
       Ticker ticker,
       Duration max,
       int confirmations,
-      Function<PeerSet, List<Duration>> peers) {
+      Function<PeerSet, List<Duration>> peers,
+      Function<PeerSet, List<Duration>> proven) {
     this.clock = clock;
     this.ticker = ticker;
     this.maxMs = Math.max(max.toMillis(), LEAST_MS);
     this.confirmations = confirmations;
     this.peers = peers;
+    this.proven = proven;
   }
 
   /**
@@ -97,7 +104,7 @@ public final class ClockSkewMonitor {
     long peersMs = median(offsets);
     offsetMs = offsets.isEmpty() ? chain.certainMs() : peersMs;
     boolean peersAgree = !offsets.isEmpty() && Math.abs(peersMs) <= maxMs;
-    if (chain.exceed(maxMs) && !peersAgree) {
+    if (chain.exceed(maxMs) && !isConfirmedByMajority(members)) {
       return Optional.of(describe(chain.certainMs(), "the chain's blocks"));
     }
     // A single peer may be the one whose clock is wrong.
@@ -113,6 +120,12 @@ public final class ClockSkewMonitor {
    */
   public double offsetSeconds() {
     return offsetMs / MS_PER_SECOND;
+  }
+
+  private boolean isConfirmedByMajority(PeerSet members) {
+    long agreeing =
+        proven.apply(members).stream().filter(by -> Math.abs(by.toMillis()) <= maxMs).count();
+    return agreeing > 0 && agreeing + 1 >= new Majority(members.wallets().size() + 1).size();
   }
 
   private void observe(ChainBlock block) {

@@ -5,6 +5,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.Ticker;
+import io.novakms.node.GateState.Grace;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.secret.VerifiedSecret;
@@ -12,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,6 +30,9 @@ import java.util.function.UnaryOperator;
  * operator may {@link #drain} it: then it is closed to apps until {@link #resume}, whatever the
  * ticks find, while the ticks continue. The drain is kept in memory only: a restarted node is not
  * drained.
+ *
+ * <p>While the members confirm an outage of the chain, {@link ChainGrace} keeps the gate open after
+ * the lease. Permits then say so, and only requests of apps that need no other member are served.
  *
  * <p>Requests of other nodes are admitted while the gate is closed, too, as long as the secret is
  * verified: a legacy node never repeats a refused push, and nodes that waited for each other's data
@@ -56,6 +61,9 @@ public final class Gate {
 
   /** How far the wall clock was ahead of the ticker when the lease was last renewed. */
   private volatile long aheadMs;
+
+  /** The gate as the last good reading opened it; null if a tick has learnt anything since. */
+  private volatile Serving basis;
 
   private Control control;
   private boolean stopped;
@@ -90,7 +98,11 @@ public final class Gate {
   public GateSnapshot snapshot() {
     GateStatus now = currentStatus();
     Duration left = now.effective() instanceof Serving open ? leaseLeft(open) : Duration.ZERO;
-    return GateSnapshot.of(now.effective(), left, now.isDrained());
+    Optional<Duration> graceLeft =
+        now.effective() instanceof Serving open && open.isInGrace()
+            ? Optional.of(until(open.grace().end()))
+            : Optional.empty();
+    return GateSnapshot.of(now.effective(), left, graceLeft, now.isDrained());
   }
 
   /**
@@ -110,7 +122,8 @@ public final class Gate {
   public GatePermit enter() {
     requests.enter();
     try {
-      return new GatePermit(serving().secret(), requests::leave);
+      Serving open = serving();
+      return new GatePermit(open.secret(), open.leaseEnd(), open.isInGrace(), requests::leave);
     } catch (KmsException e) {
       requests.leave();
       throw e;
@@ -126,11 +139,73 @@ public final class Gate {
    */
   public GatePermit enterAsPeer() {
     GateState state = currentStatus().verified();
+    return peerPermit(state)
+        .orElseThrow(
+            () ->
+                notServing(
+                    state instanceof Unavailable closed
+                        ? closed.reason()
+                        : Reason.CHAIN_UNREACHABLE));
+  }
+
+  /**
+   * As {@link #enterAsPeer}, and also after the lease, with a permit that is {@linkplain
+   * GatePermit#isInGrace in grace}: members must still be able to ask each other about an outage.
+   */
+  public GatePermit enterAsLastKnownPeer() {
     Verified known = verified;
-    if (!(state instanceof Serving) && known != null && known.leaseEnd() - ticker.nanos() > 0) {
-      return new GatePermit(known.secret(), () -> {});
+    return known == null
+        ? enterAsPeer()
+        : peerPermit(currentStatus().verified())
+            .orElseGet(() -> new GatePermit(known.secret(), known.leaseEnd(), true, () -> {}));
+  }
+
+  private Optional<GatePermit> peerPermit(GateState state) {
+    if (state instanceof Serving open && !open.isInGrace()) {
+      return Optional.of(new GatePermit(open.secret(), open.leaseEnd(), false, () -> {}));
     }
-    return new GatePermit(openOrRefuse(state).secret(), () -> {});
+    return Optional.ofNullable(verified)
+        .filter(known -> known.leaseEnd() - ticker.nanos() > 0)
+        .map(known -> new GatePermit(known.secret(), known.leaseEnd(), false, () -> {}));
+  }
+
+  /** Returns the secret that the ticks verified last, unless they have found a fault since. */
+  Optional<VerifiedSecret> lastVerifiedSecret() {
+    return Optional.ofNullable(verified).map(Verified::secret);
+  }
+
+  /** Returns the state from which a grace period may follow; empty if there may be none. */
+  Optional<Serving> basis() {
+    return Optional.ofNullable(basis);
+  }
+
+  /** Allows no further confirmation of an outage until a tick opens the gate again. */
+  synchronized void forgetBasis() {
+    basis = null;
+  }
+
+  /**
+   * Keeps the gate open after the lease of {@code from}, or opens it again. Does nothing if {@code
+   * from} is no longer the {@link #basis}, or the wall clock was set since: the machine may have
+   * been suspended, which the ticker does not count.
+   *
+   * @param confirmedUntil until when the members' confirmations count, on the ticker
+   * @param end when the grace period ends, on the ticker
+   */
+  synchronized void extend(Serving from, long confirmedUntil, long end) {
+    long until = confirmedUntil - end < 0 ? confirmedUntil : end;
+    if (!from.equals(basis) || isClockSet() || until - ticker.nanos() <= 0) {
+      return;
+    }
+    currentStatus();
+    move(now -> now.with(extended(now.verified(), from, until, end)));
+  }
+
+  private Serving extended(GateState now, Serving from, long until, long end) {
+    Grace grace = new Grace(until, end, from.leaseEnd() - ticker.nanos() <= 0);
+    return now instanceof Serving open
+        ? open.with(grace)
+        : new Serving(from.secret(), clock.instant(), from.leaseEnd(), (Unavailable) now, grace);
   }
 
   /** Admits no further request of an app; admitted ones continue. Idempotent. */
@@ -156,12 +231,16 @@ public final class Gate {
     return requests.none();
   }
 
-  /** How much of a lease is left; zero where it has run out. */
+  /** How much of a lease, or in grace of its confirmation, is left; zero where it has run out. */
   public Duration leaseLeft(Serving serving) {
-    return Duration.ofNanos(Math.max(0, serving.leaseEnd() - ticker.nanos()));
+    return until(serving.isInGrace() ? serving.grace().confirmedUntil() : serving.leaseEnd());
   }
 
-  /** How often it opened. */
+  private Duration until(long nanos) {
+    return Duration.ofNanos(Math.max(0, nanos - ticker.nanos()));
+  }
+
+  /** How often it opened fully. The end of a grace period counts, since pushes were refused. */
   public long openings() {
     return openings.sum();
   }
@@ -180,6 +259,7 @@ public final class Gate {
   /** Closes the gate for good, regardless of who has the right to move it. */
   synchronized void stop() {
     stopped = true;
+    basis = null;
     verified = null;
     GateState end = new Unavailable(Reason.STOPPING, "the node stops", clock.instant());
     move(now -> now.with(end));
@@ -202,7 +282,8 @@ public final class Gate {
           now -> {
             boolean was = now instanceof Serving;
             aheadMs = aheadMsNow();
-            return new Serving(secret, was ? now.since() : clock.instant(), leaseEnd, null);
+            basis = new Serving(secret, was ? now.since() : clock.instant(), leaseEnd, null, null);
+            return basis;
           });
       return !isDrained();
     }
@@ -240,6 +321,7 @@ public final class Gate {
       synchronized (Gate.this) {
         if (isCurrent()) {
           verified = null;
+          basis = null;
         }
       }
       change(now -> closed(now, reason, detail));
@@ -259,7 +341,8 @@ public final class Gate {
                       open.secret(),
                       open.since(),
                       open.leaseEnd(),
-                      new Unavailable(reason, detail, clock.instant()))
+                      new Unavailable(reason, detail, clock.instant()),
+                      open.grace())
                   : closed(now, reason, detail));
     }
 
@@ -287,6 +370,13 @@ public final class Gate {
   }
 
   private Unavailable expired(Serving serving) {
+    if (serving.isInGrace()) {
+      String why =
+          until(serving.grace().end()).isZero()
+              ? "the grace period (KMS_CHAIN_GRACE_SECONDS) is over"
+              : "the members no longer confirm that none of them reads the chain";
+      return new Unavailable(Reason.CHAIN_UNREACHABLE, why, clock.instant());
+    }
     Unavailable doubt = serving.doubt();
     return doubt != null
         ? new Unavailable(doubt.reason(), doubt.detail(), clock.instant())
@@ -303,13 +393,23 @@ public final class Gate {
     if (!(seen.verified() instanceof Serving open)) {
       return seen;
     }
-    if (Math.abs(aheadMsNow() - aheadMs) > maxStepMs) {
+    if (isClockSet()) {
       String why =
           "this node's clock was set since the last tick; the next tick compares it with "
               + "the other clocks";
       return seen.with(new Unavailable(Reason.CLOCK_SKEW, why, clock.instant()));
     }
-    return leaseLeft(open).toNanos() <= 0 ? seen.with(expired(open)) : seen;
+    if (!leaseLeft(open).isZero()) {
+      return seen;
+    }
+    Grace grace = open.grace();
+    return grace == null || until(grace.confirmedUntil()).isZero()
+        ? seen.with(expired(open))
+        : seen.with(open.with(new Grace(grace.confirmedUntil(), grace.end(), true)));
+  }
+
+  private boolean isClockSet() {
+    return Math.abs(aheadMsNow() - aheadMs) > maxStepMs;
   }
 
   /** Both clocks have to be read at one moment: where the thread paused in between, once more. */
@@ -338,14 +438,26 @@ public final class Gate {
     if (now instanceof Serving open) {
       return open;
     }
-    Unavailable closed = (Unavailable) now;
-    throw new KmsException(
-        KmsException.Kind.UNAVAILABLE, "this node is not serving: " + closed.reason().code());
+    throw notServing(((Unavailable) now).reason());
+  }
+
+  private static KmsException notServing(Reason reason) {
+    return new KmsException(
+        KmsException.Kind.UNAVAILABLE, "this node is not serving: " + reason.code());
   }
 
   private void logTransition(GateState from, GateState to) {
-    if (to instanceof Serving) {
-      if (!(from instanceof Serving)) {
+    if (to instanceof Serving open) {
+      if (from instanceof Serving before && before.isInGrace() == open.isInGrace()) {
+        return;
+      }
+      if (open.isInGrace()) {
+        LOG.log(
+            Level.WARNING,
+            "gate in grace: no member reads the chain; this node refuses writes, and serves keys"
+                + " and stored values for at most {0} s",
+            Long.toString(until(open.grace().end()).toSeconds()));
+      } else {
         openings.increment();
         LOG.log(Level.INFO, "gate open: serving");
       }

@@ -14,6 +14,7 @@ import java.util.Optional;
  *     and where the gate is closed
  * @param since since when the gate is open, or closed for this reason
  * @param leaseLeft when an open gate closes unless a tick renews it; zero where it is closed
+ * @param graceLeft the rest of the grace period; empty unless only that keeps the gate open
  * @param isDrained whether an operator holds the gate closed, with or without another reason
  */
 public record GateSnapshot(
@@ -21,16 +22,24 @@ public record GateSnapshot(
     Optional<Unavailable> doubt,
     Instant since,
     Duration leaseLeft,
+    Optional<Duration> graceLeft,
     boolean isDrained) {
-  static GateSnapshot of(GateState state, Duration leaseLeft, boolean isDrained) {
+  static GateSnapshot of(
+      GateState state, Duration leaseLeft, Optional<Duration> graceLeft, boolean isDrained) {
     return state instanceof Serving open
         ? new GateSnapshot(
-            Optional.empty(), Optional.ofNullable(open.doubt()), open.since(), leaseLeft, isDrained)
+            Optional.empty(),
+            Optional.ofNullable(open.doubt()),
+            open.since(),
+            leaseLeft,
+            graceLeft,
+            isDrained)
         : new GateSnapshot(
             Optional.of((Unavailable) state),
             Optional.empty(),
             state.since(),
             Duration.ZERO,
+            Optional.empty(),
             isDrained);
   }
 

@@ -59,7 +59,7 @@ final class GateStatus {
     }
     return of(
         verified instanceof Serving open
-            ? new Serving(open.secret(), now, open.leaseEnd(), open.doubt())
+            ? new Serving(open.secret(), now, open.leaseEnd(), open.doubt(), open.grace())
             : verified);
   }
 

@@ -75,7 +75,10 @@ public record NodeSnapshot(
 
   /** Whether this node stores what apps write. */
   public boolean takesWrites() {
-    return gate.isOpen() && journal.takesRecords() && majority().allows(replication.concern());
+    return gate.isOpen()
+        && gate.graceLeft().isEmpty()
+        && journal.takesRecords()
+        && majority().allows(replication.concern());
   }
 
   /** Returns whether this node reaches a majority of the members. Takes O(members). */

@@ -18,11 +18,15 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * What the peers' clocks say, by the {@code Date} header of their answers (RFC 9110, section
  * 6.6.1). It has a resolution of one second, and only the peer's TLS authenticates it: a hint, of
- * use where many peers agree. Safe for use by many threads.
+ * use where many peers agree. The times in bound responses are authenticated, and kept apart. Safe
+ * for use by many threads.
  */
 public final class PeerClocks {
   /** Older readings are dropped, since clocks drift. */
   private static final Duration MAX_AGE = Duration.ofMinutes(10);
+
+  /** Authenticated readings are rarer. Clocks drift apart by seconds at most in this time. */
+  private static final Duration MAX_PROVEN_AGE = Duration.ofHours(6);
 
   /** An answer that took longer is too inexact. */
   private static final Duration SLOW = Duration.ofSeconds(5);
@@ -34,6 +38,7 @@ public final class PeerClocks {
   private final Ticker ticker;
   private final ClusterClock cluster;
   private final Map<Wallet, ReportedTime> latest = new ConcurrentHashMap<>();
+  private final Map<Wallet, ReportedTime> proven = new ConcurrentHashMap<>();
 
   /** The peer's time at a moment of the monotonic clock. */
   private record ReportedTime(long epochMs, long nanos) {}
@@ -64,6 +69,10 @@ public final class PeerClocks {
     JsonNode at = response.path(Binding.FIELD).path("at_ms");
     if (at.isIntegralNumber() && at.canConvertToLong() && at.longValue() > 0) {
       cluster.note(peer, at.longValue(), asked);
+      long now = ticker.nanos();
+      if (now - asked <= SLOW.toNanos()) {
+        proven.put(peer, new ReportedTime(at.longValue(), asked + (now - asked) / 2));
+      }
     }
   }
 
@@ -92,11 +101,20 @@ public final class PeerClocks {
    * negative where it is behind. A step of this node's clock shows at once.
    */
   public List<Duration> offsets(PeerSet peers) {
+    return offsets(latest, MAX_AGE, peers);
+  }
+
+  /** As {@link #offsets(PeerSet)}, but only from responses that the peers' keys authenticate. */
+  public List<Duration> provenOffsets(PeerSet peers) {
+    return offsets(proven, MAX_PROVEN_AGE, peers);
+  }
+
+  private List<Duration> offsets(Map<Wallet, ReportedTime> times, Duration maxAge, PeerSet peers) {
     long now = ticker.nanos();
     long nowMs = clock.millis();
-    latest.keySet().removeIf(wallet -> peers.peer(wallet).isEmpty());
-    return latest.values().stream()
-        .filter(reported -> now - reported.nanos() <= MAX_AGE.toNanos())
+    times.keySet().removeIf(wallet -> peers.peer(wallet).isEmpty());
+    return times.values().stream()
+        .filter(reported -> now - reported.nanos() <= maxAge.toNanos())
         .map(
             reported ->
                 Duration.ofMillis(

@@ -3,20 +3,23 @@ package io.novakms.registry;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.diagnostics.CacheCounts;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Permits;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.registry.Permissions.Permission;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -61,12 +64,17 @@ public final class AppAuthorizer {
 
   private static final Duration REFUSAL_TTL = Duration.ofSeconds(10);
 
+  /** The maximum number of permissions that are renewed without a call. */
+  private static final int MAX_RENEWED = 500;
+
+  /** For how long after an instance's last call its permission is renewed. */
+  private static final Duration MAX_IDLE = Duration.ofDays(1);
+
   private final AppDirectory directory;
-  private final Duration ttl;
   private final Duration patience;
   private final Ticker ticker;
   private final Scheduler scheduler;
-  private final Cache<Wallet, Permission> permissions;
+  private final Permissions permissions;
   private final Cache<Wallet, KmsException> refusals;
   private final ConcurrentMap<Wallet, CompletableFuture<AppCaller>> readings =
       new ConcurrentHashMap<>();
@@ -88,15 +96,25 @@ public final class AppAuthorizer {
    */
   public AppAuthorizer(
       AppDirectory directory, Duration ttl, Duration patience, Ticker ticker, Scheduler scheduler) {
+    this(directory, ttl, Duration.ZERO, patience, ticker, scheduler);
+  }
+
+  /** As above, and remembers an expired permission for {@code retention}; see {@link #validAt}. */
+  public AppAuthorizer(
+      AppDirectory directory,
+      Duration ttl,
+      Duration retention,
+      Duration patience,
+      Ticker ticker,
+      Scheduler scheduler) {
     this.directory = directory;
-    this.ttl = ttl;
     this.patience = patience;
     this.ticker = ticker;
     this.scheduler = scheduler;
     this.lookups = new Permits(LOOKUPS_AT_ONCE, scheduler);
     this.refreshes = new Permits(REFRESHES_AT_ONCE, scheduler);
     this.waiting = new Permits(WAITING_AT_ONCE, scheduler);
-    this.permissions = cache(ttl, ticker);
+    this.permissions = new Permissions(ttl, retention, ticker);
     this.refusals = cache(ttl.compareTo(REFUSAL_TTL) < 0 ? ttl : REFUSAL_TTL, ticker);
   }
 
@@ -108,15 +126,15 @@ public final class AppAuthorizer {
    *     does not answer in time
    */
   public AppCaller authorize(Wallet wallet) {
-    Permission kept = permissions.getIfPresent(wallet);
     long now = ticker.nanos();
-    if (kept != null && kept.age(now) < ttl.toNanos()) {
+    Permission kept = permissions.use(wallet, now).orElse(null);
+    if (kept != null) {
       hits.increment();
       if (kept.takeRefresh(now)) {
         // Never waits: where no permit is free, one of the next calls tries again.
         read(wallet, refreshes, Duration.ZERO);
       }
-      return kept.caller;
+      return kept.caller();
     }
     KmsException refusal = refusals.getIfPresent(wallet);
     if (refusal != null) {
@@ -131,6 +149,35 @@ public final class AppAuthorizer {
       return await(read(wallet, lookups, patience.dividedBy(PERMIT_PART)));
     } finally {
       waiting.release();
+    }
+  }
+
+  /**
+   * Returns the instance whose permission was valid at {@code nanos} of the ticker, and was not
+   * refused since. It never asks the registry, and serves outages of the chain.
+   */
+  public Optional<AppCaller> validAt(Wallet wallet, long nanos) {
+    return permissions.use(wallet, nanos).map(Permission::caller);
+  }
+
+  /**
+   * Reads the permissions of recent callers again if one expires within {@code time}, so that an
+   * idle instance has a valid one when an outage begins. Blocks for one reading.
+   *
+   * @throws io.novakms.registry.rpc.ChainException if the chain can't be asked
+   */
+  public void renewExpiringWithin(Duration time) {
+    long start = ticker.nanos();
+    List<Wallet> due = permissions.dueBefore(start + time.toNanos(), MAX_IDLE, MAX_RENEWED);
+    List<Attempt<AppCaller>> found = due.isEmpty() ? List.of() : directory.findAll(due);
+    for (int i = 0; i < due.size(); i++) {
+      try {
+        permissions.renew(due.get(i), found.get(i).get(), start);
+      } catch (KmsException e) {
+        if (isRefusal(e)) {
+          permissions.remove(due.get(i));
+        }
+      }
     }
   }
 
@@ -184,12 +231,12 @@ public final class AppAuthorizer {
     long start = ticker.nanos();
     try {
       AppCaller caller = directory.find(wallet);
-      permissions.put(wallet, new Permission(caller, start, ttl));
+      permissions.put(wallet, caller, start);
       refusals.invalidate(wallet);
       reading.complete(caller);
     } catch (KmsException e) {
       if (isRefusal(e)) {
-        permissions.invalidate(wallet);
+        permissions.remove(wallet);
         refusals.put(wallet, e);
       }
       reading.completeExceptionally(e);
@@ -235,30 +282,5 @@ public final class AppAuthorizer {
   private static KmsException unavailable(String why, Throwable cause) {
     return new KmsException(
         Kind.UNAVAILABLE, "this wallet's permission is not known right now: " + why, cause);
-  }
-
-  /** What the registry permitted, and when it was asked. */
-  private static final class Permission {
-    private final AppCaller caller;
-    private final long readAt;
-    private final long pause;
-    private final AtomicLong refreshFrom;
-
-    Permission(AppCaller caller, long readAt, Duration ttl) {
-      this.caller = caller;
-      this.readAt = readAt;
-      this.pause = ttl.toNanos() / 16;
-      this.refreshFrom = new AtomicLong(readAt + ttl.toNanos() / 4 * 3);
-    }
-
-    long age(long now) {
-      return now - readAt;
-    }
-
-    /** Whether the caller has to refresh; another may after a pause, should this refresh fail. */
-    boolean takeRefresh(long now) {
-      long from = refreshFrom.get();
-      return now - from >= 0 && refreshFrom.compareAndSet(from, now + pause);
-    }
   }
 }

@@ -1,7 +1,9 @@
 package io.novakms.registry;
 
+import io.novakms.model.Attempt;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
+import java.util.List;
 
 /** The boundary to {@code NovaAppRegistry}, as calling apps need it. */
 @FunctionalInterface
@@ -15,4 +17,13 @@ public interface AppDirectory {
    * @throws ChainException where the chain can't be asked
    */
   AppCaller find(Wallet wallet);
+
+  /**
+   * Returns the result of {@link #find} for each wallet, in the same order.
+   *
+   * @throws ChainException if the chain can't be asked at all
+   */
+  default List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
+    return wallets.stream().map(wallet -> Attempt.of(() -> find(wallet))).toList();
+  }
 }

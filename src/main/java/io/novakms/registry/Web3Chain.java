@@ -2,6 +2,7 @@ package io.novakms.registry;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Permits;
@@ -22,6 +23,7 @@ import io.novakms.registry.rpc.PinnedReads.Reading;
 import io.novakms.registry.rpc.Provider;
 import io.novakms.registry.rpc.ProviderPoll;
 import io.novakms.registry.rpc.ProviderQuorum;
+import io.novakms.registry.rpc.ReadPlan;
 import io.novakms.registry.rpc.Round;
 import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.registry.tx.HashSubmitter;
@@ -31,10 +33,12 @@ import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The chain over JSON-RPC. Safe for use by many threads. Every HTTP request is bounded in time by
@@ -48,6 +52,7 @@ public final class Web3Chain
         AppOwners.Source,
         AutoCloseable {
   private final List<JsonRpc> rpcs;
+  private final List<Provider> providers;
   private final ChainSource source;
   private final PinnedReads reads;
   private final AppRegistryContract apps;
@@ -90,6 +95,7 @@ public final class Web3Chain
     this.ticker = ticker;
     this.kmsRegistry = config.kmsRegistry();
     this.rpcs = JsonRpc.toAll(config, transports, scheduler, ticker, listener);
+    this.providers = rpcs.stream().map(Provider::new).toList();
     this.source = source(config, scheduler);
     this.reads =
         new PinnedReads(
@@ -108,7 +114,6 @@ public final class Web3Chain
   }
 
   private ChainSource source(KmsConfig.Chain config, Scheduler scheduler) {
-    List<Provider> providers = rpcs.stream().map(Provider::new).toList();
     return providers.size() == 1
         ? providers.get(0)
         : new ProviderQuorum(new ProviderPoll(providers, scheduler, config.timeout(), ticker));
@@ -183,6 +188,11 @@ public final class Web3Chain
     }
   }
 
+  /** Lets the next reading ask all providers, except those whose {@code Retry-After} lasts. */
+  public void endBackOff() {
+    providers.forEach(Provider::endBackOff);
+  }
+
   /** Returns why {@code wallet} could not pay for setting a hash; see {@link HashSubmitter}. */
   public Optional<String> whyUnpayable(Wallet wallet) {
     return submitter.whyUnpayable(wallet);
@@ -216,7 +226,23 @@ public final class Web3Chain
   @Override
   public AppCaller find(Wallet wallet) {
     CallerPlan plan = new CallerPlan(apps, wallet);
-    Reading reading = reads.read(plan, Optional.empty(), LastKnown.NONE);
+    return judge(plan, reads.read(plan, Optional.empty(), LastKnown.NONE));
+  }
+
+  /** Reads all of them at one block, in as many requests as a single one takes. */
+  @Override
+  public List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
+    List<CallerPlan> plans = wallets.stream().map(wallet -> new CallerPlan(apps, wallet)).toList();
+    ReadPlan all =
+        known ->
+            plans.stream()
+                .flatMap(plan -> plan.needed(known).stream())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    Reading reading = reads.read(all, Optional.empty(), LastKnown.NONE);
+    return plans.stream().map(plan -> Attempt.of(() -> judge(plan, reading))).toList();
+  }
+
+  private static AppCaller judge(CallerPlan plan, Reading reading) {
     try {
       return plan.judge(reading.answers());
     } catch (KmsException e) {

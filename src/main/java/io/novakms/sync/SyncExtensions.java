@@ -6,6 +6,7 @@ import io.novakms.message.DeltaRequest;
 import io.novakms.message.LedgerJson;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipJson;
+import io.novakms.message.OutageReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.RotationRequest;
 import io.novakms.peer.PeerClient;
@@ -71,6 +72,7 @@ public final class SyncExtensions {
           ATTESTED_SECRET,
           MembershipJson.EXTENSION,
           ONCE,
+          OutageReport.EXTENSION,
           RotationRequest.EXTENSION,
           LedgerJson.EXTENSION);
 

@@ -11,6 +11,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -34,7 +35,8 @@ import okio.Okio;
 public final class RpcHttp implements RpcTransport {
   private static final MediaType JSON = MediaType.get("application/json; charset=utf-8");
   private static final long MAX_REFUSAL_BYTES = 1 << 16;
-  private static final Pattern SECONDS = Pattern.compile("[0-9]{1,6}");
+  private static final Pattern SECONDS = Pattern.compile("[0-9]{1,18}");
+  private static final int UNAVAILABLE = 503;
   private static final int IDLE_CONNECTIONS = 5;
   private static final int IDLE_MINUTES = 5;
   private static final int CONNECTING = 3;
@@ -108,17 +110,29 @@ public final class RpcHttp implements RpcTransport {
     return new RefusedException(response.code(), retryAfter(response), body);
   }
 
-  /** {@code Retry-After} in seconds (RFC 9110, section 10.2.3); zero where it is another form. */
+  /**
+   * Returns {@code Retry-After} (RFC 9110, section 10.2.3), or zero. A date is compared with the
+   * provider's own {@code Date}, so that this node's clock does not matter.
+   */
   private static Duration retryAfter(Response response) {
     String seconds = response.header("Retry-After", "").strip();
-    return SECONDS.matcher(seconds).matches()
-        ? Duration.ofSeconds(Long.parseLong(seconds))
+    if (SECONDS.matcher(seconds).matches()) {
+      return Duration.ofSeconds(Long.parseLong(seconds));
+    }
+    Instant until = response.headers().getInstant("Retry-After");
+    Instant now = response.headers().getInstant("Date");
+    return until != null && now != null && until.isAfter(now)
+        ? Duration.between(now, until)
         : Duration.ZERO;
   }
 
   private Response execute(Call call) throws IOException {
     try {
       return call.execute();
+    } catch (NumberFormatException e) {
+      // OkHttp reads the Retry-After of a 503 into an int.
+      call.cancel();
+      throw new RefusedException(UNAVAILABLE, Duration.ofSeconds(Integer.MAX_VALUE), "");
     } catch (IOException e) {
       RuntimeException why = HttpFailures.translate(e, client.whyNoWay(call.request()));
       if (why instanceof PeerException known && !(e instanceof InterruptedIOException)) {

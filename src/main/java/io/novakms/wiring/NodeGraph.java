@@ -157,6 +157,7 @@ public final class NodeGraph implements AutoCloseable {
   // The node.
   private final ClockSkewMonitor clocks;
   private final Gate gate;
+  private final GraceGraph grace;
   private final Heartbeat heartbeat;
   private final NodeObserver observer;
   private final Maintenance maintenance;
@@ -230,6 +231,7 @@ public final class NodeGraph implements AutoCloseable {
         new AppAuthorizer(
             substitutes.apps(chain),
             config.chain().registryCacheTtl(),
+            GraceGraph.retention(config),
             config.chain().timeout(),
             ticker,
             scheduler);
@@ -298,6 +300,11 @@ public final class NodeGraph implements AutoCloseable {
             new SecretGraph.Local(tee, secret, custody, disk, journal, gate),
             new SecretGraph.Cluster(chain, peers, transport, health),
             rotation);
+    this.grace =
+        new GraceGraph(
+            config,
+            world,
+            new GraceGraph.Parts(gate, chain, apps, peers, transport, health, this::tickSoon));
     this.replication =
         new ReplicationGraph(
             config,
@@ -305,7 +312,7 @@ public final class NodeGraph implements AutoCloseable {
             new ReplicationGraph.Local(
                 tee::wallet, secret, store, values, log, disk.isPresent(), gate, this::tickSoon),
             new ReplicationGraph.Cluster(peers, transport, health, incarnations, registered),
-            rotation.handlers,
+            grace.handlersBeside(rotation.handlers),
             metrics);
     this.budgets = new BudgetGraph(config, world, replication.ledgers, values, agreed, chainFacts);
     this.stale =
@@ -323,10 +330,11 @@ public final class NodeGraph implements AutoCloseable {
             ticker,
             config.store().maxClockSkew(),
             config.chain().confirmations(),
-            peerClocks::offsets);
+            peerClocks::offsets,
+            peerClocks::provenOffsets);
     this.heartbeat =
         new Heartbeat(
-            substitutes.ticks(tick()::run),
+            substitutes.ticks(grace.around(tick()::run)),
             gate,
             config.tick(),
             ticker,
@@ -389,9 +397,9 @@ public final class NodeGraph implements AutoCloseable {
         chain,
         tee,
         peers,
-        health::refresh,
+        grace::discovered,
         secrets.reconciler,
-        clocks::check,
+        grace.clockCheck(clocks),
         (verified, members) -> {
           // Before anything else: what this node forgot keeps the writes of others waiting.
           Optional<NotReady> behind = replication.membership.read(members);

@@ -2,7 +2,11 @@ package io.novakms.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.TeePublicKey;
+import io.novakms.peer.Peer;
 import io.novakms.registry.rpc.ChainBlock;
+import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
 import io.novakms.testing.UtcClock;
 import java.time.Clock;
@@ -10,7 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +24,9 @@ class ClockSkewMonitorTest {
   private static final Duration TICK = Duration.ofSeconds(15);
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
+  private static final TeePublicKey KEY =
+      TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey();
+
   /** True time since the start; the node's clock adds its fault. */
   private Duration passed = Duration.ZERO;
 
@@ -27,6 +34,8 @@ class ClockSkewMonitorTest {
   private Duration blockEvery = Duration.ofSeconds(12);
   private Duration providerLag = Duration.ZERO;
   private List<Duration> peersAreWrongBy = List.of();
+  private boolean areAuthenticated = true;
+  private int silentPeers;
   private ClockSkewMonitor monitor = monitor(0);
 
   @Test
@@ -105,6 +114,26 @@ class ClockSkewMonitorTest {
   }
 
   @Test
+  void unsignedDatesDoNotOverruleTheChain() {
+    assertNoFault(3);
+    fault = Duration.ofMinutes(10);
+    peersAreWrongBy = List.of(fault, fault);
+    areAuthenticated = false;
+
+    assertThat(tick().orElseThrow()).contains("ahead of the chain's blocks");
+  }
+
+  @Test
+  void minorityOfTheMembersDoesNotOverruleTheChain() {
+    assertNoFault(3);
+    fault = Duration.ofMinutes(10);
+    peersAreWrongBy = List.of(fault);
+    silentPeers = 3;
+
+    assertThat(tick().orElseThrow()).contains("ahead of the chain's blocks");
+  }
+
+  @Test
   void mostPeersAreBelievedWhereTheChainDoesNotTell() {
     blockEvery = Duration.ofDays(365);
     peersAreWrongBy = List.of(Duration.ZERO, Duration.ZERO, Duration.ofHours(5));
@@ -151,7 +180,11 @@ class ClockSkewMonitorTest {
     Duration shown = passed.minus(providerLag);
     long number = 1_000_000 + Math.floorDiv(shown.toSeconds(), blockEvery.toSeconds());
     Instant made = START.plusSeconds((number - 1_000_000) * blockEvery.toSeconds());
-    return monitor.check(new ChainBlock(number, "0x" + "0".repeat(64), made), Members.peers());
+    Peer[] peers =
+        IntStream.range(0, peersAreWrongBy.size() + silentPeers)
+            .mapToObj(i -> Members.peer(Members.wallet(i + 2), KEY, "https://node.example"))
+            .toArray(Peer[]::new);
+    return monitor.check(new ChainBlock(number, "0x" + "0".repeat(64), made), Members.peers(peers));
   }
 
   private ClockSkewMonitor monitor(int confirmations) {
@@ -167,7 +200,11 @@ class ClockSkewMonitorTest {
         () -> passed.toNanos(),
         MAX,
         confirmations,
-        members ->
-            peersAreWrongBy.stream().flatMap(wrong -> Stream.of(fault.minus(wrong))).toList());
+        members -> offsets(),
+        members -> areAuthenticated ? offsets() : List.of());
+  }
+
+  private List<Duration> offsets() {
+    return peersAreWrongBy.stream().map(fault::minus).toList();
   }
 }

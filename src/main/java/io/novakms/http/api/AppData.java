@@ -106,12 +106,15 @@ public class AppData {
   DataStep beginRead(AuthenticatedRequest<AppCaller> request, String key, boolean isConsistent) {
     audited(request, key);
     if (isConsistent) {
+      request.requireChain("a consistent read");
       return new DataStep.Alone(() -> readResponse(request, key, conditional.read(request, key)));
     }
     Optional<DataRecord> here = stored(request).get(app(request), key);
-    return here.isPresent()
-        ? found(request, key, here)
-        : new DataStep.Lookup(key, elsewhere -> found(request, key, elsewhere));
+    if (here.isPresent()) {
+      return found(request, key, here);
+    }
+    request.requireChain("to say whether a key without a value here has one elsewhere");
+    return new DataStep.Lookup(key, elsewhere -> found(request, key, elsewhere));
   }
 
   private DataStep found(
@@ -146,6 +149,7 @@ public class AppData {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
     DataWriteRequest write = DataWriteRequest.of(fields, maxValueBytes);
+    request.requireChain("a write");
     WriteAttempt attempt = WriteAttempt.of(write);
     byte[] sealed = attempt.seal(values, request.secret().keys().dataKey(app(request)));
     writes.requireTakers(write.key(), write.writeConcern(), sealed.length);
@@ -210,6 +214,7 @@ public class AppData {
     Fields fields = new Fields(request.body());
     audited(request, fields.key("key"));
     DataDeleteRequest deletion = DataDeleteRequest.of(fields);
+    request.requireChain("a deletion");
     Optional<Stamping> plain =
         plainStamping(request, WriteAttempt.of(deletion), deletion.writeConcern());
     if (plain.isEmpty()) {

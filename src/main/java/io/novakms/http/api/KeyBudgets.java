@@ -13,6 +13,7 @@ import io.novakms.policy.Budget;
 import io.novakms.registry.AppCaller;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,9 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
             .flatMap(signature -> signature.result().flatMap(Withheld::spending).stream())
             .toList();
     Iterator<Attempt<Map<String, BigInteger>>> charges =
-        ledgers.charge(request.secret(), request.caller().appId(), spendings).iterator();
+        request.isInGrace()
+            ? Collections.emptyIterator()
+            : ledgers.charge(request.secret(), request.caller().appId(), spendings).iterator();
     List<Attempt<JsonNode>> responses = new ArrayList<>();
     for (Attempt<Withheld> signature : signatures) {
       responses.add(Attempt.of(() -> release(signature.get(), charges)));
@@ -59,6 +62,7 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
 
   private JsonNode release(Withheld signature, Iterator<Attempt<Map<String, BigInteger>>> charges) {
     if (signature.spending().isPresent()) {
+      signature.request().requireChain("a signature that charges a budget");
       try {
         report(signature, charges.next().get());
       } catch (BudgetExceededException e) {
@@ -88,6 +92,7 @@ record KeyBudgets(Ledgers ledgers, SignatureMeters meters) {
       Wallet address,
       List<Budget> budgets,
       ObjectNode json) {
+    request.requireChain("to read a budget's usage");
     Map<String, BigInteger> used =
         ledgers.used(request.secret(), request.caller().appId(), address, budgets);
     for (Budget budget : budgets) {

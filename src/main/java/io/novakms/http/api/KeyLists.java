@@ -39,7 +39,7 @@ final class KeyLists {
    */
   JsonNode all(AuthenticatedRequest<AppCaller> request) {
     // Asked before the keys are read, because the records that complete the store arrive first.
-    boolean isComplete = repair.isComplete();
+    boolean isComplete = !request.isInGrace() && repair.isComplete();
     List<String> keys = stored(request).keys(request.caller().appId());
     long chars = keys.stream().mapToLong(String::length).sum();
     try {
@@ -53,7 +53,7 @@ final class KeyLists {
 
   /** Returns one page. It has at least one key if any is left, so that paging always ends. */
   JsonNode page(AuthenticatedRequest<AppCaller> request, PageRequest asked) {
-    boolean isComplete = repair.isComplete();
+    boolean isComplete = !request.isInGrace() && repair.isComplete();
     // One key more than the limit shows whether another page follows.
     List<String> found =
         stored(request)

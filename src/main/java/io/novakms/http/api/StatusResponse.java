@@ -55,6 +55,7 @@ public final class StatusResponse {
         .with("reason_detail", gate.closed().map(Unavailable::detail))
         .with("since", gate.since())
         .with("lease_left_ms", gate.isOpen() ? gate.leaseLeft() : null)
+        .with("grace_left_ms", gate.graceLeft())
         .with("master_secret", secret(now))
         .with("master_secret_initialized", now.secret().isInitialized())
         .with("journal_rewrite", now.journal().rewrite())

@@ -10,6 +10,7 @@ import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.OutageReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.message.SnapshotRequest;
@@ -46,7 +47,8 @@ public class SyncResource {
           LookupRequest.TYPE,
           ClaimRequest.CLAIM,
           ClaimRequest.ACCEPT,
-          ClaimPageRequest.TYPE);
+          ClaimPageRequest.TYPE,
+          OutageReport.TYPE);
 
   private final RequestGuard guard;
   private final SyncService service;
@@ -73,7 +75,11 @@ public class SyncResource {
   }
 
   private JsonNode answer(AuthenticatedRequest<Peer> request) {
-    audit(request.audit(), request.body().path("type").asText());
+    String type = request.body().path("type").asText();
+    audit(request.audit(), type);
+    if (!type.equals(OutageReport.TYPE)) {
+      request.requireChain("every request of a member but the one about the outage");
+    }
     return service.answer(
         new SyncRequest(
             request.secret(),

@@ -15,6 +15,7 @@ import io.novakms.peer.Probe;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.tee.TeeIdentity;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -41,15 +42,17 @@ public final class ConsoleCluster {
         .with("kms_registry_address", config.chain().kmsRegistry())
         .with("push_interval_ms", config.sync().interval())
         .with("total", known.peers().size() + known.unknown().size() + 1)
-        .with("members", members(now))
+        .with("members", members(now, config))
         .with("total_rejected", known.rejected().size())
         .with("rejected", firstReasons(known.rejected()))
         .with("total_unusable", known.unusable().size())
         .with("unusable", firstReasons(known.unusable()));
   }
 
-  private static List<Facts> members(NodeSnapshot now) {
-    List<PeerSnapshot> peers = shown(now.cluster().peers());
+  private static List<Facts> members(NodeSnapshot now, KmsConfig config) {
+    Instant oldest = now.takenAt().minus(config.peers().cacheTtl()).minus(config.tick().lease());
+    List<PeerSnapshot> peers =
+        shown(now.cluster().peers().stream().map(peer -> unlessStale(peer, oldest)).toList());
     Map<Wallet, Integer> places = new HashMap<>();
     now.identity().ifPresent(self -> places.put(self.wallet(), 0));
     for (int i = 0; i < peers.size(); i++) {
@@ -59,6 +62,11 @@ public final class ConsoleCluster {
     members.add(self(now, seenHere(peers, places)));
     peers.forEach(peer -> members.add(peer(now, peer, places)));
     return members;
+  }
+
+  /** A node whose ticks stop early probes nobody. What it found before is unknown by now. */
+  private static PeerSnapshot unlessStale(PeerSnapshot peer, Instant oldest) {
+    return new PeerSnapshot(peer.peer(), peer.probe().filter(p -> p.checkedAt().isAfter(oldest)));
   }
 
   private static List<Facts> firstReasons(Map<Wallet, String> reasons) {

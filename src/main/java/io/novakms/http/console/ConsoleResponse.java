@@ -72,6 +72,7 @@ final class ConsoleResponse {
         .with("detail", why.map(seen -> DisplayText.text(seen.detail())))
         .with("since", gate.since())
         .with("lease_left_ms", gate.isOpen() ? gate.leaseLeft() : null)
+        .with("grace_left_ms", gate.graceLeft())
         .with("lease_ms", lease);
   }
 

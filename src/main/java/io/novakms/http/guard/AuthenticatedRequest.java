@@ -2,6 +2,7 @@ package io.novakms.http.guard;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.exchange.MemoryBudget;
+import io.novakms.node.GatePermit;
 import io.novakms.secret.VerifiedSecret;
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -26,7 +27,7 @@ public final class AuthenticatedRequest<C> {
   private static final int BYTES_OF_AN_ANSWERS_BYTE = 3;
 
   private final C caller;
-  private final VerifiedSecret secret;
+  private final GatePermit permit;
   private final InboundRequest request;
   private final JsonNode envelope;
   private final JsonNode body;
@@ -36,14 +37,14 @@ public final class AuthenticatedRequest<C> {
 
   AuthenticatedRequest(
       C caller,
-      VerifiedSecret secret,
+      GatePermit permit,
       InboundRequest request,
       JsonNode envelope,
       JsonNode body,
       RequestAudit audit,
       IntConsumer cost) {
     this.caller = caller;
-    this.secret = secret;
+    this.permit = permit;
     this.request = request;
     this.envelope = envelope;
     this.body = body;
@@ -55,7 +56,7 @@ public final class AuthenticatedRequest<C> {
   private AuthenticatedRequest(
       AuthenticatedRequest<C> batch, JsonNode body, RequestAudit audit, LongConsumer texts) {
     this.caller = batch.caller;
-    this.secret = batch.secret;
+    this.permit = batch.permit;
     this.request = batch.request;
     this.envelope = batch.envelope;
     this.body = body;
@@ -97,7 +98,17 @@ public final class AuthenticatedRequest<C> {
 
   /** The master secret that the open gate held. */
   public VerifiedSecret secret() {
-    return secret;
+    return permit.secret();
+  }
+
+  /** Returns whether the node serves this request without the chain, in its grace period. */
+  public boolean isInGrace() {
+    return permit.isInGrace();
+  }
+
+  /** Refuses an operation that needs other members; see {@link GatePermit#requireChain}. */
+  public void requireChain(String operation) {
+    permit.requireChain(operation);
   }
 
   /** The body as it was sent; missing where the route takes none. */

@@ -18,6 +18,7 @@ import io.novakms.secret.VerifiedSecret;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** The two kinds of callers that prove themselves, and how each is checked. */
@@ -58,12 +59,17 @@ public class CallerPolicies {
       PeerCache peers,
       RateLimits limits,
       KmsConfig config) {
+    boolean hasGrace = !config.chain().grace().isZero();
     this.apps =
         new CallerPolicy<>(
             CallerKind.APP,
             enterAsApp,
             new CallerRates.OfApps(limits),
-            noting(apps::authorize, limits.known()),
+            noting(
+                hasGrace
+                    ? new GraceAuthorization(apps, config)::authorize
+                    : (permit, wallet) -> apps.authorize(wallet),
+                limits.known()),
             AppCaller::key,
             BodyLimit.ofApps(config),
             (caller, memory) -> memory.ofApp(caller.appId()),
@@ -71,12 +77,9 @@ public class CallerPolicies {
     this.peers =
         new CallerPolicy<>(
             CallerKind.PEER,
-            Gate::enterAsPeer,
+            hasGrace ? Gate::enterAsLastKnownPeer : Gate::enterAsPeer,
             CallerRates.UNLIMITED,
-            noting(
-                wallet ->
-                    peers.byWallet(wallet).orElseThrow(() -> notAMember(wallet, peers.current())),
-                limits.known()),
+            noting((permit, wallet) -> member(peers, permit, wallet), limits.known()),
             Peer::publicKey,
             BodyLimit.ofPeers(config),
             (peer, memory) -> memory.ofMember(peer.wallet()),
@@ -94,13 +97,25 @@ public class CallerPolicies {
   }
 
   /** {@code registered}, whose callers are known afterwards. */
-  private static <C> Function<Wallet, C> noting(
-      Function<Wallet, C> registered, KnownCallers known) {
-    return wallet -> {
-      C caller = registered.apply(wallet);
+  private static <C> BiFunction<GatePermit, Wallet, C> noting(
+      BiFunction<GatePermit, Wallet, C> registered, KnownCallers known) {
+    return (permit, wallet) -> {
+      C caller = registered.apply(permit, wallet);
       known.add(wallet);
       return caller;
     };
+  }
+
+  /** In grace the last known members are recognized, and may only ask about the outage. */
+  private static Peer member(PeerCache peers, GatePermit permit, Wallet wallet) {
+    if (permit.isInGrace()) {
+      Optional<Peer> known = peers.current().peer(wallet).filter(peer -> peer.key().isPresent());
+      if (known.isPresent()) {
+        return known.get();
+      }
+      permit.requireChain("a node that it does not know as a member");
+    }
+    return peers.byWallet(wallet).orElseThrow(() -> notAMember(wallet, peers.current()));
   }
 
   private static KmsException notAMember(Wallet wallet, PeerSet members) {

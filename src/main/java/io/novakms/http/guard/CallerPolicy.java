@@ -10,6 +10,7 @@ import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -33,7 +34,7 @@ record CallerPolicy<C>(
     CallerKind kind,
     Function<Gate, GatePermit> enter,
     CallerRates rates,
-    Function<Wallet, C> registered,
+    BiFunction<GatePermit, Wallet, C> registered,
     Function<C, TeePublicKey> key,
     BodyLimit bodyLimit,
     BiConsumer<C, MemoryBudget.Reservation> share,

@@ -140,10 +140,11 @@ public class PersonGuard {
     return audit.of(
         () -> {
           try (GatePermit open = enter()) {
+            open.requireChain("requests of an app's admins");
             Consumer<Wallet> permission = wallet -> requireAdmin.accept(open.secret(), wallet);
             return answer(
                 permit(request, audit, Optional.of(app), permission),
-                (permitted, body) -> audited(handler, asApp(permitted, body, app, open.secret())));
+                (permitted, body) -> audited(handler, asApp(permitted, body, app, open)));
           }
         });
   }
@@ -252,12 +253,12 @@ public class PersonGuard {
   }
 
   private AuthenticatedRequest<AppCaller> asApp(
-      Permitted permitted, JsonNode body, AppId app, VerifiedSecret secret) {
+      Permitted permitted, JsonNode body, AppId app, GatePermit permit) {
     Wallet wallet = permitted.proof().wallet();
     // A person has no instance, so the instance id is 0.
     return new AuthenticatedRequest<>(
         new AppCaller(app, BigInteger.ZERO, permitted.parsed().sender(), wallet),
-        secret,
+        permit,
         permitted.request(),
         permitted.envelope(),
         body,

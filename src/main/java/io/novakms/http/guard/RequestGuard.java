@@ -163,7 +163,7 @@ public class RequestGuard {
       policy.rates().proven(request, proof.wallet());
 
       step = GuardStep.REGISTRY;
-      C caller = policy.registered().apply(proof.wallet());
+      C caller = policy.registered().apply(permit, proof.wallet());
       TeePublicKey key = policy.key().apply(caller);
       audit.known(policy.app().apply(caller));
 
@@ -196,7 +196,7 @@ public class RequestGuard {
         JsonNode plain =
             handler.answer(
                 new AuthenticatedRequest<>(
-                    caller, permit.secret(), request, envelope, opened.body(), audit, cost));
+                    caller, permit, request, envelope, opened.body(), audit, cost));
         audit.handled();
 
         step = GuardStep.ANSWER;

@@ -5,7 +5,6 @@ import io.novakms.model.Ticker;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -33,8 +32,7 @@ public final class HeadGuard {
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
 
-  private final Duration maxAge;
-  private final Clock clock;
+  private final HeadAge age;
   private final Ticker ticker;
 
   /** The highest head that counts; null before the first. */
@@ -48,11 +46,10 @@ public final class HeadGuard {
    *
    * @param maxAge how old a head may be; zero where its age does not matter
    * @param clock tells its age
-   * @param ticker measures the patience
+   * @param ticker measures the patience, and the age a second time
    */
   public HeadGuard(Duration maxAge, Clock clock, Ticker ticker) {
-    this.maxAge = maxAge;
-    this.clock = clock;
+    this.age = new HeadAge(maxAge, clock, ticker);
     this.ticker = ticker;
   }
 
@@ -64,7 +61,7 @@ public final class HeadGuard {
    * @throws ChainException where it is further behind, or too old
    */
   synchronized Optional<String> doubt(ChainBlock head) {
-    checkAge(head.timestamp());
+    age.check(head);
     Optional<String> doubt = highest == null ? Optional.empty() : compared(head);
     if (doubt.isEmpty()) {
       doubtingSince = OptionalLong.empty();
@@ -103,24 +100,9 @@ public final class HeadGuard {
 
   /** Remembers a head at which everything was read, where it is above all others. */
   synchronized void verified(ChainBlock head) {
+    age.verified(head);
     if (highest == null || head.number() > highest.number()) {
       highest = head;
-    }
-  }
-
-  private void checkAge(Instant made) {
-    if (maxAge.isZero()) {
-      return;
-    }
-    Duration age = Duration.between(made, clock.instant());
-    if (age.compareTo(maxAge) > 0) {
-      throw new ChainException(
-          JsonRpc.NAME
-              + " stands still: its newest block is "
-              + age.toSeconds()
-              + " s old by this node's clock, and CHAIN_MAX_AGE_SECONDS is "
-              + maxAge.toSeconds(),
-          null);
     }
   }
 }

@@ -45,6 +45,7 @@ public final class JsonRpc implements AutoCloseable {
   private final Duration timeout;
   private final ProviderBatchLimit limit;
   private final ProviderRateLimit rateLimit;
+  private final RetryAfter retryAfter;
   private final Scheduler scheduler;
   private final Ticker ticker;
   private final ChainListener listener;
@@ -69,6 +70,7 @@ public final class JsonRpc implements AutoCloseable {
     this.timeout = config.timeout();
     this.limit = new ProviderBatchLimit(config.maxBatch(), ticker);
     this.rateLimit = new ProviderRateLimit(ticker);
+    this.retryAfter = new RetryAfter(ticker);
     this.scheduler = scheduler;
     this.ticker = ticker;
     this.listener = listener;
@@ -303,6 +305,10 @@ public final class JsonRpc implements AutoCloseable {
   }
 
   private List<RpcResponse> send(List<RpcCall> calls) {
+    Optional<RpcTransport.RefusedException> pending = retryAfter.pending();
+    if (pending.isPresent()) {
+      throw failed(pending.get());
+    }
     pause(rateLimit.reserve(calls.size()));
     long start = ticker.nanos();
     Outcome outcome = Outcome.UNREACHABLE;
@@ -322,6 +328,7 @@ public final class JsonRpc implements AutoCloseable {
   /** The error that a refusal holds for each call. */
   private List<RpcResponse> refusals(IOException failure, int calls) {
     if (failure instanceof RpcTransport.RefusedException refused) {
+      retryAfter.refused(refused);
       if (refused.isTooMany()) {
         rateLimit.refused();
       }

@@ -61,6 +61,9 @@ public final class PinnedReads {
   private final Duration time;
   private final Ticker ticker;
 
+  /** Whether the last reading found no usable head. Asking several times has not helped then. */
+  private volatile boolean isStuck;
+
   /**
    * Reads of {@code source}.
    *
@@ -134,14 +137,16 @@ public final class PinnedReads {
     for (int looks = 1; ; looks++) {
       Round newest = source.newest(reads, patience).after(requests);
       requests = newest.requests();
-      boolean last = looks == LOOKS || patience.isOver();
+      boolean last = looks == LOOKS || isStuck || patience.isOver();
       try {
         Look look = new Look(newest, guard.doubt(newest.block()));
+        isStuck = false;
         if (last || look.doubt.isEmpty() || look.shows(previous)) {
           return look;
         }
       } catch (ChainException e) {
         if (last) {
+          isStuck = true;
           throw e;
         }
       }

@@ -27,11 +27,18 @@ public final class Provider implements ChainSource {
 
   private final JsonRpc rpc;
   private final BundledReads contracts;
+  private final ProviderBackOff backOff;
   private volatile boolean pinsByHash = true;
 
   public Provider(JsonRpc rpc) {
     this.rpc = rpc;
     this.contracts = new BundledReads(rpc);
+    this.backOff = new ProviderBackOff(rpc.ticker());
+  }
+
+  /** Lets the next reading ask this provider even if it has failed for a long time. */
+  public void endBackOff() {
+    backOff.restart();
   }
 
   /** What to call it in messages. */
@@ -41,6 +48,27 @@ public final class Provider implements ChainSource {
 
   @Override
   public Round newest(Set<ContractRead> reads, RetryDeadline patience) {
+    backOff.requireDue();
+    Round round;
+    try {
+      if (backOff.isDown()) {
+        // One small call without retries shows whether the provider is back.
+        translated(rpc.call(RpcCall.of("eth_getBlockByNumber", NEWEST, false)));
+      }
+      round = askNewest(reads, patience);
+    } catch (ChainException e) {
+      backOff.failed(e.getMessage());
+      throw e;
+    }
+    if (reads.isEmpty() || reads.stream().anyMatch(round.answers()::isAnswered)) {
+      backOff.answered();
+    } else {
+      backOff.failed(name() + " returns blocks, but answers no call of a contract");
+    }
+    return round;
+  }
+
+  private Round askNewest(Set<ContractRead> reads, RetryDeadline patience) {
     Answered newest =
         contracts.askOnce(
             List.of(block(NEWEST, answer -> found(answer).isPresent())), reads, NEWEST, patience);
@@ -48,13 +76,19 @@ public final class Provider implements ChainSource {
     if (newest.open().isEmpty()) {
       return new Round(block, newest.answers(), Optional.empty(), newest.requests());
     }
-    Round rest = at(block, newest.open(), DeeperRead.NONE, patience);
+    Round rest = askAt(block, newest.open(), DeeperRead.NONE, patience);
     CallResults all = newest.answers().plus(rest.answers());
     return new Round(block, all, Optional.empty(), newest.requests() + rest.requests());
   }
 
   @Override
   public Round at(
+      ChainBlock pin, Set<ContractRead> reads, DeeperRead deep, RetryDeadline patience) {
+    backOff.requireDue();
+    return askAt(pin, reads, deep, patience);
+  }
+
+  private Round askAt(
       ChainBlock pin, Set<ContractRead> reads, DeeperRead deep, RetryDeadline patience) {
     boolean byHash = pinsByHash;
     Answered found = ask(pin, reads, deep, byHash, patience);

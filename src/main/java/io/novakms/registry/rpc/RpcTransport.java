@@ -91,6 +91,11 @@ public interface RpcTransport extends AutoCloseable {
       this.body = body;
     }
 
+    /** Returns the same refusal for a request that was not sent, with the time still to wait. */
+    RefusedException repeated(Duration left) {
+      return new RefusedException(status, left, "");
+    }
+
     Duration retryAfter() {
       return retryAfter;
     }

@@ -236,6 +236,7 @@ class SnapshotHandlersTest {
             "attested_secret",
             "memberships",
             "once",
+            "chain_grace",
             "generations",
             "budgets");
   }

@@ -1,0 +1,49 @@
+package io.novakms.http.guard;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Wallet;
+import io.novakms.node.GatePermit;
+import io.novakms.registry.AppAuthorizer;
+import io.novakms.registry.AppCaller;
+import java.util.Optional;
+
+/** Finds the app of a caller at a node that has a grace period. Thread-safe. */
+final class GraceAuthorization {
+  private final AppAuthorizer apps;
+  private final long leaseNanos;
+
+  GraceAuthorization(AppAuthorizer apps, KmsConfig config) {
+    this.apps = apps;
+    this.leaseNanos = config.tick().lease().toNanos();
+  }
+
+  /**
+   * Returns the caller. While the registry can't be asked, a permission counts if it was valid at
+   * the node's last good reading.
+   *
+   * @throws KmsException as {@link AppAuthorizer#authorize}; in grace, without any wait
+   */
+  AppCaller authorize(GatePermit permit, Wallet wallet) {
+    if (permit.isInGrace()) {
+      Optional<AppCaller> known = lastKnown(permit, wallet);
+      if (known.isPresent()) {
+        return known.get();
+      }
+      permit.requireChain("a caller whose permission it did not have before the outage");
+    }
+    try {
+      return apps.authorize(wallet);
+    } catch (KmsException e) {
+      // A permission that is shorter than the lease can expire before the grace period begins.
+      return lastKnown(permit, wallet)
+          .filter(known -> e.kind() == Kind.UNAVAILABLE)
+          .orElseThrow(() -> e);
+    }
+  }
+
+  private Optional<AppCaller> lastKnown(GatePermit permit, Wallet wallet) {
+    return apps.validAt(wallet, permit.leaseEnd() - leaseNanos);
+  }
+}

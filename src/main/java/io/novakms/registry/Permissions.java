@@ -1,0 +1,126 @@
+package io.novakms.registry;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The permissions that the registry gave to app instances, with the time of each reading. All times
+ * are nanoseconds of the ticker. Bounded and thread-safe.
+ */
+final class Permissions {
+  private static final int MAX_KEPT = 10_000;
+
+  private final Duration ttl;
+  private final Ticker ticker;
+  private final Cache<Wallet, Permission> kept;
+
+  /** One reading of an instance's permission. */
+  static final class Permission {
+    private final AppCaller caller;
+    private final long expiresAt;
+    private final long pause;
+    private final AtomicLong refreshFrom;
+    private volatile long usedAt;
+
+    private Permission(AppCaller caller, long readAt, Duration ttl, long usedAt) {
+      this.caller = caller;
+      this.expiresAt = readAt + ttl.toNanos();
+      this.pause = ttl.toNanos() / 16;
+      this.refreshFrom = new AtomicLong(readAt + ttl.toNanos() / 4 * 3);
+      this.usedAt = usedAt;
+    }
+
+    AppCaller caller() {
+      return caller;
+    }
+
+    /** Returns whether the caller must refresh it. Another may after a pause, should that fail. */
+    boolean takeRefresh(long now) {
+      long from = refreshFrom.get();
+      return now - from >= 0 && refreshFrom.compareAndSet(from, now + pause);
+    }
+  }
+
+  /** The time of an instance's last call, copied so that it stays the same during a sort. */
+  private record Use(Wallet wallet, long idleNanos, long expiresAt) {}
+
+  /**
+   * Creates an empty cache.
+   *
+   * @param ttl how long a permission is valid
+   * @param retention how long it is remembered after that
+   */
+  Permissions(Duration ttl, Duration retention, Ticker ticker) {
+    this.ttl = ttl;
+    this.ticker = ticker;
+    this.kept =
+        Caffeine.newBuilder()
+            .maximumSize(MAX_KEPT)
+            .expireAfterWrite(ttl.plus(retention))
+            .ticker(ticker::nanos)
+            .executor(Runnable::run)
+            .build();
+  }
+
+  /** Returns the permission of {@code wallet} unless it had expired at {@code nanos}. */
+  Optional<Permission> use(Wallet wallet, long nanos) {
+    Permission permission = kept.getIfPresent(wallet);
+    if (permission == null || permission.expiresAt - nanos <= 0) {
+      return Optional.empty();
+    }
+    permission.usedAt = ticker.nanos();
+    return Optional.of(permission);
+  }
+
+  /** Keeps what a reading for a call returned, which began at {@code readAt}. */
+  void put(Wallet wallet, AppCaller caller, long readAt) {
+    kept.put(wallet, new Permission(caller, readAt, ttl, readAt));
+  }
+
+  /** As {@link #put}, without a call. It never undoes a later reading or a refusal. */
+  void renew(Wallet wallet, AppCaller caller, long readAt) {
+    kept.asMap()
+        .computeIfPresent(
+            wallet,
+            (same, former) -> {
+              Permission fresh = new Permission(caller, readAt, ttl, former.usedAt);
+              return fresh.expiresAt - former.expiresAt > 0 ? fresh : former;
+            });
+  }
+
+  void remove(Wallet wallet) {
+    kept.invalidate(wallet);
+  }
+
+  /**
+   * Returns the {@code max} instances that called most recently, if a permission of one of them
+   * expires before {@code deadline}. They are renewed together, so that they share the requests.
+   *
+   * @param maxIdle instances that have not called for this long are left out
+   */
+  List<Wallet> dueBefore(long deadline, Duration maxIdle, int max) {
+    long now = ticker.nanos();
+    List<Use> recent =
+        kept.asMap().entrySet().stream()
+            .map(entry -> use(entry, now))
+            .filter(use -> use.idleNanos() < maxIdle.toNanos())
+            .sorted(Comparator.comparingLong(Use::idleNanos).thenComparing(Use::wallet))
+            .limit(max)
+            .toList();
+    return recent.stream().anyMatch(use -> use.expiresAt() - deadline < 0)
+        ? recent.stream().map(Use::wallet).toList()
+        : List.of();
+  }
+
+  private static Use use(Map.Entry<Wallet, Permission> entry, long now) {
+    return new Use(entry.getKey(), now - entry.getValue().usedAt, entry.getValue().expiresAt);
+  }
+}

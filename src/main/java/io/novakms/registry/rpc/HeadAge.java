@@ -1,0 +1,90 @@
+package io.novakms.registry.rpc;
+
+import io.novakms.model.Ticker;
+import java.time.Clock;
+import java.time.Duration;
+
+/**
+ * Rejects a head that is older than {@code CHAIN_MAX_AGE_SECONDS}. An enclave's host sets the wall
+ * clock, and could hold it back while it replays old blocks. The age is therefore also measured on
+ * the monotonic clock, against the freshest head that was ever read. Not thread-safe.
+ */
+final class HeadAge {
+  /** The monotonic clock may gain one millisecond in this many: the 500 ppm that NTP tolerates. */
+  private static final long DRIFT_DIVISOR = 2_000;
+
+  private static final long NANOS_PER_MS = 1_000_000;
+
+  private final Duration maxAge;
+  private final Clock clock;
+  private final Ticker ticker;
+
+  /** The reading that puts the chain's present time latest; null before the first. */
+  private Anchor freshest;
+
+  private ChainBlock latest;
+  private long latestSinceNanos;
+
+  /** The chain's time was at least {@code epochMs} when the ticker showed {@code nanos}. */
+  private record Anchor(long epochMs, long nanos) {
+    long chainMsAt(long laterNanos) {
+      long passedMs = (laterNanos - nanos) / NANOS_PER_MS;
+      return epochMs + passedMs - passedMs / DRIFT_DIVISOR;
+    }
+  }
+
+  /** Creates the check; a {@code maxAge} of zero accepts every head. */
+  HeadAge(Duration maxAge, Clock clock, Ticker ticker) {
+    this.maxAge = maxAge;
+    this.clock = clock;
+    this.ticker = ticker;
+  }
+
+  /** Records a head at which everything was read. */
+  void verified(ChainBlock head) {
+    long now = ticker.nanos();
+    // Otherwise one block from the future would make all true blocks look old.
+    long madeMs = Math.min(head.timestamp().toEpochMilli(), clock.millis());
+    if (freshest == null || madeMs > freshest.chainMsAt(now)) {
+      freshest = new Anchor(madeMs, now);
+    }
+    if (!head.equals(latest)) {
+      latest = head;
+      latestSinceNanos = now;
+    }
+  }
+
+  /**
+   * Checks a head that a provider has just returned.
+   *
+   * @throws ChainException if it is too old by either clock
+   */
+  void check(ChainBlock head) {
+    if (maxAge.isZero()) {
+      return;
+    }
+    require(Duration.between(head.timestamp(), clock.instant()), "this node's clock");
+    long now = ticker.nanos();
+    if (freshest != null) {
+      long ageMs = freshest.chainMsAt(now) - head.timestamp().toEpochMilli();
+      require(Duration.ofMillis(ageMs), "the monotonic clock");
+    }
+    if (head.equals(latest)) {
+      require(Duration.ofNanos(now - latestSinceNanos), "the monotonic clock");
+    }
+  }
+
+  private void require(Duration age, String measuredBy) {
+    if (age.compareTo(maxAge) > 0) {
+      throw new ChainException(
+          JsonRpc.NAME
+              + " stands still: its newest block is "
+              + age.toSeconds()
+              + " s old by "
+              + measuredBy
+              + ", and CHAIN_MAX_AGE_SECONDS is "
+              + maxAge.toSeconds(),
+          null);
+    }
+  }
+}
