@@ -2,31 +2,35 @@
 
 from __future__ import annotations
 
-import os
 import re
 import subprocess
 import sys
-from pathlib import Path
-from typing import Any
 
 from eth_account import Account
 from eth_account.messages import encode_defunct
+from programs import REPOSITORY, nova_kms
 
-README = Path(__file__).parents[3] / "README.md"
+(EXAMPLE,) = re.findall(
+    r"```python\n(.*?)```", (REPOSITORY / "README.md").read_text(encoding="utf-8"), re.DOTALL
+)
 
 
-def test_example_prints_an_address_and_its_signature(dev: Any) -> None:
-    (example,) = re.findall(r"```python\n(.*?)```", README.read_text(), re.DOTALL)
+def run_example(*prefix: str) -> subprocess.CompletedProcess[str]:
+    command = [*nova_kms(), "dev", "--port", "0", "--", *prefix, sys.executable, "-c", EXAMPLE]
+    return subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)
 
-    printed = subprocess.run(
-        [sys.executable, "-c", example],
-        env={**os.environ, **dev["env"]},
-        stdout=subprocess.PIPE,
-        text=True,
-        timeout=300,
-        check=True,
-    ).stdout
 
-    address, signature = printed.split()
-    assert len(example.splitlines()) <= 10
+def test_example_prints_an_address_and_its_signature() -> None:
+    done = run_example()
+
+    assert done.returncode == 0, done.stderr
+    address, signature = done.stdout.split()
+    assert len(EXAMPLE.splitlines()) <= 10
     assert Account.recover_message(encode_defunct(text="hello"), signature=signature) == address
+
+
+def test_example_names_the_missing_setting_in_capsule_mode() -> None:
+    done = run_example("env", "NOVA_KMS_CLIENT_VIA=capsule")
+
+    assert done.returncode == 1
+    assert re.search(r"Refused: .*no signing keys.*NOVA_KMS_CLIENT_VIA=nodes", done.stderr)
