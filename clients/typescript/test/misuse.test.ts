@@ -101,7 +101,13 @@ test('a parsed transaction with fees of zero is signed as viem signs it', async 
 
     const signed = await account.signTransaction(transaction);
 
-    const fields = (raw: viem.Hex) => ({ ...viem.parseTransaction(raw), r: 0, s: 0, v: 0, yParity: 0 });
+    const fields = (raw: viem.Hex) => ({
+      ...viem.parseTransaction(raw),
+      r: 0,
+      s: 0,
+      v: 0,
+      yParity: 0,
+    });
     assert.deepEqual(fields(signed), fields(ofViem));
     assert.equal((await kms.sign('k', { transaction })).rawTransaction, signed);
   }
@@ -134,7 +140,10 @@ test("Coinbase's smart account works on request, unless its owner has rules", as
 
   const wrapped = await account.signUserOperation(userOperation);
 
-  const [[, signature]] = viem.decodeAbiParameters(viem.parseAbiParameters('(uint8,bytes)'), wrapped);
+  const [[, signature]] = viem.decodeAbiParameters(
+    viem.parseAbiParameters('(uint8,bytes)'),
+    wrapped,
+  );
   const hash = getUserOperationHash({
     chainId: base.id,
     entryPointAddress: account.entryPoint.address,

@@ -56,7 +56,10 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
   assert.equal(printed.split('\n')[0], 'success');
 
   const released = join(PROJECT, 'build', 'released', 'program-1.1.0.js');
-  const ciphertexts = join(PROJECT, '../../src/test/resources/released/clients/ciphertexts-1.1.0.json');
+  const ciphertexts = join(
+    PROJECT,
+    '../../src/test/resources/released/clients/ciphertexts-1.1.0.json',
+  );
   assert.equal(await run([process.execPath, released, ciphertexts]), 'ok\n');
 
   await setups(t, folder, tsc, run);
