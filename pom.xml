@@ -11,7 +11,7 @@
     <relativePath>src/build/pom.xml</relativePath>
   </parent>
   <artifactId>nova-kms</artifactId>
-  <version>1.1.0</version>
+  <version>1.2.0</version>
   <packaging>war</packaging>
 
   <name>Nova KMS</name>
@@ -1064,7 +1064,7 @@
                   <outputName>nova-kms.cdx</outputName>
                   <outputFormat>json</outputFormat>
                   <includeBomSerialNumber>false</includeBomSerialNumber>
-                  <includeProvidedScope>false</includeProvidedScope>
+                  <includeProvidedScope>true</includeProvidedScope>
                   <includeTestScope>false</includeTestScope>
                   <skipAttach>true</skipAttach>
                 </configuration>
@@ -1085,6 +1085,20 @@
                 <phase>package</phase>
                 <configuration>
                   <target>
+                    <exec executable="sh" failonerror="true">
+                      <arg file="${project.basedir}/src/build/clients.sh" />
+                      <arg file="${project.basedir}" />
+                      <arg file="${project.build.directory}" />
+                      <arg file="${maven.home}/bin/mvn" />
+                      <arg value="-Dmaven.repo.local=${settings.localRepository}" />
+                    </exec>
+                    <exec executable="${java.home}/bin/java" failonerror="true">
+                      <arg value="--class-path=${project.build.directory}/lib/nova-kms-command.jar" />
+                      <arg file="${project.basedir}/src/build/java/BillOfMaterials.java" />
+                      <arg file="${project.build.directory}" />
+                      <arg file="${payara.micro.jar}" />
+                      <arg value="${payara.micro.version}" />
+                    </exec>
                     <exec executable="${java.home}/bin/java" failonerror="true">
                       <arg file="${project.basedir}/src/build/java/ReleaseFiles.java" />
                       <arg file="${project.basedir}" />

@@ -22,15 +22,46 @@ jobs:
           apt-get update
           apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven nodejs npm \
             openjdk-17-jdk-headless openssl procps unzip
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
           # The upgrade tests build earlier releases from their commits.
           fetch-depth: 0
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - name: Run CI
         run: |
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           .ci/run
+
+  development-node:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@dded0888837ed1f317902acf8a20df0ad188d165 # v5.0.0
+        with:
+          distribution: temurin
+          java-version: 25
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version: "3.14"
+      - name: Build the command, and install the client
+        run: |
+          mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
+          python -m pip install --only-binary :all: "./clients/python[eth,registry]"
+      - name: Run the README's example, with and without a data directory
+        run: |
+          awk '/^```/ { shown = /python/; next } shown' README.md > app.py
+          java -jar target/lib/nova-kms-command.jar dev -- python app.py
+          java -jar target/lib/nova-kms-command.jar dev --data data -- python app.py

@@ -23,6 +23,8 @@ import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -40,7 +42,22 @@ import java.util.zip.ZipOutputStream;
 final class ReleaseFiles {
   /** What goes into the archive as it is. */
   private static final List<String> TAKEN =
-      List.of("LICENSE", "README.md", "SECURITY.md", "docs", "server-config");
+      List.of(
+          "CHANGELOG.md",
+          "CONTRIBUTING.md",
+          "LICENSE",
+          "README.md",
+          "SECURITY.md",
+          "clients/java/Conformance.java",
+          "clients/java/README.md",
+          "clients/python/README.md",
+          "clients/python/conformance.py",
+          "clients/typescript/README.md",
+          "docs",
+          "server-config",
+          "src/main/solidity");
+
+  private static final Pattern EXAMPLE = Pattern.compile("(?s)```python\\R(.*?)```");
 
   private static final String WAR = "nova-kms.war";
   private static final String SBOM = "nova-kms.cdx.json";
@@ -88,11 +105,10 @@ final class ReleaseFiles {
     files.put("bin/nova-kms", target.resolve("bin/nova-kms"));
     commandLibraries().forEach(jar -> files.put("lib/" + jar.getFileName(), jar));
     files.put("server/payara-micro.jar", micro);
+    files.put("app.py", example());
+    collect(target, "clients", files);
     for (String taken : TAKEN) {
-      try (Stream<Path> all = Files.walk(base.resolve(taken))) {
-        all.filter(Files::isRegularFile)
-            .forEach(file -> files.put(base.relativize(file).toString().replace('\\', '/'), file));
-      }
+      collect(base, taken, files);
     }
     StringBuilder sums = new StringBuilder();
     for (Map.Entry<String, Path> file : files.entrySet()) {
@@ -110,6 +126,23 @@ final class ReleaseFiles {
       }
       add(top.resolve(SUMS), sums.toString().getBytes());
     }
+  }
+
+  /** Adds a file or directory, under its path relative to {@code root}. */
+  private static void collect(Path root, String path, Map<String, Path> files) throws IOException {
+    try (Stream<Path> all = Files.walk(root.resolve(path))) {
+      all.filter(Files::isRegularFile)
+          .forEach(file -> files.put(root.relativize(file).toString().replace('\\', '/'), file));
+    }
+  }
+
+  /** Writes the README's example into a file, and returns that. */
+  private Path example() throws IOException {
+    Matcher example = EXAMPLE.matcher(Files.readString(base.resolve("README.md")));
+    if (!example.find()) {
+      throw new IOException("README.md has no Python example for the archive's app.py");
+    }
+    return Files.writeString(target.resolve("app.py"), example.group(1));
   }
 
   /** Returns the jars of the command, which {@code CommandFiles} has laid out. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.novakms.devnet.Directories;
 import io.novakms.testing.TestApp;
@@ -14,7 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +37,16 @@ class ReleaseIT {
 
   /** What the build reads; the rest is not the release's. */
   private static final List<String> SOURCES =
-      List.of("LICENSE", "README.md", "SECURITY.md", "docs", "pom.xml", "server-config", "src");
+      List.of(
+          "CHANGELOG.md",
+          "CONTRIBUTING.md",
+          "LICENSE",
+          "README.md",
+          "SECURITY.md",
+          "docs",
+          "pom.xml",
+          "server-config",
+          "src");
 
   private static String name;
   private static Path made;
@@ -60,12 +73,19 @@ class ReleaseIT {
     for (String source : SOURCES) {
       Directories.copy(ROOT.resolve(source), copy.resolve(source));
     }
+    copyClients(copy);
     new Command(
             List.of("mvn", "--batch-mode", "--no-transfer-progress", "-Prelease", "package"),
             copy,
             Map.of("JAVA_HOME", Jdks.ofThisTest().toString()))
         .run(BUILD);
     return copy.resolve("target");
+  }
+
+  /** Copies the clients without what their own builds have left. */
+  private static void copyClients(Path copy) {
+    String script = "git ls-files -z clients | xargs -0 cp --parents --target-directory \"$1\"";
+    run(ROOT, "sh", "-c", script, "sh", copy.toString());
   }
 
   @Test
@@ -78,21 +98,103 @@ class ReleaseIT {
   }
 
   @Test
-  void billOfMaterialsNamesEveryLibraryOfTheWar() throws IOException {
-    List<String> components =
-        new ObjectMapper()
-            .readTree(made.resolve("nova-kms.cdx.json").toFile())
-            .path("components")
-            .valueStream()
-            .map(one -> one.path("name").asText() + "-" + one.path("version").asText())
-            .toList();
-
-    try (ZipFile war = new ZipFile(made.resolve("nova-kms.war").toFile())) {
-      assertThat(war.stream().map(entry -> entry.getName()))
-          .filteredOn(entry -> entry.matches("WEB-INF/lib/.+\\.jar"))
-          .isNotEmpty()
-          .allMatch(library -> components.stream().anyMatch(library::contains));
+  void billOfMaterialsNamesExactlyTheLibrariesOfTheWarAndTheCommand() throws IOException {
+    try (ZipFile war = new ZipFile(made.resolve("nova-kms.war").toFile());
+        ZipFile archive = new ZipFile(made.resolve(name + ".zip").toFile())) {
+      assertThat(listed("war")).isNotEmpty().hasSameElementsAs(jars(war, "WEB-INF/lib/"));
+      assertThat(jars(archive, name + "/lib/"))
+          .filteredOn(jar -> !jar.equals("nova-kms-command"))
+          .hasSameElementsAs(listed("command"));
     }
+  }
+
+  @Test
+  void billOfMaterialsNamesTheServerAndItsLibraries() throws IOException {
+    assertThat(listed("server")).singleElement().asString().startsWith("payara-micro-");
+    assertThat(bill().findValuesAsText("purl"))
+        .anyMatch(purl -> purl.startsWith("pkg:maven/org.glassfish.grizzly/"));
+  }
+
+  private static JsonNode bill() throws IOException {
+    return new ObjectMapper().readTree(made.resolve("nova-kms.cdx.json").toFile());
+  }
+
+  private static List<String> listed(String part) throws IOException {
+    return bill()
+        .path("components")
+        .valueStream()
+        .filter(one -> one.path("properties").findValuesAsText("value").contains(part))
+        .map(one -> one.path("name").asText() + "-" + one.path("version").asText())
+        .toList();
+  }
+
+  private static List<String> jars(ZipFile zip, String directory) {
+    return zip.stream()
+        .map(ZipEntry::getName)
+        .filter(entry -> entry.startsWith(directory) && entry.endsWith(".jar"))
+        .map(
+            entry ->
+                entry.substring(directory.length()).replaceFirst("(-linux-x86_64)?\\.jar$", ""))
+        .toList();
+  }
+
+  @Test
+  void readmeExampleRunsFromTheArchiveAloneInTwoCommands(@TempDir Path elsewhere)
+      throws IOException {
+    Path files = unpack(elsewhere);
+    Matcher block =
+        Pattern.compile("```sh\n([^`]*\\.whl[^`]*)```")
+            .matcher(Files.readString(files.resolve("README.md")));
+    assertThat(block.find()).isTrue();
+
+    String printed =
+        new Command(
+                List.of("sh", "-ec", block.group(1)),
+                files,
+                Map.of("JAVA_HOME", Jdks.ofThisTest().toString()))
+            .run(BUILD);
+
+    assertThat(block.group(1).lines()).hasSize(2);
+    assertThat(printed).containsPattern("0x\\p{XDigit}{40} 0x\\p{XDigit}{130}");
+  }
+
+  @Test
+  void packagesForTypeScriptAndJavaCanBeInstalled(@TempDir Path elsewhere) throws IOException {
+    Path clients = unpack(elsewhere).resolve("clients");
+    Files.writeString(elsewhere.resolve("package.json"), "{}");
+    String client = name.replace("nova-kms", "nova-kms-client");
+
+    run(
+        elsewhere,
+        "npm",
+        "install",
+        "--no-audit",
+        clients.resolve("typescript/" + name + ".tgz").toString());
+    run(elsewhere, "node", "-e", "new (require('nova-kms/testing').FakeKms)().derive('p')");
+
+    try (ZipFile jar = new ZipFile(clients.resolve("java/" + client + ".jar").toFile())) {
+      assertThat(jar.getEntry("io/novakms/client/NovaKms.class")).isNotNull();
+    }
+    assertThat(clients.resolve("java/" + client + ".pom"))
+        .hasSameTextualContentAs(ROOT.resolve("clients/java/pom.xml"));
+  }
+
+  @Test
+  void noDocumentOfTheArchiveLinksToAMissingFile(@TempDir Path elsewhere) throws IOException {
+    Pattern link = Pattern.compile("]\\(([^)#:\\s]+)[#)]");
+    try (Stream<Path> files = Files.walk(unpack(elsewhere))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
+        assertThat(link.matcher(prose).results().map(found -> page.resolveSibling(found.group(1))))
+            .as(page.toString())
+            .allMatch(Files::exists);
+      }
+    }
+  }
+
+  private static Path unpack(Path directory) {
+    run(directory, "unzip", "-q", made.resolve(name + ".zip").toString());
+    return directory.resolve(name);
   }
 
   @Test

@@ -1,0 +1,45 @@
+# Publishes a release for a tag such as v1.2.0. See docs/release.md.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  release:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@dded0888837ed1f317902acf8a20df0ad188d165 # v5.0.0
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Build twice, and compare
+        run: .ci/release "$GITHUB_REF_NAME"
+      - name: Record the images for the enclave
+        run: |
+          if grep -qx 'ARG BASE_IMAGE=' server-config/enclave/Dockerfile; then
+            server-config/enclave/pin.sh images
+          fi
+          sed -n 's/^ARG \(B[A-Z]*_IMAGE=\)/\1/p' server-config/enclave/Dockerfile > target/release/enclave-images.env
+      - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3
+        id: provenance
+        with:
+          subject-path: target/release/*
+      - name: Publish
+        env:
+          GH_TOKEN: ${{ github.token }}
+          PROVENANCE: ${{ steps.provenance.outputs.bundle-path }}
+        run: |
+          cp "$PROVENANCE" target/release/provenance.sigstore.json
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file target/release-notes.md target/release/*
