@@ -15,6 +15,9 @@ import { optionalAmount, optionalNumber, optionalText, type Json } from './json.
 /** The code of a refusal that holds for one node only, which may not have seen a rotation yet. */
 export const UNKNOWN_GENERATION = 'unknown_generation';
 
+/** The code with which a node asks for proof of the enclave that this instance runs in. */
+export const ATTESTATION_REQUIRED = 'attestation_required';
+
 const MAX_MESSAGE_LENGTH = 500;
 
 /** What a node answered. */

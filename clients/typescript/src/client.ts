@@ -52,6 +52,8 @@ export interface NodesOptions extends CallOptions {
   keys?: Keys;
   /** A PEM file with the nodes' certificate authority, if it is not a public one. */
   caFile?: string;
+  /** The address of a cluster key. Only nodes that it has certified are used. */
+  clusterKey?: string;
 }
 
 export interface CapsuleOptions extends CallOptions {
@@ -116,11 +118,12 @@ export class NovaKms {
   /** Returns a client that calls the nodes directly and accepts only proven responses. */
   static nodes(
     nodes: readonly Node[] | Directory,
-    { keys, caFile, timeoutMs }: NodesOptions = {},
+    { keys, caFile, clusterKey, timeoutMs }: NodesOptions = {},
   ): NovaKms {
+    const pin = clusterKey === undefined ? undefined : readAddress('clusterKey', clusterKey);
     const directory = 'nodes' in nodes ? nodes : listed(nodes);
     return new NovaKms(
-      new Cluster(directory, keys ?? new CapsuleKeys(), new Http(caFile)),
+      new Cluster(directory, keys ?? new CapsuleKeys(), new Http(caFile), pin),
       timeoutMs,
     );
   }

@@ -1,12 +1,14 @@
-import { errorOf, isFinal, UNKNOWN_GENERATION } from './answer.js';
+import { ATTESTATION_REQUIRED, errorOf, isFinal, UNKNOWN_GENERATION } from './answer.js';
 import { Call, type Failure } from './call.js';
 import { TimeUp, type Deadline } from './deadline.js';
 import { areSame, identity, type Directory, type Node } from './directory.js';
 import { Refused, StorageFull, Undecided } from './errors.js';
+import type { Hex } from './ethereum.js';
 import { NodeClient } from './exchange.js';
 import { NoAnswer, type Http } from './http.js';
 import type { Json } from './json.js';
 import type { Keys } from './keys.js';
+import { NOT_CERTIFIED, NotCertified } from './pin.js';
 import {
   BATCH,
   extensionsOf,
@@ -33,14 +35,16 @@ export class Cluster implements Way {
   readonly #directory: Directory;
   readonly #keys: Keys;
   readonly #http: Http;
+  readonly #clusterKey?: Hex;
   readonly #slots = new Slots(MAX_IN_FLIGHT);
   #clients = new Map<string, NodeClient>();
   #preferred?: NodeClient;
 
-  constructor(directory: Directory, keys: Keys, http: Http) {
+  constructor(directory: Directory, keys: Keys, http: Http, clusterKey?: Hex) {
     this.#directory = directory;
     this.#keys = keys;
     this.#http = http;
+    this.#clusterKey = clusterKey;
   }
 
   ask(request: Request, deadline: Deadline): Promise<Json | undefined> {
@@ -73,14 +77,13 @@ export class Cluster implements Way {
       if (failures.every((failure) => failure.status === 403)) {
         // A restarted node has new keys, and refuses requests for its old ones.
         if (!areSame(nodes, await this.#directory.nodes(deadline, 0))) continue;
-        throw call.refusal(new Refused(call.reasons(), 'forbidden'));
+        const code = failures.every((failure) => failure.code) ? NOT_CERTIFIED : 'forbidden';
+        throw call.refusal(new Refused(call.reasons(), code));
       }
       if (failures.every((failure) => failure.code)) {
         const codes = failures.map((failure) => failure.code);
-        throw new Refused(
-          call.reasons(),
-          codes.includes(UNKNOWN_GENERATION) ? UNKNOWN_GENERATION : codes[0],
-        );
+        const code = codes.includes(UNKNOWN_GENERATION) ? UNKNOWN_GENERATION : codes.sort()[0];
+        throw call.refusal(new Refused(call.reasons(), code));
       }
       const wait = Math.max(
         (pause * (1 + Math.random())) / 2,
@@ -100,7 +103,7 @@ export class Cluster implements Way {
     this.#clients = new Map(
       nodes.map((node) => [
         identity(node),
-        kept.get(identity(node)) ?? new NodeClient(node, this.#keys, this.#http),
+        kept.get(identity(node)) ?? new NodeClient(node, this.#keys, this.#http, this.#clusterKey),
       ]),
     );
     const clients = [...this.#clients.values()];
@@ -122,6 +125,8 @@ async function attempt(
     return await share.run((signal) => ask(client, call, members, signal));
   } catch (error) {
     if (error instanceof TimeUp) return { error, mayHaveActed: true, isLate: true };
+    // As after a 403, the listed keys may be those of a node that has restarted since.
+    if (error instanceof NotCertified) return { error, status: 403, code: NOT_CERTIFIED };
     if (error instanceof NoAnswer)
       return { error, mayHaveActed: error.mayHaveActed, isPermanent: error.isPermanent };
     throw error instanceof StorageFull ? call.refusal(error) : error;
@@ -158,8 +163,9 @@ async function ask(
     }
   }
   const error = errorOf(answer);
-  if (isProven && answer.fields.code === UNKNOWN_GENERATION) {
-    return { error, code: UNKNOWN_GENERATION };
+  const { code } = answer.fields;
+  if (isProven && (code === UNKNOWN_GENERATION || code === ATTESTATION_REQUIRED)) {
+    return { error, code };
   }
   // An older node tries to return its whole list. Another one may have pages.
   if (status === 413 && 'limit' in request.fields) return { error, isPermanent: true };

@@ -1,16 +1,19 @@
 // One request to one node: its proof and its envelope, and the checks of the response.
 import { createHash } from 'node:crypto';
-import type { Answer } from './answer.js';
+import { ATTESTATION_REQUIRED, type Answer } from './answer.js';
 import { readNode, type Node } from './directory.js';
-import { fromHex, messageHash, recover, toHex } from './ethereum.js';
+import { fromHex, messageHash, recover, toHex, type Hex } from './ethereum.js';
 import { NoAnswer, type Http, type Response } from './http.js';
 import { isObject, parseObject, type Json } from './json.js';
 import type { Keys } from './keys.js';
+import { requireCertificate } from './pin.js';
 import { isEchoed, nextAttempt, PROBE_PATH, routeOf, type Request } from './request.js';
 
 const KEPT_NONCES = 64;
 const KEPT_ENVELOPES = 100_000;
 const ANOTHER_REQUEST = 'its response belongs to another request';
+const NO_ENCLAVE =
+  "the key's policy needs an attestation, which only keys in an enclave can give; use CapsuleKeys, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE and NOVA_KMS_CLIENT_TEE_KEY_FILE";
 
 /** An app instance's connection to one node. Failures are `NoAnswer`. */
 export class NodeClient {
@@ -23,17 +26,34 @@ export class NodeClient {
   readonly #nonces: string[] = [];
   /** An older node's envelopes do not name their request, so none may count twice. */
   readonly #opened = new Set<string>();
+  readonly #clusterKey?: Hex;
+  #isCertified = false;
   #isOlder?: boolean;
 
-  constructor(node: Node, keys: Keys, http: Http) {
+  constructor(node: Node, keys: Keys, http: Http, clusterKey?: Hex) {
     this.node = readNode(node);
     this.#url = new URL(this.node.url);
     this.#publicKey = fromHex('teePubkey', this.node.teePubkey);
     this.#keys = keys;
     this.#http = http;
+    this.#clusterKey = clusterKey;
   }
 
+  /** Sends a request, and once more with an attestation if the node asks for one. */
   async ask(request: Request, signal: AbortSignal): Promise<Answer> {
+    if (this.#clusterKey && !this.#isCertified) {
+      await requireCertificate(this.#http, this.node, this.#clusterKey, signal);
+      this.#isCertified = true;
+    }
+    const answer = await this.#ask(request, signal);
+    if (!answer.isProven || answer.fields.code !== ATTESTATION_REQUIRED) return answer;
+    const attestation = await this.#keys.attest?.(signal);
+    return attestation
+      ? this.#ask({ ...request, fields: { ...request.fields, attestation } }, signal)
+      : { ...answer, fields: { ...answer.fields, message: NO_ENCLAVE } };
+  }
+
+  async #ask(request: Request, signal: AbortSignal): Promise<Answer> {
     const kept = this.#nonces.pop();
     if (kept) {
       const answer = await this.#send(request, kept, signal);

@@ -1,8 +1,9 @@
 // The two key pairs that identify an instance of an app.
+import { createHash } from 'node:crypto';
 import { secp256k1 } from '@noble/curves/secp256k1';
 import { EnvelopeCipher, type Envelope } from './envelope.js';
 import { addressOf, fromHex, messageHash, signDigest, toHex, type Hex } from './ethereum.js';
-import { Http, NoAnswer, readUrl } from './http.js';
+import { Http, NoAnswer, readUrl, type Response } from './http.js';
 
 /** The address of the Capsule runtime inside an enclave, unless its manifest changes it. */
 export const CAPSULE_URL = 'http://127.0.0.1:18000';
@@ -15,6 +16,11 @@ export interface Keys {
   seal(receiver: Uint8Array, plaintext: string, signal: AbortSignal): Promise<Envelope> | Envelope;
   /** Opens what the envelope's sender sealed, and fails for any other envelope. */
   open(envelope: Envelope, signal: AbortSignal): Promise<string> | string;
+  /**
+   * Proves the enclave's image, for keys with `callers.attested`: its attestation document in
+   * Base64, and the wallet's signature of its public key.
+   */
+  attest?(signal: AbortSignal): Promise<{ document: string; signature: string }>;
   close?(): Promise<void>;
 }
 
@@ -97,25 +103,50 @@ export class CapsuleKeys implements Keys {
     return (await this.#call('/v1/encryption/decrypt', body, ['plaintext'], signal)).plaintext;
   }
 
+  async attest(signal: AbortSignal): Promise<{ document: string; signature: string }> {
+    const key = await this.#call(
+      '/v1/encryption/public_key',
+      undefined,
+      ['public_key_der'],
+      signal,
+    );
+    const { bytes } = await this.#send('/v1/attestation', {}, [], signal);
+    const keyHash = createHash('sha256').update(fromHex('public_key_der', key.public_key_der));
+    return {
+      document: Buffer.from(bytes).toString('base64'),
+      signature: await this.sign(`NovaKMS:EnclaveKey:${keyHash.digest('hex')}`, signal),
+    };
+  }
+
   close(): Promise<void> {
     return this.#http.close();
   }
 
   async #call<F extends string>(
     route: string,
-    body: object,
+    body: object | undefined,
     fields: F[],
     signal: AbortSignal,
   ): Promise<Record<F, string>> {
+    return (await this.#send(route, body, fields, signal)).json as Record<F, string>;
+  }
+
+  async #send(
+    route: string,
+    body: object | undefined,
+    fields: string[],
+    signal: AbortSignal,
+  ): Promise<Response> {
     const fail = (why: string): never => {
       throw new NoAnswer(`the Capsule API at ${this.#url.origin}: ${why}`, false);
     };
-    const { status, json } = await this.#http
-      .send(this.#url, { method: 'POST', route, body, signal })
+    const response = await this.#http
+      .send(this.#url, { method: body ? 'POST' : 'GET', route, body, signal })
       .catch((error: Error) => fail(error.message));
+    const { status, json } = response;
     if (status !== 200 || fields.some((field) => typeof json[field] !== 'string')) {
       fail(`it answered ${route} with status ${status}`);
     }
-    return json as Record<F, string>;
+    return response;
   }
 }

@@ -130,7 +130,10 @@ async function collectVotes(
   const votes = await mapLimited(state.members, (node) => vote(http, node, expected, deadline));
   await http.close();
   const unreachable = state.unreachable ?? [];
-  return [...votes, ...unreachable.map((wallet) => `${wallet}: its registered URL or key is invalid`)];
+  return [
+    ...votes,
+    ...unreachable.map((wallet) => `${wallet}: its registered URL or key is invalid`),
+  ];
 }
 
 /** Checks that most members endorse the proof's signer and accept the key's generation. */

@@ -160,8 +160,12 @@ export class Registry implements Directory {
       ).at(0);
       return version.number(VERSION_STATUS) === REVOKED ? undefined : version.number(0);
     });
-    const members = instances.filter((i) => usable.includes(i.number(INSTANCE.versionId)));
-    return new Map(members.map((i) => [i.address(INSTANCE.wallet), nodeOf(i)]));
+    const members = new Map<string, Node | undefined>();
+    for (const instance of instances.filter((i) => usable.includes(i.number(INSTANCE.versionId)))) {
+      const wallet = instance.address(INSTANCE.wallet);
+      members.set(wallet, nodeOf(instance) ?? members.get(wallet));
+    }
+    return members;
   }
 
   async #instances(signal: AbortSignal): Promise<Abi[]> {

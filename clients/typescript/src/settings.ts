@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { Capsule } from './capsule.js';
 import { Cluster } from './cluster.js';
-import { prefixed, readAddress, readUnsigned } from './ethereum.js';
+import { prefixed, readAddress, readUnsigned, type Hex } from './ethereum.js';
 import { Http, readUrl } from './http.js';
 import { AppKeys, CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
 import { Registry } from './registry.js';
@@ -29,16 +29,22 @@ export class Settings {
   way(): Way {
     const via = this.#required('VIA', (text) => text.toLowerCase());
     const capsule = this.#optional('CAPSULE_URL', url) ?? CAPSULE_URL;
+    const clusterKey = this.#optional('CLUSTER_KEY', address);
+    if (via === 'capsule' && clusterKey) {
+      throw new TypeError(
+        `${PREFIX}CLUSTER_KEY needs ${PREFIX}VIA=nodes, because in Capsule mode the runtime chooses the nodes`,
+      );
+    }
     if (via === 'capsule')
       return new Capsule(capsule, this.#optional('TRUSTS_ABSENCE', boolean) ?? false);
     if (via !== 'nodes') throw new TypeError(`${PREFIX}VIA must be 'nodes' or 'capsule'`);
     const registry = new Registry({
-      address: this.#required('REGISTRY', (text) => readAddress('value', prefixed(text))),
+      address: this.#required('REGISTRY', address),
       kmsAppId: this.#required('KMS_APP_ID', (text) => readUnsigned('value', text)),
       rpcUrl: this.#required('RPC_URL', url),
     });
     const http = this.#optional('CA_FILE', (path) => new Http(path)) ?? new Http();
-    return new Cluster(registry, this.#keys(capsule), http);
+    return new Cluster(registry, this.#keys(capsule), http, clusterKey);
   }
 
   #keys(capsule: string): Keys {
@@ -84,6 +90,10 @@ function unusable(name: string, error: unknown): TypeError {
   return new TypeError(
     `${PREFIX}${name} is not usable: ${syscall ? `the file can't be read (${code})` : message}`,
   );
+}
+
+function address(text: string): Hex {
+  return readAddress('value', prefixed(text));
 }
 
 function url(text: string): string {

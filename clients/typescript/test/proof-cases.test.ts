@@ -87,6 +87,9 @@ for (const known of FILE.cases as Case[]) {
 
 test('a verifier without a registry needs a pin and a minimum', async () => {
   for (const options of [{}, { minGeneration: 0 }, { clusterKey: TRUSTED }]) {
-    await assert.rejects(verifyKeyProof(FILE.proofs.genuine, undefined, options), /both clusterKey/);
+    await assert.rejects(
+      verifyKeyProof(FILE.proofs.genuine, undefined, options),
+      /both clusterKey/,
+    );
   }
 });

@@ -34,6 +34,9 @@ STORAGE_FULL = 507
 UNKNOWN_GENERATION = "unknown_generation"
 """The code of a refusal that holds for one node only, which may not have seen a rotation yet."""
 
+ATTESTATION_REQUIRED = "attestation_required"
+"""The code with which a node asks for proof of the enclave that this instance runs in."""
+
 FINAL = (Conflict, Refused, StorageFull)
 """Errors that every node would tell."""
 

@@ -49,6 +49,7 @@ class NovaKms:
         keys: Keys | None = None,
         *,
         ca: str | os.PathLike[str] | None = None,
+        cluster_key: str | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> NovaKms:
         """A client that asks the nodes themselves, and believes only what they are proven to say.
@@ -57,9 +58,10 @@ class NovaKms:
             nodes: The nodes, the nearest first.
             keys: Those of this instance; left out, the Capsule runtime has them.
             ca: File with the certificates that are trusted, PEM; the usual ones if left out.
+            cluster_key: The address of a cluster key. Only nodes that it has certified are used.
             timeout: Seconds that a call may take.
         """
-        return cls(AsyncNovaKms.nodes(nodes, keys, ca=ca, timeout=timeout))
+        return cls(AsyncNovaKms.nodes(nodes, keys, ca=ca, cluster_key=cluster_key, timeout=timeout))
 
     @classmethod
     def capsule(

@@ -92,6 +92,7 @@ class AsyncNovaKms:
         keys: Keys | None = None,
         *,
         ca: str | os.PathLike[str] | None = None,
+        cluster_key: str | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.nodes`."""
@@ -100,7 +101,8 @@ class AsyncNovaKms:
             directory = ForeignDirectory(directory)
         if keys is not None and type(keys) not in (AppKeys, CapsuleKeys):
             keys = ForeignKeys(keys)
-        return cls(Cluster(directory, keys or CapsuleKeys(), Http(ca)), timeout)
+        pin = None if cluster_key is None else read_address("cluster_key", cluster_key)
+        return cls(Cluster(directory, keys or CapsuleKeys(), Http(ca), pin), timeout)
 
     @classmethod
     def capsule(

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from .answer import (
+    ATTESTATION_REQUIRED,
     BAD_REQUEST,
     FINAL,
     FORBIDDEN,
@@ -32,6 +33,7 @@ from .errors import (
 )
 from .exchange import NodeClient
 from .keys import Keys
+from .pin import NOT_CERTIFIED, NotCertified
 from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Node, Request
 from .runtime import Slot, Slots, TimeUp, sleep, within
 from .transport import Http, NoAnswer
@@ -152,7 +154,10 @@ class Cluster:
     it. After a round without an answer comes a pause, each time a longer one.
     """
 
-    def __init__(self, directory: Directory, keys: Keys, http: Http) -> None:
+    def __init__(
+        self, directory: Directory, keys: Keys, http: Http, cluster_key: str | None = None
+    ) -> None:
+        self._cluster_key = cluster_key
         self._directory = directory
         self._keys = keys
         self._http = http
@@ -201,11 +206,13 @@ class Cluster:
             if all(failure.is_forbidden for failure in failures):
                 # A node that started anew has other keys, and refuses what is for its old ones.
                 if set(await self._directory.nodes(deadline, max_age=0)) == set(nodes):
-                    raise call.refusal(Refused(call.words(), "forbidden"))
+                    code = NOT_CERTIFIED if all(f.code for f in failures) else "forbidden"
+                    raise call.refusal(Refused(call.words(), code))
                 continue
             if all(failure.code for failure in failures):
                 codes = {failure.code for failure in failures}
-                raise Refused(call.words(), codes.pop() if len(codes) == 1 else UNKNOWN_GENERATION)
+                code = UNKNOWN_GENERATION if UNKNOWN_GENERATION in codes else min(codes)
+                raise call.refusal(Refused(call.words(), code))
             if all(failure.is_permanent or failure.code for failure in failures):
                 raise call.error()
             if not any(failure.is_limited for failure in failures):
@@ -221,7 +228,8 @@ class Cluster:
         """Their clients, from the preferred one on; those of nodes that are gone are dropped."""
         kept, preferred = self._clients, self._preferred
         clients = {
-            n: kept.get(n) or kept.setdefault(n, NodeClient(n, self._keys, self._http))
+            n: kept.get(n)
+            or kept.setdefault(n, NodeClient(n, self._keys, self._http, self._cluster_key))
             for n in nodes
         }
         if len(kept) > len(clients):
@@ -235,6 +243,9 @@ class Cluster:
         node = client.node
         try:
             return await within(seconds, self._ask(client, call, members))
+        except NotCertified as e:
+            # As after a 403, the listed keys may be those of a node that has restarted since.
+            return _Failure(node, Refused, str(e), is_forbidden=True, code=NOT_CERTIFIED)
         except NoAnswer as e:
             return _Failure(
                 node,
@@ -257,8 +268,8 @@ class Cluster:
             return (
                 _Failure(node, Refused, ignored, code="unsupported") if ignored else answer.fields
             )
-        if answer.is_proven and answer.code == UNKNOWN_GENERATION:
-            return _Failure(node, Refused, str(answer.error()), code=UNKNOWN_GENERATION)
+        if answer.is_proven and answer.code in (UNKNOWN_GENERATION, ATTESTATION_REQUIRED):
+            return _Failure(node, Refused, str(answer.error()), code=answer.code)
         if answer.status == BAD_REQUEST and (missing := await client.lacks(request.extensions())):
             words = f"the policy needs {' and '.join(missing)}; upgrade the node to 1.2.0 or later"
             return _Failure(node, Refused, words, code="unsupported")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import hashlib
 import json
 import time
@@ -11,21 +12,28 @@ from collections.abc import Mapping
 from typing import Any
 
 from . import eip191
-from .answer import FORBIDDEN, OK, Answer
+from .answer import ATTESTATION_REQUIRED, FORBIDDEN, OK, Answer
 from .envelope import Envelope
-from .keys import Keys, from_hex
+from .keys import Keys, attestation_of, from_hex
+from .pin import require_certificate
 from .request import PROBE_PATH, Node, Request
 from .transport import Http, NoAnswer, Response, parse_object
 
 _KEPT_NONCES = 64
 _KEPT_ENVELOPES = 100_000
+_NO_ENCLAVE = (
+    "the key's policy needs an attestation, which only keys in an enclave can give; use "
+    "CapsuleKeys, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE and NOVA_KMS_CLIENT_TEE_KEY_FILE"
+)
 
 
 class NodeClient:
     """An instance of an app that calls one node."""
 
-    def __init__(self, node: Node, keys: Keys, http: Http) -> None:
+    def __init__(self, node: Node, keys: Keys, http: Http, cluster_key: str | None = None) -> None:
         self.node = node
+        self._cluster_key = cluster_key
+        self._is_certified = False
         self._public_key = bytes.fromhex(node.public_key)
         self._keys = keys
         self._http = http
@@ -36,11 +44,24 @@ class NodeClient:
         self._is_older: bool | None = None
 
     async def ask(self, request: Request) -> Answer:
-        """Sends a request.
+        """Sends a request, and once more with an attestation if the node asks for one.
 
         Raises:
             NoAnswer: Where none came that can be believed.
         """
+        if self._cluster_key is not None and not self._is_certified:
+            await require_certificate(self._http, self.node, self._cluster_key)
+            self._is_certified = True
+        answer = await self._ask(request)
+        if not answer.is_proven or answer.status == OK or answer.code != ATTESTATION_REQUIRED:
+            return answer
+        attestation = await attestation_of(self._keys)
+        if attestation is None:
+            return dataclasses.replace(answer, fields={**answer.fields, "message": _NO_ENCLAVE})
+        fields = {**request.fields, "attestation": dict(attestation)}
+        return await self._ask(dataclasses.replace(request, fields=fields))
+
+    async def _ask(self, request: Request) -> Answer:
         if nonce := self._kept_nonce():
             answer = await self._send(request, nonce)
             if answer.status != FORBIDDEN or answer.code != "unauthorized" or answer.is_proven:

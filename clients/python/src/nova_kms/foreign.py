@@ -12,12 +12,12 @@ import contextvars
 import math
 import threading
 import weakref
-from collections.abc import Coroutine, Sequence
+from collections.abc import Coroutine, Mapping, Sequence
 from typing import Any, TypeVar
 
 from .cluster import Directory
 from .envelope import Envelope
-from .keys import Keys
+from .keys import Keys, attestation_of
 from .request import Deadline, Node
 from .runtime import PerProcess, TimeUp, blocking_call, within
 
@@ -89,6 +89,9 @@ class ForeignKeys:
 
     async def open(self, envelope: Envelope) -> str:
         return await self._bridge.call(self._keys.open(envelope))
+
+    async def attest(self) -> Mapping[str, str] | None:
+        return await self._bridge.call(attestation_of(self._keys))
 
     async def close(self) -> None:
         await self._bridge.close(self._keys.close())

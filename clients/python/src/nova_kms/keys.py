@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import base64
+import hashlib
+from collections.abc import Mapping
 from typing import Protocol
 
 from . import eip191, secp256k1
@@ -13,7 +16,10 @@ CAPSULE_URL = "http://127.0.0.1:18000"
 
 
 class Keys(Protocol):
-    """What an instance does with its keys. Both are in ``NovaAppRegistry``, which nodes ask."""
+    """What an instance does with its keys. Both are in ``NovaAppRegistry``, which nodes ask.
+
+    For keys with ``callers.attested``, an implementation also needs :meth:`CapsuleKeys.attest`.
+    """
 
     async def sign(self, text: str) -> str:
         """Signs ``text`` with the wallet's key (EIP-191)."""
@@ -26,6 +32,12 @@ class Keys(Protocol):
 
     async def close(self) -> None:
         """Ends what these keys hold open."""
+
+
+async def attestation_of(keys: Keys) -> Mapping[str, str] | None:
+    """Returns the proof that ``keys`` are in an enclave, or None if they can't give one."""
+    attest = getattr(keys, "attest", None)
+    return None if attest is None else await attest()
 
 
 def from_hex(text: str | bytes) -> bytes:
@@ -132,6 +144,22 @@ class CapsuleKeys:
             "encrypted_data": "0x" + envelope.ciphertext.hex(),
         }
         return (await self._call("/v1/encryption/decrypt", body, "plaintext"))[0]
+
+    async def attest(self) -> Mapping[str, str]:
+        """Returns the enclave's ``document``, and its wallet's ``signature`` of its key."""
+        try:
+            key = await self._http.send("GET", self._url + "/v1/encryption/public_key")
+            document = await self._http.send("POST", self._url + "/v1/attestation", body={})
+            if not (key.is_ok and document.is_ok):
+                status = document.status if key.is_ok else key.status
+                raise NoAnswer(f"it gave no attestation, but status {status}")
+            key_hash = hashlib.sha256(from_hex(str(key.json().get("public_key_der")))).hexdigest()
+        except (NoAnswer, ValueError) as e:
+            raise NoAnswer(f"the Capsule API at {self._url}: {e}", may_have_acted=False) from None
+        return {
+            "document": base64.b64encode(document.body).decode(),
+            "signature": await self.sign("NovaKMS:EnclaveKey:" + key_hash),
+        }
 
     async def close(self) -> None:
         await self._http.close()

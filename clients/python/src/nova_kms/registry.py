@@ -171,7 +171,11 @@ class Registry:
         except _RevertedError:
             raise NoAnswer(f"there is no NovaAppRegistry at {self._address}") from None
         valid = {version[0] for version in versions if version[7] != _REVOKED}
-        return {i[6].lower(): _node(i[4], i[6], i[5]) for i in members if i[2] in valid}
+        nodes: dict[str, Node | None] = {}
+        for instance in (i for i in members if i[2] in valid):
+            wallet = instance[6].lower()
+            nodes[wallet] = _node(instance[4], wallet, instance[5]) or nodes.get(wallet)
+        return nodes
 
     async def _instances(self) -> list[Any]:
         try:

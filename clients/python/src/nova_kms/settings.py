@@ -36,16 +36,23 @@ class Settings:
         """Returns the configured way to the cluster."""
         via = self._required("VIA", str.lower)
         capsule = self._optional("CAPSULE_URL", _url) or CAPSULE_URL
+        cluster_key = self._optional("CLUSTER_KEY", _address)
+        if via == "capsule" and cluster_key:
+            raise ValueError(
+                f"{_PREFIX}CLUSTER_KEY needs {_PREFIX}VIA=nodes, because in Capsule mode the "
+                "runtime chooses the nodes"
+            )
         if via == "capsule":
             return Capsule(capsule, trusts_absence=bool(self._optional("TRUSTS_ABSENCE", _boolean)))
         if via != "nodes":
             raise ValueError(f"{_PREFIX}VIA must be 'nodes' or 'capsule'")
         registry = Registry(
-            self._required("REGISTRY", lambda text: read_address("value", prefixed(text))),
+            self._required("REGISTRY", _address),
             self._required("KMS_APP_ID", int),
             self._required("RPC_URL", _url),
         )
-        return Cluster(registry, self._keys(capsule), self._optional("CA_FILE", Http) or Http())
+        keys = self._keys(capsule)
+        return Cluster(registry, keys, self._optional("CA_FILE", Http) or Http(), cluster_key)
 
     def _keys(self, capsule: str) -> Keys:
         if self._text("WALLET_KEY_FILE") or self._text("TEE_KEY_FILE"):
@@ -77,6 +84,10 @@ class Settings:
         if value is None:
             raise ValueError(f"{_PREFIX}{name} is not set; 'nova-kms dev' prints local settings")
         return value
+
+
+def _address(text: str) -> str:
+    return read_address("value", prefixed(text))
 
 
 def _url(text: str) -> str:

@@ -61,6 +61,25 @@ final class CapsuleApi {
     return new Told(response.statusCode(), answer, text, Answer.retryAfter(response));
   }
 
+  /**
+   * Returns a new attestation document, in CBOR.
+   *
+   * @throws NodeException if the runtime gives none in time
+   */
+  byte[] attestation(Duration limit) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(url + "/v1/attestation"))
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString("{}"))
+            .build();
+    HttpResponse<byte[]> response = http.send(request, limit);
+    if (response.statusCode() != 200) {
+      throw NodeException.noAnswer(
+          "the enclave's runtime answered /v1/attestation with " + response.statusCode(), null);
+    }
+    return response.body();
+  }
+
   /** Returns a place in the queue of calls to the KMS routes. */
   Slots.Slot slot() {
     return slots.forCall();

@@ -74,6 +74,11 @@ final class CapsuleKeys implements InstanceKeys {
     return text(told.body(), "plaintext");
   }
 
+  @Override
+  public Optional<byte[]> attestation() {
+    return Optional.of(api.attestation(LIMIT));
+  }
+
   private ObjectNode call(String path, ObjectNode request) {
     CapsuleApi.Told told = api.call(path, Optional.ofNullable(request), LIMIT);
     if (told.status() != 200) {

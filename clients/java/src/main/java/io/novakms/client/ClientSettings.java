@@ -64,23 +64,30 @@ final class ClientSettings {
     URI capsule = setting("capsule-url", ClientSettings::url).orElse(CapsuleApi.LOCAL);
     Duration deadline = setting("deadline", ClientSettings::deadline).orElse(NovaKms.DEADLINE);
     String via = needed("via", text -> text);
+    Optional<String> pin = setting("cluster-key", ClientSettings::address);
+    if (via.equals("capsule") && pin.isPresent()) {
+      String why =
+          "needs NOVA_KMS_CLIENT_VIA=nodes, because in Capsule mode the runtime chooses the nodes";
+      throw wrong("cluster-key", why, null);
+    }
     return switch (via) {
       case "capsule" ->
           new CapsuleKms(
               new CapsuleApi(capsule),
               setting("trusts-absence", Boolean::valueOf).orElse(false),
               deadline);
-      case "nodes" -> NovaKms.nodes(nodes(), keys(capsule), http()).within(deadline);
+      case "nodes" -> NovaKms.nodes(nodes(pin), keys(capsule), http()).within(deadline);
       default -> throw wrong("via", "must be 'capsule' or 'nodes', not '" + via + "'", null);
     };
   }
 
-  private Nodes nodes() {
-    Nodes nodes =
+  private Nodes nodes(Optional<String> pin) {
+    Nodes listed =
         Nodes.registered(
             needed("rpc-url", ClientSettings::url),
             needed("registry", Wallets::normal),
             needed("kms-app-id", BigInteger::new));
+    Nodes nodes = pin.map(listed::pinnedTo).orElse(listed);
     return setting("older-nodes", Boolean::valueOf).orElse(false) ? nodes.withOlderOnes() : nodes;
   }
 
@@ -95,6 +102,10 @@ final class ClientSettings {
     HttpClient.Builder http = Http.client();
     setting("ca-file", ClientSettings::trusting).ifPresent(http::sslContext);
     return http.build();
+  }
+
+  private static String address(String text) {
+    return Wallets.checked("0x" + text.strip().replaceFirst("^0[xX]", ""));
   }
 
   /** The message omits the URL, which may hold an API key. */

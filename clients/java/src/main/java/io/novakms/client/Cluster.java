@@ -29,6 +29,7 @@ final class Cluster implements Requests {
   private final Http http;
   private final Function<Deadline, Pauses> retries;
   private final Map<Node, NodeClient> clients = new ConcurrentHashMap<>();
+  private final Optional<ClusterKeyPin> pin;
   private final Slots slots = new Slots();
   private volatile Node answered;
 
@@ -42,6 +43,7 @@ final class Cluster implements Requests {
     this.nodes = nodes;
     this.keys = keys;
     this.http = http;
+    this.pin = nodes.clusterKey().map(clusterKey -> new ClusterKeyPin(clusterKey, http));
   }
 
   @Override
@@ -80,7 +82,9 @@ final class Cluster implements Requests {
     for (int i = 0; i < round.size() && !deadline.hasPassed(); i++) {
       Node node = round.get(i);
       try {
-        JsonNode answer = client(node).call(request, patience(deadline, round.size() - i));
+        Deadline share = Deadline.in(patience(deadline, round.size() - i));
+        pin.ifPresent(pinned -> pinned.require(node, share.left()));
+        JsonNode answer = client(node).call(request, share.left());
         if (!request.isHonoured().test(answer)) {
           throw NodeException.unsupported();
         }
@@ -124,6 +128,7 @@ final class Cluster implements Requests {
     }
     // Whoever left the registry is asked no more.
     clients.keySet().retainAll(all);
+    pin.ifPresent(pinned -> pinned.retain(all));
     return turn;
   }
 

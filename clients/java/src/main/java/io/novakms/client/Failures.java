@@ -152,6 +152,9 @@ final class Failures {
     if (!isHopeless()) {
       return new Unavailable("no node answered in time: " + message, cause);
     }
+    if (cause != null && all.stream().allMatch(e -> e.code().equals(NodeException.NOT_CERTIFIED))) {
+      return new Refused("no node belongs to the pinned cluster: " + message, cause);
+    }
     return all.stream().allMatch(Failures::isRefusal)
         ? new Refused("each node refuses this instance or request: " + message, cause)
         : new Unavailable("no node can be used: " + message, cause);

@@ -1,6 +1,7 @@
 package io.novakms.client;
 
 import java.net.URI;
+import java.util.Optional;
 
 /**
  * The two key pairs of an app's instance, whose public halves the registry has: that of its wallet
@@ -54,6 +55,14 @@ public interface InstanceKeys {
    * @throws IllegalArgumentException where it is not from {@code sender} to this instance
    */
   String open(String sender, Envelope envelope);
+
+  /**
+   * Returns a Nitro attestation document with this instance's wallet and public key, for keys whose
+   * policy has {@code callers.attested}. It is empty outside an enclave.
+   */
+  default Optional<byte[]> attestation() {
+    return Optional.empty();
+  }
 
   /**
    * Who signed {@code text} (EIP-191). It needs no key, but time: who has a faster secp256k1 than

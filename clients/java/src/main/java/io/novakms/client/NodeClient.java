@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -63,9 +64,43 @@ public final class NodeClient {
     return call(new Request(method, route, body.map(ObjectNode::deepCopy)), limit);
   }
 
-  /** Sends one attempt of {@code request}, and updates its {@link Once} members. */
+  /**
+   * Sends one attempt of {@code request}, and updates its {@link Once} members. If the node asks
+   * for an attestation, the request is sent once more with one.
+   */
   JsonNode call(Request request, Duration limit) {
     Deadline deadline = Deadline.in(limit);
+    try {
+      return withNonce(request, deadline);
+    } catch (NodeException e) {
+      if (!e.isProven()
+          || !e.code().equals(NodeException.ATTESTATION_REQUIRED)
+          || request.body().isEmpty()) {
+        throw e;
+      }
+      // A shallow copy, so that both requests share the state of their Once members.
+      ObjectNode body = Json.object().setAll(request.body().get());
+      body.set("attestation", attestation().orElseThrow(e::withoutEnclave));
+      return withNonce(new Request(request.method(), request.route(), Optional.of(body)), deadline);
+    }
+  }
+
+  private Optional<ObjectNode> attestation() {
+    try {
+      return keys.attestation()
+          .map(
+              document ->
+                  Json.object()
+                      .put("document", Base64.getEncoder().encodeToString(document))
+                      .put(
+                          "signature",
+                          keys.sign("NovaKMS:EnclaveKey:" + TeeKeys.sha256(keys.teePubkey()))));
+    } catch (NodeException e) {
+      throw e.beforeRequest();
+    }
+  }
+
+  private JsonNode withNonce(Request request, Deadline deadline) {
     Optional<String> kept = nonces.take();
     if (kept.isPresent()) {
       try {

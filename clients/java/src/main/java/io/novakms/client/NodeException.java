@@ -21,6 +21,12 @@ public final class NodeException extends RuntimeException {
   /** The code if a node ignored an extension of the request. */
   static final String UNSUPPORTED = "unsupported";
 
+  /** The code if a node has no certificate from the pinned cluster key. */
+  static final String NOT_CERTIFIED = "not_certified";
+
+  /** The code with which a node asks for proof of the enclave that this instance runs in. */
+  static final String ATTESTATION_REQUIRED = "attestation_required";
+
   /** Statuses that a node or its front gives to a request that is too large to be read. */
   private static final Set<Integer> TOO_LARGE = Set.of(413, 414, 431);
 
@@ -83,6 +89,24 @@ public final class NodeException extends RuntimeException {
             + "; upgrade the node to 1.2.0 or later";
     return new NodeException(
         200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
+  }
+
+  /** As after any 403, the listed keys may be those of a node that has restarted since. */
+  static NodeException notCertified(String clusterKey) {
+    String why =
+        "it has no certificate from the pinned cluster key "
+            + clusterKey
+            + "; it is a false node, or older than release 1.2.0, or the pin is wrong";
+    return new NodeException(
+        403, NOT_CERTIFIED, why, MissingNode.getInstance(), false, Duration.ZERO, false, null);
+  }
+
+  /** Returns this demand for an attestation, explained for keys that can't give one. */
+  NodeException withoutEnclave() {
+    String why =
+        "the key's policy needs an attestation, which only keys in an enclave can give; use"
+            + " InstanceKeys.inEnclave, or unset NOVA_KMS_CLIENT_WALLET_KEY_FILE";
+    return new NodeException(status, code, why, proof, signed, retryAfter, sent, this);
   }
 
   /** A refusal with the fields of {@code error}, which the node sealed for this request. */

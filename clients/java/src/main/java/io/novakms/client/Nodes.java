@@ -3,6 +3,7 @@ package io.novakms.client;
 import java.math.BigInteger;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 
 /** Which nodes there are: listed, or found in the registry. */
 public abstract class Nodes {
@@ -52,7 +53,46 @@ public abstract class Nodes {
       void noneAnswers() {
         all.noneAnswers();
       }
+
+      @Override
+      Optional<String> clusterKey() {
+        return all.clusterKey();
+      }
     };
+  }
+
+  /**
+   * Returns the same nodes, of which a client uses only those that this cluster key has certified.
+   * Neither the registry's owner nor the provider can then make it use a false node. The pin
+   * survives rotations. Calls throw {@link NovaKmsException.Refused} if no node is certified.
+   *
+   * @param clusterKey the address of the cluster key of any generation
+   * @throws IllegalArgumentException if that is not an address
+   */
+  public Nodes pinnedTo(String clusterKey) {
+    Optional<String> pin = Optional.of(Wallets.checked(clusterKey));
+    Nodes all = this;
+    return new Nodes() {
+      @Override
+      List<Node> now(Deadline deadline) {
+        return all.now(deadline);
+      }
+
+      @Override
+      void noneAnswers() {
+        all.noneAnswers();
+      }
+
+      @Override
+      Optional<String> clusterKey() {
+        return pin;
+      }
+    };
+  }
+
+  /** Returns the address of the pinned cluster key, in lower case. */
+  Optional<String> clusterKey() {
+    return Optional.empty();
   }
 
   /**

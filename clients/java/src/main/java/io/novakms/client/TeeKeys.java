@@ -8,6 +8,7 @@ import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.Arrays;
 import org.bouncycastle.asn1.x9.X9ECParameters;
+import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
@@ -77,5 +78,15 @@ final class TeeKeys {
       end += part.length;
     }
     return all;
+  }
+
+  /** Returns the hex SHA-256 by which signed statements name a public key that is given in hex. */
+  static String sha256(String publicKey) {
+    byte[] der = Hex.decode(normal(publicKey));
+    SHA256Digest digest = new SHA256Digest();
+    byte[] hash = new byte[digest.getDigestSize()];
+    digest.update(der, 0, der.length);
+    digest.doFinal(hash, 0);
+    return Hex.encode(hash);
   }
 }

@@ -1,0 +1,128 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.novakms.client.NovaKmsException.PolicyDenied;
+import io.novakms.client.NovaKmsException.Refused;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** A pinned client uses only certified nodes, and an enclave proves its image when a node asks. */
+class TrustIT {
+  private static final String SETTING = "NOVA_KMS_CLIENT_CLUSTER_KEY";
+  private static final String OTHER = "0x" + "11".repeat(20);
+
+  private static DevNode node;
+  private static String endorsement;
+  private static String clusterKey;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new DevNode("--apps", "2", "--generations", "2");
+    URI route = URI.create(node.description().path("url").asText() + ClusterKeyPin.ROUTE);
+    try (InputStream response = route.toURL().openStream()) {
+      endorsement = new String(response.readAllBytes(), StandardCharsets.UTF_8);
+    }
+    clusterKey = Json.object(endorsement).get("signer").asText();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void settingPinsTheCluster() {
+    assertThat(node.client(Map.of(SETTING, clusterKey)).derive("p"))
+        .isEqualTo(node.direct().derive("p"));
+    assertThatThrownBy(
+            () ->
+                node.client(Map.of(SETTING, OTHER, "NOVA_KMS_CLIENT_OLDER_NODES", "true"))
+                    .derive("p"))
+        .isInstanceOf(Refused.class)
+        .hasMessageContaining("not_certified");
+  }
+
+  @Test
+  void pinThatCannotBeHonouredIsAnError() {
+    assertThatThrownBy(
+            () -> node.client(Map.of(SETTING, clusterKey, "NOVA_KMS_CLIENT_VIA", "capsule")))
+        .hasMessageContainingAll(SETTING, "VIA=nodes");
+    assertThatThrownBy(() -> node.client(Map.of(SETTING, "0x12"))).hasMessageContaining(SETTING);
+  }
+
+  @Test
+  void nodeThatCopiesCertificatesGetsNoRequest() throws IOException {
+    Set<String> routes = ConcurrentHashMap.newKeySet();
+    HttpServer server =
+        FakeChain.serve(
+            exchange -> {
+              routes.add(exchange.getRequestURI().getPath());
+              return endorsement;
+            });
+    URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    JsonNode genuine = node.description().at("/nodes/0");
+    InstanceKeys own = TestKeys.random();
+    Nodes copies =
+        Nodes.listed(
+            new Node(url, own.wallet(), genuine.get("teePubkey").asText()),
+            new Node(url, genuine.get("wallet").asText(), own.teePubkey()));
+    try {
+      NovaKms kms = NovaKms.nodes(copies.pinnedTo(clusterKey).withOlderOnes(), own);
+
+      assertThatThrownBy(() -> kms.put("k", new byte[1])).isInstanceOf(Refused.class);
+      assertThat(routes).containsExactly(ClusterKeyPin.ROUTE);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void onlyKeysInTheListedImageGetAnAttestedKey() {
+    Policy listed = attested(node.description().at("/apps/0/attested_measurement").asText());
+    NovaKms inside = node.client(Map.of());
+
+    assertThatThrownBy(() -> node.direct().derive("p", "", 32, listed))
+        .isExactlyInstanceOf(Refused.class)
+        .hasMessageContaining("in an enclave");
+    assertThat(inside.derive("p", "", 32, listed)).isNotEqualTo(inside.derive("p"));
+    assertThatThrownBy(() -> inside.derive("p", "", 32, attested("0x" + "11".repeat(32))))
+        .isInstanceOf(PolicyDenied.class);
+  }
+
+  @Test
+  void batchIsAttestedToo() {
+    JsonNode app = node.description().at("/apps/1");
+    Map<String, String> settings = new HashMap<>();
+    app.get("env")
+        .fieldNames()
+        .forEachRemaining(name -> settings.put(name, app.get("env").get(name).asText()));
+    NovaKms kms = node.client(settings);
+    Policy listed = attested(app.get("attested_measurement").asText());
+    var derive = Operation.derive("p", "", 32, listed);
+
+    Results results = kms.batch(List.of(Operation.put("k", new byte[1]), derive));
+
+    assertThat(results.get(derive)).isEqualTo(kms.derive("p", "", 32, listed));
+  }
+
+  private static Policy attested(String measurement) {
+    return Policy.parse(
+        "{\"policy\": 1, \"callers\": {\"attested\": {\"measurements\": [\""
+            + measurement
+            + "\"]}}}");
+  }
+}

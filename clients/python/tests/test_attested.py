@@ -1,0 +1,64 @@
+"""An instance in an enclave proves its image to a real node when a key's policy requires that."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+from mock_node import MockNode, Refusal
+from programs import client_of, dev_cluster
+
+from nova_kms import AppKeys, Derive, NovaKms, PolicyDenied, Put, Refused
+
+OTHER_IMAGE = "0x" + "11" * 32
+
+
+def policy(measurement: str) -> dict[str, Any]:
+    return {"policy": 1, "callers": {"attested": {"measurements": [measurement]}}}
+
+
+@pytest.fixture(scope="module")
+def fresh() -> Iterator[Any]:
+    """A node that remembers no attestation. Each test uses another of its apps."""
+    with dev_cluster("--apps", "2") as description:
+        yield description
+
+
+def test_only_keys_in_the_listed_image_get_the_key(fresh: Any) -> None:
+    listed = policy(fresh["apps"][0]["attested_measurement"])
+
+    with client_of(fresh) as outside, pytest.raises(Refused, match="in an enclave") as refusal:
+        outside.derive("p", policy=listed)
+    with NovaKms.configured(fresh["env"]) as inside:
+        assert inside.derive("p", policy=listed) != inside.derive("p")
+        with pytest.raises(PolicyDenied):
+            inside.derive("p", policy=policy(OTHER_IMAGE))
+
+    assert refusal.value.code == "attestation_required"
+
+
+def test_batch_is_attested_too(fresh: Any) -> None:
+    app = fresh["apps"][1]
+    listed = policy(app["attested_measurement"])
+
+    with NovaKms.configured({**fresh["env"], **app["env"]}) as kms:
+        written, key = kms.batch([Put("k", b"v", if_absent=True), Derive("p", policy=listed)])
+
+        assert not isinstance(written, Exception)
+        assert key == kms.derive("p", policy=listed)
+
+
+def test_rejected_attestation_is_sent_once(app: AppKeys, nodes: list[MockNode]) -> None:
+    class InEnclave:
+        sign, seal, open, close = app.sign, app.seal, app.open, app.close
+
+        async def attest(self) -> dict[str, str]:
+            return {"document": "AA==", "signature": "0x00"}
+
+    nodes[0].refuse = lambda asked: Refusal(403, "attestation_required")
+
+    with NovaKms.nodes([nodes[0].node], InEnclave()) as kms, pytest.raises(Refused):
+        kms.derive("p")
+
+    assert ["attestation" in asked.fields for asked in nodes[0].asked] == [False, True]

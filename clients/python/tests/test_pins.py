@@ -1,0 +1,117 @@
+"""A pinned client uses only the nodes that the pinned cluster key has certified."""
+
+from __future__ import annotations
+
+import dataclasses
+import hashlib
+from typing import Any
+
+import pytest
+from mock_node import MockNode, Reply, app_keys
+
+from nova_kms import (
+    AppKeys,
+    Node,
+    NovaKms,
+    Refused,
+    Unavailable,
+    eip191,
+)
+from nova_kms.secp256k1 import PrivateKey
+
+CLUSTER_KEY = PrivateKey(b"\x01" * 32)
+OTHER_KEY = PrivateKey(b"\x02" * 32)
+SETTING = "NOVA_KMS_CLIENT_CLUSTER_KEY"
+
+
+def certificate(key: PrivateKey, node: Node) -> str:
+    key_hash = hashlib.sha256(bytes.fromhex(node.public_key)).hexdigest()
+    return eip191.sign(key, f"NovaKMS:NodeKey:{node.wallet}:{key_hash}")
+
+
+def show(node: MockNode, certificates: Any, status: int = 200) -> list[str]:
+    """Makes the node show ``certificates``, and returns the list of all routes that it is asked."""
+    answer, routes = node.answer, []
+
+    def showing(method: str, route: str, headers: Any, body: bytes) -> Reply:
+        routes.append(route)
+        if route == "/.well-known/cluster-key":
+            return Reply(status, {"certificates": certificates})
+        return answer(method, route, headers, body)
+
+    node.answer = showing
+    return routes
+
+
+def pinned(nodes: list[Node], app: AppKeys) -> NovaKms:
+    return NovaKms.nodes(nodes, app, cluster_key=CLUSTER_KEY.address)
+
+
+def test_false_nodes_get_no_request(app: AppKeys, nodes: list[MockNode]) -> None:
+    own, copying, genuine = nodes
+    certificates = [
+        "zz",
+        certificate(OTHER_KEY, genuine.node),
+        certificate(CLUSTER_KEY, genuine.node),
+    ]
+    asked = [show(own, [certificate(OTHER_KEY, own.node)]), show(copying, certificates)]
+    routes = show(genuine, certificates)
+
+    with pinned([node.node for node in nodes], app) as kms:
+        kms.put("k", b"v")
+        assert kms.get("k") == b"v"
+
+    assert asked == [["/.well-known/cluster-key"]] * 2
+    assert routes.count("/.well-known/cluster-key") == 1
+
+
+def test_genuine_wallet_with_another_key_is_refused(app: AppKeys, nodes: list[MockNode]) -> None:
+    show(nodes[0], [certificate(CLUSTER_KEY, nodes[0].node)])
+    listed = dataclasses.replace(nodes[0].node, public_key=app_keys().public_key.hex())
+
+    with pinned([listed], app) as kms, pytest.raises(Refused, match=CLUSTER_KEY.address) as refusal:
+        kms.put("k", b"v")
+
+    assert refusal.value.code == "not_certified"
+
+
+@pytest.mark.parametrize(("certificates", "status"), [(None, 200), ("0x", 200), ([], 404)])
+def test_older_node_is_refused(
+    app: AppKeys, nodes: list[MockNode], certificates: Any, status: int
+) -> None:
+    show(nodes[0], certificates, status)
+
+    with pinned([nodes[0].node], app) as kms, pytest.raises(Refused, match="older than"):
+        kms.derive("p")
+
+
+@pytest.mark.usefixtures("one_round")
+def test_closed_node_is_not_taken_for_a_false_one(app: AppKeys, nodes: list[MockNode]) -> None:
+    show(nodes[0], None, 503)
+
+    with pinned([nodes[0].node], app) as kms, pytest.raises(Unavailable, match="503"):
+        kms.derive("p")
+
+
+def test_setting_pins_a_real_node(dev: Any, real: NovaKms) -> None:
+    proof: Any = real.public_key("k", proof=True).proof
+
+    with NovaKms.configured({**dev["env"], SETTING: f' "{proof["proof"]["signer"]}"'}) as kms:
+        assert kms.derive("p") == real.derive("p")
+    with (
+        NovaKms.configured({**dev["env"], SETTING: OTHER_KEY.address}) as kms,
+        pytest.raises(Refused, match="no certificate"),
+    ):
+        kms.derive("p")
+
+
+@pytest.mark.parametrize(
+    ("via", "pin", "message"),
+    [
+        ("capsule", OTHER_KEY.address, "needs NOVA_KMS_CLIENT_VIA=nodes"),
+        ("nodes", "0x12", "usable"),
+    ],
+)
+def test_pin_that_cannot_be_honoured_is_an_error(via: str, pin: str, message: str) -> None:
+    with pytest.raises(ValueError, match=f"{SETTING}.*{message}"):
+        NovaKms.configured({"NOVA_KMS_CLIENT_VIA": via, SETTING: pin})
