@@ -3028,9 +3028,23 @@ components:
         callers:
           description: >-
             The app versions that may use the key: `min_version`, `min_version_age_seconds`,
-            `measurements`
+            `measurements`, `attested`
           type: object
+          properties:
+            attested:
+              description: The images of which a caller must prove one, as `measurements` or `signers`
+              type: object
+              additionalProperties: {type: array}
           additionalProperties: {type: [integer, string, array]}
+        budgets:
+          description: 1 to 8 limits on the total that rules charge in a sliding window, by name
+          type: object
+          additionalProperties:
+            type: object
+            required: [max, seconds]
+            properties:
+              max: {description: The highest total, type: [integer, string]}
+              seconds: {description: "The window: 60 to 31,622,400", type: [integer, string]}
         allow:
           description: >-
             Up to 32 distinct rules for a secp256k1 signing key, each with one of `transaction`,
