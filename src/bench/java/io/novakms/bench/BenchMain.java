@@ -16,6 +16,7 @@ public final class BenchMain {
               RequestBenchmark.class),
           new JmhPart("store", List.of("-Xmx3g"), StoreBenchmark.class),
           new PolicyPart(),
+          new LedgerPart(),
           new MemoryPart(),
           new MergePart(),
           new MessagesPart(),
@@ -35,6 +36,7 @@ public final class BenchMain {
           new FloodPart(),
           new SizePart(),
           new WritesPart(),
+          new BudgetPart(),
           new RestartPart(),
           new RotationPart(),
           new StartupPart());

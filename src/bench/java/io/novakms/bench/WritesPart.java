@@ -165,7 +165,7 @@ final class WritesPart implements Part {
   }
 
   /** Each write starts from the one before it, which no other thread replaces. */
-  private static Request conditional() {
+  static Request conditional() {
     Map<String, String> versions = new ConcurrentHashMap<>();
     return (client, thread, number) -> {
       String key = "conditional/" + key(thread, number);

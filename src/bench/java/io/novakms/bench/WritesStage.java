@@ -27,6 +27,7 @@ final class WritesStage implements AutoCloseable {
   private final Devnet devnet;
   private final List<DevnetNode> nodes;
   private final List<AppClient> clients;
+  private final List<AppClient> clientsOfAllNodes;
 
   /**
    * Starts all of it; returns once all nodes serve and know each other.
@@ -58,6 +59,10 @@ final class WritesStage implements AutoCloseable {
       AppHttp http = plans.http();
       clients =
           identities.stream().map(keys -> new AppClient(keys, contacts.get(0), http)).toList();
+      clientsOfAllNodes =
+          identities.stream()
+              .flatMap(keys -> contacts.stream().map(node -> new AppClient(keys, node, http)))
+              .toList();
       awaitMembers();
     } catch (RuntimeException e) {
       devnet.close();
@@ -68,6 +73,11 @@ final class WritesStage implements AutoCloseable {
   /** Clients of the first node, one for each identity. */
   List<AppClient> clients() {
     return clients;
+  }
+
+  /** Returns clients of each identity for the three nodes in turn. */
+  List<AppClient> clientsOfAllNodes() {
+    return clientsOfAllNodes;
   }
 
   /** What the first node's process has taken of the processors so far. */

@@ -66,7 +66,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Three nodes that start together without a secret, what apps get from them, and what may happen.
  */
-class ThreeNodesIT implements MonitoringContract, PythonClientContract, JavaClientContract {
+class ThreeNodesIT
+    implements MonitoringContract, PythonClientContract, JavaClientContract, BudgetsContract {
   /** What an answer on its way, and the clock's own grain, make of a lease that a node tells. */
   private static final Duration PRECISION = Duration.ofMillis(500);
 

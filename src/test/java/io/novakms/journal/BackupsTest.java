@@ -10,8 +10,11 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.secret.TestSecrets;
+import io.novakms.store.DataRecord;
 import io.novakms.store.DataStore;
+import io.novakms.store.LedgerKeys;
 import io.novakms.store.StoreLimits;
+import io.novakms.store.VectorClock;
 import io.novakms.testing.ManualTime;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +56,20 @@ class BackupsTest {
     assertThat(other.value("key 7")).isEmpty();
     assertThat(other.store.get(APP, "key 3")).isEqualTo(node.store.get(APP, "key 3"));
     assertThat(other.store.totals().tombstones()).isEqualTo(1);
+  }
+
+  @Test
+  void backupBringsLedgersBack() throws Exception {
+    String key = LedgerKeys.of(APP, Fixtures.wallet(9));
+    DataRecord ledger =
+        new DataRecord(key, new byte[] {1, 2}, VectorClock.EMPTY.raised(Fixtures.WALLET, 1), 5, 0);
+    node.store.merge(LedgerKeys.NAMESPACE, ledger, Fixtures.WALLET);
+    Node other = new Node(Fixtures.wallet(2), Fixtures.SECRET);
+
+    other.restore(node.backup().file());
+
+    assertThat(other.store.get(LedgerKeys.NAMESPACE, key)).contains(ledger);
+    assertThat(other.store.totals().records()).isEqualTo(1);
   }
 
   /** A record that changes moves to the end of the feed. */

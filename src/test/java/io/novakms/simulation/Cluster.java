@@ -183,6 +183,8 @@ final class Cluster {
         chain.app(app.client().app(), app.client().tee().wallet(), app.client().tee().publicKey());
         world.after(Duration.ofSeconds(60), app::begin);
       }
+      world.after(
+          Duration.ofSeconds(60), new BudgetWork(apps.get(0), this, chance.of("payments"))::begin);
       if (Releases.areMixed()) {
         world.after(Duration.ofSeconds(60), new MixedWork(apps.get(0), this)::begin);
       }

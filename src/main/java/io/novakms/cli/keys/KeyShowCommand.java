@@ -2,6 +2,7 @@ package io.novakms.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
@@ -14,6 +15,7 @@ import io.novakms.model.AppId;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     description = {
-      "Show the address of an app's signing key, after verifying its proof.",
+      "Show an app's signing key, after verifying its proof, and its budgets' usage.",
       "Your wallet must be an admin of the app, which needs no running instance. With --json, the"
           + " output is the proof to publish."
     },
@@ -61,10 +63,9 @@ final class KeyShowCommand extends Subcommand {
         Output.object().put("key", name).put("algorithm", algorithm.word()).put("proof", true);
     policy.ifPresent(given -> request.set("policy", given.json()));
     try (ClusterNodes nodes = new ClusterNodes(cluster, pin.of(cluster))) {
-      JsonNode response =
-          nodes
-              .asPerson(wallet.load())
-              .call("POST", "/apps/" + app + "/public-key", Optional.of(generation.addTo(request)));
+      ClusterCaller caller = nodes.asPerson(wallet.load());
+      String route = "/apps/" + app + "/public-key";
+      JsonNode response = caller.call("POST", route, Optional.of(generation.addTo(request)));
       PublishedKey key = PublishedKey.parse(response);
       PublishedKey.require(isRequested(key.statement(), policy), "the node proved another key");
       long latest =
@@ -79,7 +80,17 @@ final class KeyShowCommand extends Subcommand {
                     + ".");
       }
       JsonNode publishable = response.<ObjectNode>deepCopy().without("bound");
-      output().result(publishable, () -> key.describe(output()));
+      ObjectNode usage = request.deepCopy().put("proof", false).put("usage", true);
+      output()
+          .result(
+              publishable,
+              () -> {
+                key.describe(output());
+                KeyUsage.print(
+                    output(),
+                    policy.map(Policy::budgets).orElse(List.of()),
+                    () -> caller.call("POST", route, Optional.of(generation.addTo(usage))));
+              });
     }
     return ExitCode.OK;
   }

@@ -13,6 +13,7 @@ import io.novakms.crypto.WalletKey;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.model.Wallet;
+import io.novakms.testing.Payments;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -125,6 +126,26 @@ class KeyCommandsTest {
         .contains("it is for app 2");
     assertThat(outsider(unrestricted).run("key", "verify", "-", "--policy", policyFile).status())
         .isEqualTo(1);
+  }
+
+  @Test
+  void showsUsageButKeepsItOutOfThePublishedProof(@TempDir Path directory) throws IOException {
+    Payments agent = new Payments("agent", 100, 86_400);
+    Path policy = Files.writeString(directory.resolve("policy.json"), agent.policy().toString());
+    Path keys = Path.of(dev.description().at("/apps/0/wallet_key_file").asText()).getParent();
+    owner()
+        .piping(agent.pay(1, 60).get("transaction").toString())
+        .run("sign", "agent", "--app-keys", keys, "--policy", policy, "--transaction", "-")
+        .ok();
+
+    assertThat(owner().run("key", "show", "agent", "--app", 2, "--policy", policy).ok().out())
+        .containsPattern("budget +used +remaining +maximum\\Rether +60 +40 +100");
+    assertThat(
+            owner()
+                .run("key", "show", "agent", "--app", 2, "--policy", policy, "--json")
+                .json()
+                .has("budgets"))
+        .isFalse();
   }
 
   private static void assertInvalid(JsonNode proof, String reason) {

@@ -1,0 +1,128 @@
+"""An agent that pays x402 invoices within a budget: a real node, the real library, a real EVM."""
+
+from __future__ import annotations
+
+import json
+import time
+from typing import Any
+
+import pytest
+from eth_account import Account
+from programs import REPOSITORY
+from web3 import Web3
+from web3.middleware import SignAndSendRawMiddlewareBuilder
+from x402 import x402ClientSync, x402FacilitatorSync
+from x402.mechanisms.evm import EthAccountSigner, FacilitatorWeb3Signer
+from x402.mechanisms.evm.exact import ExactEvmClientScheme, ExactEvmFacilitatorScheme
+from x402.schemas import PaymentRequired, PaymentRequirements
+
+from nova_kms import BudgetExceeded, NovaKms, PolicyDenied
+
+CHAIN_ID = 31337
+NETWORK = f"eip155:{CHAIN_ID}"
+SELLER = Web3.to_checksum_address("0x" + "5e" * 20)
+RECOVERY = Web3.to_checksum_address("0x" + "7e" * 20)
+DOLLAR = 10**6
+WINDOW = 60  # The shortest that a policy can have.
+
+
+def policy_for(token: str) -> dict[str, Any]:
+    payment = {
+        "chain_id": CHAIN_ID,
+        "verifying_contract": token,
+        "type": "TransferWithAuthorization(address from,address to,uint256 value,"
+        "uint256 validAfter,uint256 validBefore,bytes32 nonce)",
+        "fields": {"value": {"max": DOLLAR, "charge": ["dollars"]}},
+    }
+    way_out = {
+        "chain_id": CHAIN_ID,
+        "to": [token],
+        "max_value": 0,
+        "max_fee": 10**16,
+        "function": "transfer(address,uint256)",
+        "arguments": [{"one_of": [RECOVERY]}, {}],
+    }
+    return {
+        "policy": 1,
+        "budgets": {"dollars": {"max": 3 * DOLLAR, "seconds": WINDOW}},
+        "allow": [{"typed_data": payment}, {"transaction": way_out}],
+    }
+
+
+def deploy_token(w3: Web3) -> Any:
+    artifact = REPOSITORY / "target" / "solidity" / "AuthorizedToken.json"
+    if not artifact.exists():
+        pytest.skip("the test contracts are missing: run mvn package")
+    compiled = json.loads(artifact.read_text())
+    factory = w3.eth.contract(abi=compiled["abi"], bytecode=compiled["bytecode"])
+    receipt = w3.eth.wait_for_transaction_receipt(factory.constructor().transact())
+    return w3.eth.contract(receipt["contractAddress"], abi=compiled["abi"])
+
+
+def fund(w3: Web3, address: Any) -> None:
+    w3.eth.wait_for_transaction_receipt(w3.eth.send_transaction({"to": address, "value": 10**18}))
+
+
+class Shop:
+    """Issues invoices, and settles their payments through x402's facilitator."""
+
+    def __init__(self, w3: Web3, rpc_url: str, token: str) -> None:
+        relayer = Account.create()
+        fund(w3, relayer.address)
+        signer = FacilitatorWeb3Signer(relayer.key.hex(), rpc_url)
+        self.token = token
+        self.facilitator = x402FacilitatorSync()
+        self.facilitator.register([NETWORK], ExactEvmFacilitatorScheme(signer))
+
+    def sell(self, buyer: x402ClientSync, price: int) -> None:
+        invoice = PaymentRequirements(
+            scheme="exact",
+            network=NETWORK,
+            asset=self.token,
+            amount=str(price),
+            pay_to=SELLER,
+            max_timeout_seconds=300,
+            extra={"name": "Test Dollar", "version": "1"},
+        )
+        payment = buyer.create_payment_payload(PaymentRequired(accepts=[invoice]))
+        settled = self.facilitator.settle(payment, invoice)
+        assert settled.success, settled
+
+
+def test_agent_pays_within_its_budget_and_can_always_recover_its_funds(
+    real: NovaKms, anvil: str, name: str
+) -> None:
+    w3 = Web3(Web3.HTTPProvider(anvil))
+    w3.eth.default_account = w3.eth.accounts[0]
+    token = deploy_token(w3)
+    balance = token.functions.balanceOf
+    policy = policy_for(token.address)
+    agent = real.account(name, policy=policy)
+    w3.middleware_onion.inject(SignAndSendRawMiddlewareBuilder.build(agent), layer=0)
+    fund(w3, agent.address)
+    w3.eth.wait_for_transaction_receipt(token.functions.mint(agent.address, 50 * DOLLAR).transact())
+    shop = Shop(w3, anvil, token.address)
+    buyer = x402ClientSync().register(NETWORK, ExactEvmClientScheme(EthAccountSigner(agent)))
+    buyer.set_spend_controls(False)  # Only the KMS limits this agent.
+
+    for _ in range(3):
+        shop.sell(buyer, 900_000)
+    with pytest.raises(BudgetExceeded) as refused:
+        shop.sell(buyer, 900_000)
+    assert (refused.value.budget, refused.value.remaining) == ("dollars", 300_000)
+    assert balance(SELLER).call() == real.usage(name, policy=policy)["dollars"].used == 2_700_000
+
+    deadline = time.monotonic() + 3 * WINDOW
+    while real.usage(name, policy=policy)["dollars"].used > 0:
+        assert time.monotonic() < deadline, "the window did not pass"
+        time.sleep(1)
+    for _ in range(3):
+        shop.sell(buyer, DOLLAR)
+    assert real.usage(name, policy=policy)["dollars"].remaining == 0
+
+    everything = balance(agent.address).call()
+    with pytest.raises(PolicyDenied):
+        token.functions.transfer(SELLER, 1).transact({"from": agent.address})
+    sent = token.functions.transfer(RECOVERY, everything).transact({"from": agent.address})
+    w3.eth.wait_for_transaction_receipt(sent)
+    assert (balance(agent.address).call(), balance(RECOVERY).call()) == (0, 44_300_000)

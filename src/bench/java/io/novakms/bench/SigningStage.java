@@ -1,0 +1,87 @@
+package io.novakms.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.auth.CallerKind;
+import io.novakms.auth.ClientAddress;
+import io.novakms.model.AppId;
+import io.novakms.peer.PeerHttp;
+import io.novakms.testing.ManualTime;
+import io.novakms.testing.NodeEntry;
+import io.novakms.testing.TestCaller;
+import io.novakms.testing.TestNode;
+import io.novakms.testing.TestSettings;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/** A sole node inside this process that serves one app, without a server or an audit log. */
+final class SigningStage implements AutoCloseable {
+  private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+  private static final ClientAddress CLIENT =
+      new ClientAddress(InetAddress.getLoopbackAddress(), false);
+
+  private final Logger audit = Logger.getLogger("io.novakms.audit");
+  private final Level auditLevel = audit.getLevel();
+  private final ManualTime time = new ManualTime();
+  private final TestNode node =
+      new TestNode(
+          TestSettings.with(Map.of("RATE_LIMIT_PER_MINUTE", "10000000")),
+          time,
+          time,
+          Runnable::run);
+  private final NodeEntry entry = new NodeEntry(node.graph, time);
+  private final TestCaller app = new TestCaller(CallerKind.APP, node);
+
+  SigningStage() {
+    audit.setLevel(Level.OFF);
+    node.heart.open();
+    node.registry.put(app.wallet(), () -> app.instanceOf(AppId.of(49)));
+  }
+
+  TestNode node() {
+    return node;
+  }
+
+  /** Moves the node's clock and its newest block on by {@code span}. */
+  void pass(Duration span) {
+    time.advance(span);
+    node.world.chainFacts.setBlockTime(time.instant().getEpochSecond());
+    node.heart.open();
+  }
+
+  /** Sends {@code body} to {@code route}, and returns the node's CPU time without the client's. */
+  double micros(String route, JsonNode body) {
+    Map<String, String> headers = new HashMap<>(app.proof(node.nonces.issue(CLIENT)));
+    headers.put("Content-Type", "application/json");
+    byte[] envelope = app.seal(body).toString().getBytes(StandardCharsets.UTF_8);
+    PeerHttp.Request request =
+        new PeerHttp.Request(
+            "POST", URI.create(TestNode.URL + route), headers, Optional.of(envelope));
+    long start = THREADS.getCurrentThreadCpuTime();
+    PeerHttp.Answer response = entry.answer("127.0.0.1", request);
+    long nanos = THREADS.getCurrentThreadCpuTime() - start;
+    String text = new String(response.body(), StandardCharsets.UTF_8);
+    if (response.status() != PeerHttp.Head.OK) {
+      throw new IllegalStateException(text);
+    }
+    for (JsonNode result : app.open(text).path("results")) {
+      if (result.path("status").intValue() != PeerHttp.Head.OK) {
+        throw new IllegalStateException(result.toString());
+      }
+    }
+    return nanos / 1e3;
+  }
+
+  @Override
+  public void close() {
+    audit.setLevel(auditLevel);
+  }
+}

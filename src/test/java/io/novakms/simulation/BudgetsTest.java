@@ -1,0 +1,266 @@
+package io.novakms.simulation;
+
+import static io.novakms.simulation.DataCalls.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.simulation.AppClient.Reply;
+import io.novakms.store.Change;
+import io.novakms.store.LedgerKeys;
+import io.novakms.testing.Payments;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Budgets in clusters of whole nodes, in virtual time. */
+@Tag("ci")
+class BudgetsTest {
+  private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
+  private static final Payments DAILY = new Payments("agent", 100, 86_400);
+  private static final Payments SHORT = new Payments("agent", 100, 60);
+
+  private ChangingCluster cluster;
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void ofNinetyRacingPaymentsExactlyThoseThatFitAreSigned(boolean hasJournals) {
+    start(hasJournals ? JOURNALS : Map.of());
+    List<CompletableFuture<Reply>> replies = new ArrayList<>();
+    for (int i = 0; i < 90; i++) {
+      replies.add(begin(node(i % 3), "/kms/sign", DAILY.pay(i, 4)));
+    }
+
+    Map<String, Long> byCode =
+        replies.stream()
+            .map(this::await)
+            .collect(Collectors.groupingBy(Reply::code, Collectors.counting()));
+
+    assertThat(byCode).isEqualTo(Map.of("", 25L, "budget_exceeded", 65L));
+    assertThat(used(node(2), DAILY)).isEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void contentionFailsNoCallerAndChargesEachPaymentOnce(boolean hasJournals) {
+    start(hasJournals ? JOURNALS : Map.of());
+    Payments large = new Payments("agent", 1_000_000, 86_400);
+    List<CompletableFuture<Boolean>> callers = new ArrayList<>();
+    for (int i = 0; i < 32; i++) {
+      int caller = i;
+      callers.add(
+          cluster
+              .nodes()
+              .begin(
+                  cluster.app().process(),
+                  Duration.ZERO,
+                  () -> {
+                    for (int n = 0; n < 12; n++) {
+                      Reply reply =
+                          cluster
+                              .app()
+                              .call(
+                                  node(caller % 3),
+                                  "POST",
+                                  "/kms/sign",
+                                  large.pay(100L * caller + n, 1));
+                      assertThat(Payments.charged(ok(reply))).isEqualTo(1);
+                    }
+                    return true;
+                  }));
+    }
+
+    callers.forEach(this::await);
+
+    assertThat(used(node(0), large)).isEqualTo(32 * 12);
+  }
+
+  @Test
+  void minoritySignsOnlyWhatChargesNothing() {
+    start(Map.of());
+    cluster.isolate(List.of(node(0)));
+
+    Reply refused = sign(node(0), DAILY.pay(1, 60));
+
+    assertThat(refused.status()).isEqualTo(503);
+    assertThat(refused.code()).isEqualTo("undecided");
+    assertThat(refused.body().has("signature")).isFalse();
+    assertThat(await(begin(node(0), "/kms/public-key", DAILY.usage())).code())
+        .isEqualTo("undecided");
+    assertThat(ok(sign(node(0), DAILY.recover(1, 5_000))).has("charged")).isFalse();
+    assertThat(Payments.charged(ok(sign(node(1), DAILY.pay(1, 60))))).isEqualTo(60);
+    cluster.reconnect();
+    assertThat(sign(node(0), DAILY.pay(2, 60)).code()).isEqualTo("budget_exceeded");
+    assertThat(Payments.charged(ok(sign(node(0), DAILY.pay(1, 60))))).isZero();
+  }
+
+  @Test
+  void chargeSurvivesAPowerCutOfAllNodesWithJournals() {
+    start(JOURNALS);
+    ok(sign(node(0), DAILY.pay(1, 60)));
+
+    cluster.machines().forEach(Machine::cutPower);
+    cluster.machines().forEach(Machine::start);
+    cluster.awaitSettled();
+
+    assertThat(used(node(1), DAILY)).isEqualTo(60);
+  }
+
+  @Test
+  void chargeSurvivesARestartOfEachNodeWithoutJournals() {
+    start(Map.of());
+    ok(sign(node(0), DAILY.pay(1, 60)));
+    // By then the members have forgotten the claim, and only the record is left.
+    cluster.pass(Duration.ofMinutes(11));
+
+    for (Machine node : cluster.machines()) {
+      node.kill();
+      node.start();
+      cluster.awaitSettled();
+    }
+
+    assertThat(used(node(1), DAILY)).isEqualTo(60);
+  }
+
+  @Test
+  void chargesSurviveTheReplacementOfEveryNode() {
+    start(Map.of());
+    for (int i = 0; i < 3; i++) {
+      ok(sign(node(i), DAILY.pay(i, 30)));
+      cluster.add().start();
+      cluster.remove(node(i));
+      cluster.awaitSettled();
+      node(i).kill();
+    }
+
+    assertThat(sign(node(5), DAILY.pay(3, 30)).body().path("remaining").asText()).isEqualTo("10");
+  }
+
+  @Test
+  void chargeSurvivesARotation() {
+    start(JOURNALS);
+    ok(sign(node(0), DAILY.pay(1, 60)));
+
+    new Rotator(cluster).rotate(node(0));
+
+    assertThat(sign(node(1), DAILY.pay(2, 60)).code()).isEqualTo("budget_exceeded");
+    assertThat(Payments.charged(ok(sign(node(2), DAILY.pay(2, 40))))).isEqualTo(40);
+  }
+
+  @Test
+  void nodeWithAStalledProviderRefillsNothing() {
+    start(Map.of());
+    ok(sign(node(0), SHORT.pay(1, 100)));
+    cluster.stall(node(1), Duration.ofMinutes(5));
+
+    cluster.pass(Duration.ofSeconds(90));
+
+    assertThat(sign(node(1), SHORT.pay(2, 100)).code()).isEqualTo("budget_exceeded");
+    ok(sign(node(0), SHORT.pay(2, 100)));
+  }
+
+  @Test
+  void hostWhoseClockJumpsAheadNeitherRefillsNorFreezesABudget() {
+    start(Map.of());
+    ok(sign(node(0), SHORT.pay(1, 50)));
+    node(1).clock().setOffset(Duration.ofSeconds(100));
+
+    assertThat(sign(node(1), SHORT.pay(2, 100)).status()).isEqualTo(503);
+    assertThat(sign(node(1), SHORT.pay(2, 50)).status()).isEqualTo(503);
+    assertThat(used(node(0), SHORT)).isEqualTo(50);
+  }
+
+  @Test
+  void ledgerDisappearsAnHourAfterItsLastChargeHasEnded() {
+    start(Map.of("KMS_NODE_TICK_SECONDS", "60"));
+    Payments other = new Payments("other", 100, 86_400);
+    ok(sign(node(0), SHORT.pay(1, 100)));
+    ok(sign(node(0), other.pay(1, 100)));
+
+    cluster.pass(Duration.ofMinutes(70));
+
+    assertThat(cluster.machines()).allSatisfy(node -> assertThat(ledgers(node)).hasSize(1));
+    assertThat(used(node(1), other)).isEqualTo(100);
+    assertThat(Payments.charged(ok(sign(node(1), SHORT.pay(1, 100))))).isEqualTo(100);
+  }
+
+  @Test
+  void olderMemberCountsInTheMajorityButContributesNothing() {
+    start(Map.of());
+    downgrade(node(2));
+    node(1).kill();
+    node(1).start();
+    cluster.pass(Duration.ofMinutes(2));
+
+    assertThat(Payments.charged(ok(sign(node(1), DAILY.pay(1, 60))))).isEqualTo(60);
+    node(1).kill();
+    assertThat(sign(node(0), DAILY.pay(2, 1)).code()).isEqualTo("undecided");
+  }
+
+  @Test
+  void clusterWithAMajorityOfOlderMembersNamesThem() {
+    start(Map.of());
+    downgrade(node(1));
+    downgrade(node(2));
+
+    Reply refused = sign(node(0), DAILY.pay(1, 60));
+
+    assertThat(refused.code()).isEqualTo("undecided");
+    assertThat(refused.message()).contains(node(1).wallet().address(), node(2).wallet().address());
+  }
+
+  private void start(Map<String, String> settings) {
+    cluster = new ChangingCluster(58, 3, settings);
+  }
+
+  private void downgrade(Machine node) {
+    node.kill();
+    node.speakEarlierProtocol();
+    node.start();
+    cluster.pass(Duration.ofMinutes(2));
+  }
+
+  private Machine node(int index) {
+    return cluster.machines().get(index);
+  }
+
+  private Reply sign(Machine node, ObjectNode body) {
+    return await(begin(node, "/kms/sign", body));
+  }
+
+  private long used(Machine node, Payments key) {
+    return Payments.used(ok(await(begin(node, "/kms/public-key", key.usage()))));
+  }
+
+  private CompletableFuture<Reply> begin(Machine node, String route, ObjectNode body) {
+    AppClient app = cluster.app();
+    return cluster
+        .nodes()
+        .begin(app.process(), Duration.ZERO, () -> app.call(node, "POST", route, body));
+  }
+
+  private <T> T await(CompletableFuture<T> result) {
+    while (!result.isDone()) {
+      cluster.pass(Duration.ofMillis(1));
+    }
+    return result.join();
+  }
+
+  private static List<Change> ledgers(Machine node) {
+    return node.contents().stream()
+        .filter(change -> LedgerKeys.isNamespace(change.app()) && !change.record().isTombstone())
+        .toList();
+  }
+}

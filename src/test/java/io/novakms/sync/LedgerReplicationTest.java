@@ -1,0 +1,155 @@
+package io.novakms.sync;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.SyncMac;
+import io.novakms.message.LedgerJson;
+import io.novakms.model.Wallet;
+import io.novakms.peer.PeerStatus;
+import io.novakms.store.DataRecord;
+import io.novakms.store.LedgerKeys;
+import io.novakms.store.VectorClock;
+import io.novakms.testing.Members;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Ledgers reach the members that keep them, and no others. */
+class LedgerReplicationTest {
+  private final TestCluster cluster = new TestCluster(2);
+  private final Replica holder = cluster.get(0);
+  private final Replica other = cluster.get(1);
+
+  /** Presents a replica as release 1.1.0, which lists no budgets and ignores the new fields. */
+  private record Older(Replica replica) implements FakeNetwork.Host {
+    @Override
+    public Wallet wallet() {
+      return replica.wallet;
+    }
+
+    @Override
+    public boolean isUp() {
+      return true;
+    }
+
+    @Override
+    public long maxPayloadBytes() {
+      return replica.maxPayloadBytes();
+    }
+
+    @Override
+    public PeerStatus status() {
+      ObjectNode status = JsonNodeFactory.instance.objectNode();
+      ObjectNode node = status.putObject("node").put("service_available", true);
+      node.put("master_secret_initialized", true)
+          .put("boot_epoch", replica.store.feed().epoch().toString());
+      SyncExtensions.NAMES.stream()
+          .filter(name -> !name.equals(LedgerJson.EXTENSION))
+          .forEach(node.putArray("protocol")::add);
+      return PeerStatus.of(status);
+    }
+
+    @Override
+    public ObjectNode answer(Wallet from, ObjectNode inner, SyncMac mac) {
+      return replica.answer(from, inner.without(List.of("with_ledgers", "ledger_digest")), mac);
+    }
+  }
+
+  @Test
+  void ledgerIsPushed() {
+    cluster.withoutRepair().acquainted();
+    String key = storeLedger(1);
+
+    cluster.pass(Replica.INTERVAL.multipliedBy(2));
+
+    assertThat(other.store.keys(LedgerKeys.NAMESPACE)).containsExactly(key);
+  }
+
+  @Test
+  void comparisonFindsALedgerThatWasNotPushed() {
+    cluster.acquainted();
+    holder.push.stop();
+    String key = storeLedger(1);
+
+    cluster.pass(Replica.INTERVAL.multipliedBy(2));
+
+    assertThat(other.store.keys(LedgerKeys.NAMESPACE)).containsExactly(key);
+  }
+
+  @Test
+  void olderMemberGetsOnlyValuesAndCountsAsEqual() {
+    cluster.network.add(new Older(other));
+    // The replica would ask for ledgers, which release 1.1.0 does not.
+    other.repair.stop();
+    cluster.acquainted();
+    storeLedger(1);
+    holder.put("key", "value");
+
+    cluster.pass(Replica.INTERVAL.multipliedBy(3));
+
+    assertThat(other.get("key")).isEqualTo("value");
+    assertThat(other.store.keys(LedgerKeys.NAMESPACE)).isEmpty();
+    assertThat(cluster.network.sentTo(other)).anyMatch(sent -> sent.body().has("ledger_digest"));
+    assertThat(holder.repair.differingPeers() + holder.repair.failingPeers()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"snapshot_request", "snapshot_page"})
+  void snapshotForAnOlderNodeHasNoLedgersAndNoEmptyPage(String type) {
+    for (int i = 0; i < 17_000; i++) {
+      storeLedger(i);
+    }
+    holder.put("key", "value");
+
+    ObjectNode snapshot = ask(request(type));
+
+    assertThat(snapshot.get("data").fieldNames()).toIterable().containsExactly("7");
+  }
+
+  @Test
+  void snapshotHasLedgersOnRequest() {
+    storeLedger(1);
+
+    assertThat(ask(LedgerJson.mark(request("snapshot_page"))).at("/data/0")).hasSize(1);
+  }
+
+  @Test
+  void claimsOfLedgersAreHandedOnlyToNodesThatAskForThem() {
+    cluster.members.remove(other);
+    cluster.acquainted().pass(Replica.INTERVAL);
+    // A sole member takes part in claims from its first one on.
+    holder.graph.claims().read(holder.secret, Replica.APP, "key");
+    String key = LedgerKeys.of(Replica.APP, Members.wallet(1));
+    ObjectNode claim = request("claim").put("ledger", key);
+    ask(claim.put("promise", holder.clock.millis() + "-0000000000000001"));
+
+    assertThat(ask(request("claim_page")).path("claims")).isEmpty();
+    assertThat(ask(LedgerJson.mark(request("claim_page"))).at("/claims/0/ledger").asText())
+        .isEqualTo(key);
+  }
+
+  private String storeLedger(int number) {
+    String key = LedgerKeys.of(Replica.APP, Members.wallet(number));
+    byte[] sealed =
+        Replica.VALUES.seal(holder.secret.keys().dataKey(LedgerKeys.NAMESPACE), new byte[] {1});
+    VectorClock version = VectorClock.EMPTY.raised(holder.wallet, 1);
+    holder.store.merge(
+        LedgerKeys.NAMESPACE,
+        new DataRecord(key, sealed, version, holder.clock.millis(), 0),
+        holder.wallet);
+    return key;
+  }
+
+  private ObjectNode request(String type) {
+    ObjectNode request = JsonNodeFactory.instance.objectNode().put("type", type).put("life", 1);
+    request.putObject("lives").put(other.wallet.address(), 1);
+    return request;
+  }
+
+  private ObjectNode ask(ObjectNode request) {
+    return holder.answer(other.wallet, request, holder.secret.syncMac());
+  }
+}
