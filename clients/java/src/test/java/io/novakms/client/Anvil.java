@@ -57,9 +57,9 @@ final class Anvil implements AutoCloseable {
     }
   }
 
-  /** Gives {@code address} one ether. */
+  /** Gives {@code address} ten ether. */
   void fund(String address) throws IOException {
-    List<String> parameters = List.of(address, "0xde0b6b3a7640000");
+    List<String> parameters = List.of(address, "0x8ac7230489e80000");
     new Request<>("anvil_setBalance", parameters, new HttpService(url), EthSendTransaction.class)
         .send();
   }
