@@ -7,33 +7,54 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The manual's recipes say what the product does. */
 class PoliciesDocTest {
-  @Test
-  void everyPolicyIsValidAndCausesNoWarning() throws IOException {
-    assertThat(blocks("json"))
-        .hasSize(2)
-        .allSatisfy(policy -> assertThat(check(policy)).doesNotContain("Warning"));
-  }
+  private static final Path EXAMPLES = Path.of("docs/examples");
 
   @Test
-  void outputOfPolicyCheckIsAsShown() throws IOException {
-    assertThat(blocks("console").get(0).lines().skip(1))
-        .containsExactlyElementsOf(check(blocks("json").get(0)).lines().toList());
+  void everyRecipeWritesItsExampleWithoutAWarning() throws IOException {
+    String manual = manual().replace("\\\n", "");
+    for (MatchResult variable : matches("(?m)^([A-Z]+)=(\\w+)", manual)) {
+      manual = manual.replace("$" + variable.group(1), variable.group(2));
+    }
+    List<MatchResult> recipes = matches("(?m)^nova-kms (policy new .*) > (\\S+)$", manual);
+
+    assertThat(recipes).hasSize(3);
+    for (MatchResult recipe : recipes) {
+      String policy = new TestShell().run((Object[]) recipe.group(1).split(" +")).ok().out();
+      assertThat(EXAMPLES.resolve(recipe.group(2))).hasContent(policy);
+      assertThat(strictCheck(policy)).isZero();
+    }
   }
 
-  private static String check(String policy) {
-    return new TestShell().piping(policy).run("policy", "check", "-").ok().out();
+  @Test
+  void excerptIsFromTheFirstRecipe() throws IOException {
+    String excerpt = matches("(?s)\n\n```\n(.*?)```", manual()).get(0).group(1);
+
+    assertThat(Files.readAllLines(EXAMPLES.resolve("agent.json")))
+        .containsSubsequence(excerpt.lines().toList());
   }
 
-  private static List<String> blocks(String language) throws IOException {
-    return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Path.of("docs/policies.md")))
-        .results()
-        .map(block -> block.group(1))
-        .toList();
+  @Test
+  void handWrittenPolicyCausesNoWarning() throws IOException {
+    assertThat(matches("(?s)```json\n(.*?)```", manual()))
+        .isNotEmpty()
+        .allSatisfy(block -> assertThat(strictCheck(block.group(1))).isZero());
+  }
+
+  private static int strictCheck(String policy) {
+    return new TestShell().piping(policy).run("policy", "check", "-", "--strict").status();
+  }
+
+  private static String manual() throws IOException {
+    return Files.readString(Path.of("docs/policies.md"));
+  }
+
+  private static List<MatchResult> matches(String pattern, String text) {
+    return Pattern.compile(pattern).matcher(text).results().toList();
   }
 }
