@@ -56,7 +56,9 @@ import org.web3j.abi.datatypes.generated.Uint256;
 import org.web3j.abi.datatypes.generated.Uint32;
 import org.web3j.crypto.Hash;
 
-/** Nonce limits, callers and proofs, with a real node, real registries and OpenZeppelin's ERC-20. */
+/**
+ * Nonce limits, callers and proofs, with a real node, real registries and OpenZeppelin's ERC-20.
+ */
 @Tag("ci")
 @ExtendWith(AnvilExtension.class)
 class PolicyOnChainTest {

@@ -90,7 +90,7 @@ record Action(String name, List<Slot> slots) {
     }
     Optional<Action> call =
         constraint instanceof Constraint.Call nested
-            ? Optional.of(of(nested.call(), " of the call in " + subject))
+            ? Optional.of(of(nested.call(), " of " + nested.call().function().name()))
             : Optional.empty();
     return new Slot(subject, name, type, constraint, parts, call);
   }

@@ -57,7 +57,7 @@ class PolicyCheckCommandTest {
           2  | Item 6 (amountOutMinimum) of argument 1 must be at least 1.
           3  | Argument 3 must have exactly 2 elements. Element 1 of argument 3 must be 0x8891
           4  | Every element of argument 2 must call exactInputSingle(
-          5  | 'data' must call transfer(address,uint256). Argument 1 of the call in 'data' must be
+          5  | 'data' must call transfer(address,uint256). Argument 1 of transfer must be
           7  | or "Bücher" or "self".
           9  | Its value and highest fee are charged, in wei, to 'hour' and 'week'.
           11 | an AWS Nitro attestation shows that its image has the measurement 0x8bff

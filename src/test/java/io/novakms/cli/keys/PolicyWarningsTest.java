@@ -48,7 +48,7 @@ class PolicyWarningsTest {
           run((uint8,uint8)) | {} | any content in argument 1
           multicall(bytes[]) | {} | any content in argument 1
           multicall(bytes[]) | {'each': {}} | any bytes in every element of argument 1
-          run(bytes) | {'call': {'function': 'f(address)'}} | argument 1 of the call in argument 1
+          run(bytes) | {'call': {'function': 'f(address)'}} | any address in argument 1 of f
           execute(address,uint256,bytes) | FIXED, CHARGED, {} | any bytes in argument 3
           execute(address,uint256,bytes) | {}, CHARGED, {'one_of': ['0x']} |
           execute(address,uint256,bytes) | {}, CHARGED, {'call': {'function': 'f()'}} | recipient
