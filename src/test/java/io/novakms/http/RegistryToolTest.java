@@ -195,7 +195,7 @@ class RegistryToolTest extends ServedNode {
     node.members();
 
     assertThat(run(2, "register", "--node", url))
-        .contains("the node does not prove who it is: it answered 403 this node is registered");
+        .contains("registered already, but this registry has no active instance");
   }
 
   @Test
