@@ -43,7 +43,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <prometheus.client.version>1.7.0</prometheus.client.version>
     <picocli.version>4.7.7</picocli.version>
-    <tomcat.version>10.1.48</tomcat.version>
+    <tomcat.version>10.1.63</tomcat.version>
     <jersey.version>3.1.11</jersey.version>
 
     <!-- Where npm's packages (anvil, solc) and the compiled contracts go. -->

@@ -7,6 +7,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.journal.NodeJournal;
 import io.novakms.journal.RewriteState;
+import io.novakms.model.KmsException;
 import io.novakms.node.GateState;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
@@ -87,12 +88,22 @@ final class DevNode implements AutoCloseable {
       if (System.nanoTime() - start > OPENING_TIMEOUT.toNanos()) {
         throw new ToolException("The node did not open: " + closed.detail());
       }
-      // Only this command writes the directory, so a journal of an older generation is genuine.
-      graph
-          .journal()
-          .filter(journal -> journal.rewriteState() == RewriteState.UNREAD)
-          .ifPresent(NodeJournal::readOlderJournal);
+      graph.journal().ifPresent(DevNode::consent);
       Thread.sleep(POLL.toMillis());
+    }
+  }
+
+  /** Only this command writes the directory, so a journal of an older generation is genuine. */
+  private static void consent(NodeJournal journal) {
+    try {
+      if (journal.rewriteState() == RewriteState.UNREAD) {
+        journal.readOlderJournal();
+      }
+    } catch (KmsException e) {
+      // A tick may act on an earlier consent between the check and the call.
+      if (e.kind() != KmsException.Kind.CONFLICT) {
+        throw e;
+      }
     }
   }
 

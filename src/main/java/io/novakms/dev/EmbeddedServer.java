@@ -14,6 +14,7 @@ import org.apache.catalina.WebResourceRoot;
 import org.apache.catalina.WebResourceRoot.ResourceSetType;
 import org.apache.catalina.Wrapper;
 import org.apache.catalina.connector.Connector;
+import org.apache.catalina.core.ApplicationServletRegistration;
 import org.apache.catalina.core.StandardContext;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.startup.ContextConfig;
@@ -112,7 +113,7 @@ final class EmbeddedServer implements AutoCloseable {
     Wrapper routes = Tomcat.addServlet(war, "routes", new ServletContainer(application(beans)));
     routes.setLoadOnStartup(1);
     routes.setAsyncSupported(true);
-    war.addServletMappingDecoded("/*", "routes");
+    new ApplicationServletRegistration(routes, war).addMapping("/*");
     return war;
   }
 

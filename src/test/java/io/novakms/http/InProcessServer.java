@@ -43,6 +43,7 @@ import javax.naming.NamingException;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.Wrapper;
 import org.apache.catalina.connector.Connector;
+import org.apache.catalina.core.ApplicationServletRegistration;
 import org.apache.catalina.core.StandardHost;
 import org.apache.catalina.startup.ContextConfig;
 import org.apache.catalina.startup.Tomcat;
@@ -161,7 +162,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
             .map(other -> Tomcat.addServlet(war, "routes", other.getName()))
             .orElseGet(() -> Tomcat.addServlet(war, "routes", new ServletContainer(application())));
     routes.setLoadOnStartup(1);
-    war.addServletMappingDecoded("/*", "routes");
+    new ApplicationServletRegistration(routes, war).addMapping("/*");
     tomcat.start();
   }
 
