@@ -5,7 +5,6 @@ import io.novakms.auth.AttestedCallers;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.auth.NonceStore;
-import io.novakms.auth.ProofOfPossession;
 import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.budget.Ledgers;
@@ -23,7 +22,6 @@ import io.novakms.journal.BackupTransfers;
 import io.novakms.journal.Backups;
 import io.novakms.journal.Disk;
 import io.novakms.journal.DurableLog;
-import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Hex;
@@ -40,7 +38,6 @@ import io.novakms.node.OpeningConditions;
 import io.novakms.node.ReplicationRound;
 import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
-import io.novakms.peer.ClusterClock;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerClocks;
@@ -50,21 +47,16 @@ import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.CatchUp;
-import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.AppDirectory;
 import io.novakms.registry.AppOwners;
 import io.novakms.registry.ChainFacts;
-import io.novakms.registry.RegisteredApps;
-import io.novakms.registry.Web3Chain;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.SecretChoice;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFileMaker;
 import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
-import io.novakms.store.SteadyClock;
-import io.novakms.store.StoreLimits;
 import io.novakms.sync.ExpirySweeper;
 import io.novakms.sync.SyncService;
 import io.novakms.sync.claim.ConditionalWrites;
@@ -118,26 +110,9 @@ public final class NodeGraph implements AutoCloseable {
   private final RotationGraph rotation;
   private final SecretGraph secrets;
 
-  // The data.
-  private final DurableLog log;
-  private final DataStore store;
-  private final Optional<NodeJournal> journal;
-  private final Backups backups;
-  private final BackupTransfers transfers;
-
-  // The chain.
-  private final Web3Chain chain;
-  private final ChainFacts chainFacts;
-  private final AppAuthorizer apps;
-  private final AppOwners owners;
-
-  // Callers.
-  private final NonceStore nonces;
-  private final CallerAuthentication callers;
-  private final ResponseSigner signer;
-  private final RateLimits limits;
-  private final ClientAddressResolver clients;
-  private final AuditLog audit;
+  private final StorageGraph storage;
+  private final ChainGraph registry;
+  private final CallerGraph access;
   private final Handovers handovers;
   private final AttestedCallers attested;
 
@@ -148,7 +123,6 @@ public final class NodeGraph implements AutoCloseable {
   private final PeerHealthMonitor health;
 
   // Replication.
-  private final KnownIncarnations incarnations;
   private final ReplicationGraph replication;
   private final BudgetGraph budgets;
   private final StaleData stale;
@@ -190,86 +164,33 @@ public final class NodeGraph implements AutoCloseable {
     this.values = new StoredValues(crypto);
     this.secret = seededOrEmpty(config.secret());
 
-    Clock forgetting = new SteadyClock(clock, ticker);
-    ClusterClock agreed =
-        new ClusterClock(
-            clock,
-            ticker,
-            config.store().maxClockSkew(),
-            wallet -> peers().current().mayBePeer(wallet));
-    this.log = disk.isPresent() ? DurableLog.closed(scheduler) : DurableLog.none(scheduler);
-    this.store =
-        new DataStore(
-            tee::wallet, StoreLimits.of(config.store()), agreed, forgetting, world.random(), log);
-    this.incarnations =
-        new KnownIncarnations(
-            tee::wallet,
-            store.feed()::epoch,
-            wallet -> peers().current().mayBePeer(wallet),
-            clock,
-            disk.map(found -> log),
-            config.longestAway());
-    this.journal = disk.map(found -> newJournal(found, world));
-    this.backups =
-        new Backups(
+    this.storage =
+        new StorageGraph(
+            config,
+            world,
+            tee,
             disk,
-            new Backups.DiskThreads(world.diskExecutor(), scheduler),
-            world.random(),
-            clock,
-            tee::wallet,
-            store,
-            log);
-    this.transfers =
-        new BackupTransfers(
-            backups, store, log, tee::wallet, world.random(), config.store().maxValueBytes());
-
-    this.chain =
-        new Web3Chain(
-            config.chain(), tee, clock, ticker, world.chain(), scheduler, metrics.chain());
-    this.chainFacts = substitutes.chainFacts(chain);
-    this.apps =
-        new AppAuthorizer(
-            substitutes.apps(chain),
-            config.chain().registryCacheTtl(),
-            GraceGraph.retention(config),
-            config.chain().timeout(),
-            ticker,
-            scheduler);
-    this.owners =
-        new AppOwners(
-            substitutes.owners(chain), config.chain().registryCacheTtl(), ticker, scheduler);
-
-    RegisteredApps registered =
-        new RegisteredApps(
-            substitutes.register(chain), config.chain().timeout(), ticker, scheduler);
-
+            wallet -> peers().current().mayBePeer(wallet),
+            this::tickSoon);
+    this.registry = new ChainGraph(config, world, tee, metrics);
     Eip191 signatures = new Eip191(crypto);
-    KmsConfig.Auth auth = config.auth();
-    this.nonces = new NonceStore(auth.maxNonces(), auth.popTimeout(), ticker, world.random());
-    this.callers =
-        new CallerAuthentication(
-            new ProofOfPossession(tee::wallet, signatures, nonces, clock, auth.popTimeout()),
-            auth.devIdentity());
-    this.signer = new ResponseSigner(tee);
-    this.limits = RateLimits.of(auth, ticker);
-    this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
-    this.audit = new AuditLog(auth, world.auditOutput(), clock, ticker);
+    this.access = new CallerGraph(config, world, tee, signatures);
     AttestationGraph attestation =
-        new AttestationGraph(config, tee, signatures, audit, clock, ticker);
+        new AttestationGraph(config, tee, signatures, access.audit, clock, ticker);
     this.handovers = attestation.handovers;
     this.attested = attestation.callers;
 
     this.peers =
         new PeerCache(
             tee::wallet, config.chain().kmsAppId(), urls, ticker, clock, config.tick().lease());
-    PeerClocks peerClocks = new PeerClocks(clock, ticker, agreed);
+    PeerClocks peerClocks = new PeerClocks(clock, ticker, storage.agreed);
     this.transport =
         substitutes.peers(
             new PeerClient(
                 http,
                 new PeerProof(tee, signatures, clock),
                 envelopes,
-                PeerClient.Limits.of(config.peers(), config.sync(), auth),
+                PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
                 scheduler,
                 ticker,
                 peerClocks));
@@ -286,8 +207,8 @@ public final class NodeGraph implements AutoCloseable {
                 new SecretSealing(crypto),
                 handovers,
                 custody,
-                audit,
-                chain,
+                access.audit,
+                registry.chain,
                 transport,
                 this::tickSoon),
             config.peers().requestTimeout());
@@ -297,30 +218,42 @@ public final class NodeGraph implements AutoCloseable {
         new SecretGraph(
             config.secret(),
             world,
-            new SecretGraph.Local(tee, secret, custody, disk, journal, gate),
-            new SecretGraph.Cluster(chain, peers, transport, health),
+            new SecretGraph.Local(tee, secret, custody, disk, storage.journal, gate),
+            new SecretGraph.Cluster(registry.chain, peers, transport, health),
             rotation);
     this.grace =
         new GraceGraph(
             config,
             world,
-            new GraceGraph.Parts(gate, chain, apps, peers, transport, health, this::tickSoon));
+            new GraceGraph.Parts(
+                gate, registry.chain, registry.apps, peers, transport, health, this::tickSoon));
     this.replication =
         new ReplicationGraph(
             config,
             world,
             new ReplicationGraph.Local(
-                tee::wallet, secret, store, values, log, disk.isPresent(), gate, this::tickSoon),
-            new ReplicationGraph.Cluster(peers, transport, health, incarnations, registered),
+                tee::wallet,
+                secret,
+                storage.store,
+                values,
+                storage.log,
+                disk.isPresent(),
+                gate,
+                this::tickSoon),
+            new ReplicationGraph.Cluster(
+                peers, transport, health, storage.incarnations, registry.registered),
             grace.handlersBeside(rotation.handlers),
             metrics);
-    this.budgets = new BudgetGraph(config, world, replication.ledgers, values, agreed, chainFacts);
+    this.budgets =
+        new BudgetGraph(
+            config, world, replication.ledgers, values, storage.agreed, registry.chainFacts);
     this.stale =
         new StaleData(
-            new StaleData.Parts(store, journal, replication.pull, replication.catchUp, health::of),
+            new StaleData.Parts(
+                storage.store, storage.journal, replication.pull, replication.catchUp, health::of),
             config.writes().concern(),
             config.store().tombstoneRetention(),
-            forgetting,
+            storage.forgetting,
             disk);
 
     this.warmUp = new WarmUp(config.http().warmUp(), ticker, this::tickSoon);
@@ -364,24 +297,24 @@ public final class NodeGraph implements AutoCloseable {
             heartbeat,
             secret,
             handovers,
-            store,
-            journal,
+            storage.store,
+            storage.journal,
             peers,
             health,
             replication.push,
-            incarnations,
+            storage.incarnations,
             replication::snapshot,
             clock);
     observer.watch(rotation.rotations, secrets.continuity);
     metrics
         .watch(observer, gate, config)
         .watch(clocks)
-        .watch(nonces, limits)
-        .watchLog("audit", audit::status)
+        .watch(access.nonces, access.limits)
+        .watchLog("audit", access.audit::status)
         .watchLog("general", () -> LogContext.output().status())
-        .watch(apps, secret, tee)
+        .watch(registry.apps, secret, tee)
         .watch(custody)
-        .watch(backups)
+        .watch(storage.backups)
         .watch(handovers);
     replication.registerWith(metrics);
     if (world.hasOwnJvm()) {
@@ -392,9 +325,14 @@ public final class NodeGraph implements AutoCloseable {
   private NodeTick tick() {
     OpeningConditions conditions =
         new OpeningConditions(
-            replication.legacy, stale, journal, secrets.secondHolder, replication.pull, warmUp);
+            replication.legacy,
+            stale,
+            storage.journal,
+            secrets.secondHolder,
+            replication.pull,
+            warmUp);
     return new NodeTick(
-        chain,
+        registry.chain,
         tee,
         peers,
         grace::discovered,
@@ -408,7 +346,7 @@ public final class NodeGraph implements AutoCloseable {
           return behind.or(() -> conditions.missing(verified, members));
         },
         new ReplicationRound(
-            new ExpirySweeper(store, scheduler),
+            new ExpirySweeper(storage.store, scheduler),
             stale,
             replication.push,
             replication.legacy,
@@ -420,23 +358,11 @@ public final class NodeGraph implements AutoCloseable {
         ticker);
   }
 
-  private NodeJournal newJournal(Disk disk, World world) {
-    int segmentBytes = JournalSetup.segmentBytesFor(config.store().maxValueBytes());
-    return new NodeJournal(
-        new JournalSetup(disk, world.diskExecutor(), world.random(), clock, segmentBytes),
-        tee::wallet,
-        store,
-        log,
-        incarnations,
-        scheduler,
-        this::tickSoon);
-  }
-
   private Custody newCustody() {
     KmsConfig.Custody settings = config.secret().custody();
     return new Custody(
         new Custody.Settings(settings, config.tick().lease(), config.auth().popTimeout()),
-        new CustodyFileMaker(settings, config.chain(), chain::chainId, tee, crypto, clock),
+        new CustodyFileMaker(settings, config.chain(), registry.chain::chainId, tee, crypto, clock),
         secret,
         new SecretSharing(crypto),
         this::tickSoon,
@@ -481,7 +407,7 @@ public final class NodeGraph implements AutoCloseable {
 
   /** The journal; empty on a node without a disk. */
   public Optional<NodeJournal> journal() {
-    return journal;
+    return storage.journal;
   }
 
   /** Wall time. */
@@ -547,96 +473,96 @@ public final class NodeGraph implements AutoCloseable {
   @Produces
   @Singleton
   public DataStore store() {
-    return store;
+    return storage.store;
   }
 
   /** What makes stored records durable. */
   @Produces
   @Singleton
   public DurableLog log() {
-    return log;
+    return storage.log;
   }
 
   /** Writes and merges backups. */
   @Produces
   @Singleton
   public Backups backups() {
-    return backups;
+    return storage.backups;
   }
 
   /** Sends and receives backups in chunks. */
   @Produces
   @Singleton
   public BackupTransfers transfers() {
-    return transfers;
+    return storage.transfers;
   }
 
   /** Tells who owns an app. */
   @Produces
   @Singleton
   public AppOwners owners() {
-    return owners;
+    return registry.owners;
   }
 
   /** Asks the registry for a caller, without a cache. */
   public AppDirectory directory() {
-    return chain;
+    return registry.chain;
   }
 
   /** The chain's id and time. */
   @Produces
   @Singleton
   public ChainFacts chainFacts() {
-    return chainFacts;
+    return registry.chainFacts;
   }
 
   /** Decides which apps may call. */
   @Produces
   @Singleton
   public AppAuthorizer apps() {
-    return apps;
+    return registry.apps;
   }
 
   /** The nonces that callers sign. */
   @Produces
   @Singleton
   public NonceStore nonces() {
-    return nonces;
+    return access.nonces;
   }
 
   /** Authenticates callers. */
   @Produces
   @Singleton
   public CallerAuthentication callers() {
-    return callers;
+    return access.callers;
   }
 
   /** Signs answers. */
   @Produces
   @Singleton
   public ResponseSigner signer() {
-    return signer;
+    return access.signer;
   }
 
   /** Limits how often a client may call. */
   @Produces
   @Singleton
   public RateLimits limits() {
-    return limits;
+    return access.limits;
   }
 
   /** Tells clients apart. */
   @Produces
   @Singleton
   public ClientAddressResolver clients() {
-    return clients;
+    return access.clients;
   }
 
   /** The audit log. */
   @Produces
   @Singleton
   public AuditLog audit() {
-    return audit;
+    return access.audit;
   }
 
   /** Takes snapshots of this node. */
@@ -760,7 +686,7 @@ public final class NodeGraph implements AutoCloseable {
     stopOrWarn(replication.repair::stop);
     stopOrWarn(this::closeJournal);
     stopOrWarn(http::close);
-    stopOrWarn(chain::close);
+    stopOrWarn(registry.chain::close);
     stopOrWarn(custody::destroy);
     stopOrWarn(rotation.candidates::destroy);
     stopOrWarn(secret::destroy);
@@ -769,8 +695,8 @@ public final class NodeGraph implements AutoCloseable {
 
   private void closeJournal() {
     try {
-      if (journal.isPresent()) {
-        scheduler.await(journal.get().close(), FLUSH);
+      if (storage.journal.isPresent()) {
+        scheduler.await(storage.journal.get().close(), FLUSH);
       }
     } catch (ExecutionException | TimeoutException e) {
       LOG.log(
