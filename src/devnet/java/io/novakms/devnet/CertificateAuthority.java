@@ -1,41 +1,20 @@
 package io.novakms.devnet;
 
+import io.novakms.cli.setup.DevelopmentCa;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.security.KeyStore;
-import java.security.SecureRandom;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
-import java.util.Date;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import javax.security.auth.x500.X500Principal;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /**
  * The authority whose certificates the nodes of one local network show. Its key is in memory only;
@@ -48,34 +27,24 @@ public final class CertificateAuthority {
   /** The alias of the key in every key store it writes. */
   public static final String ALIAS = "node";
 
-  private static final X500Principal NAME = new X500Principal("CN=Nova KMS devnet");
   private static final Duration LIFETIME = Duration.ofDays(30);
-  private static final String SIGNATURE = "SHA256withECDSA";
 
-  private final KeyPair keys;
-  private final X509Certificate certificate;
+  private final DevelopmentCa authority = DevelopmentCa.inMemory();
+  private final X509Certificate certificate = authority.certificate();
   private final Path file;
 
-  private CertificateAuthority(KeyPair keys, X509Certificate certificate, Path file) {
-    this.keys = keys;
-    this.certificate = certificate;
+  private CertificateAuthority(Path file) {
     this.file = file;
   }
 
   /** A new authority; its certificate is written to {@code file} in PEM. */
   public static CertificateAuthority create(Path file) {
     try {
-      KeyPair keys = newKeys();
-      X509v3CertificateBuilder builder = unsigned(NAME, keys, Instant.now().plus(LIFETIME));
-      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
-      builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign));
-      X509Certificate certificate = sign(builder, keys);
-      Files.writeString(file, pem(certificate));
-      return new CertificateAuthority(keys, certificate, file);
+      CertificateAuthority created = new CertificateAuthority(file);
+      Files.writeString(file, created.authority.certificatePem());
+      return created;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (GeneralSecurityException | OperatorCreationException e) {
-      throw new IllegalStateException("this JDK cannot make certificates", e);
     }
   }
 
@@ -103,7 +72,7 @@ public final class CertificateAuthority {
       newServer(end, "localhost", "127.0.0.1").store(out, PASSWORD.toCharArray());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    } catch (GeneralSecurityException | OperatorCreationException e) {
+    } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
     }
   }
@@ -143,7 +112,7 @@ public final class CertificateAuthority {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(keyManagers.getKeyManagers(), null, null);
       return context;
-    } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
+    } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JDK cannot do TLS", e);
     }
   }
@@ -167,55 +136,13 @@ public final class CertificateAuthority {
 
   /** A key store with a new key, and a certificate for {@code hosts} that ends at {@code end}. */
   private KeyStore newServer(Instant end, String... hosts)
-      throws GeneralSecurityException, OperatorCreationException, IOException {
-    KeyPair server = newKeys();
-    X509v3CertificateBuilder builder = unsigned(new X500Principal("CN=" + hosts[0]), server, end);
-    GeneralName[] names =
-        Stream.of(hosts).map(CertificateAuthority::name).toArray(GeneralName[]::new);
-    builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
-    builder.addExtension(
-        Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
+      throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
-    Certificate[] chain = {sign(builder, keys), certificate};
-    store.setKeyEntry(ALIAS, server.getPrivate(), PASSWORD.toCharArray(), chain);
+    store.setEntry(
+        ALIAS,
+        authority.issueEntry(List.of(hosts), end),
+        new KeyStore.PasswordProtection(PASSWORD.toCharArray()));
     return store;
-  }
-
-  private static GeneralName name(String host) {
-    boolean isAddress = host.chars().allMatch(c -> c == '.' || c >= '0' && c <= '9');
-    return new GeneralName(isAddress ? GeneralName.iPAddress : GeneralName.dNSName, host);
-  }
-
-  private static KeyPair newKeys() throws GeneralSecurityException {
-    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-    generator.initialize(new ECGenParameterSpec("secp256r1"));
-    return generator.generateKeyPair();
-  }
-
-  private static X509v3CertificateBuilder unsigned(
-      X500Principal subject, KeyPair keys, Instant end) {
-    // From a day before on, for clients whose clock is slow.
-    Instant from = Instant.now().minus(Duration.ofDays(1));
-    return new JcaX509v3CertificateBuilder(
-        NAME,
-        new BigInteger(127, new SecureRandom()),
-        Date.from(from),
-        Date.from(end),
-        subject,
-        keys.getPublic());
-  }
-
-  private static X509Certificate sign(X509v3CertificateBuilder builder, KeyPair issuer)
-      throws OperatorCreationException, GeneralSecurityException {
-    return new JcaX509CertificateConverter()
-        .getCertificate(
-            builder.build(new JcaContentSignerBuilder(SIGNATURE).build(issuer.getPrivate())));
-  }
-
-  private static String pem(X509Certificate certificate) throws GeneralSecurityException {
-    String body =
-        Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded());
-    return "-----BEGIN CERTIFICATE-----\n" + body + "\n-----END CERTIFICATE-----\n";
   }
 }

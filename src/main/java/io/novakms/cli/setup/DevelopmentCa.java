@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -39,7 +40,7 @@ import org.bouncycastle.util.IPAddress;
  * ca.key}. Its certificates have the key usages and key identifiers that RFC 5280 requires, which
  * Python 3.13 and other strict verifiers check.
  */
-final class DevelopmentCa {
+public final class DevelopmentCa {
   static final String CERTIFICATE = "ca.pem";
 
   private static final String KEY = "ca.key";
@@ -69,18 +70,40 @@ final class DevelopmentCa {
         TlsIdentity.read(directory.resolve(CERTIFICATE), directory.resolve(KEY)));
   }
 
-  String certificatePem() {
+  /** Creates an authority whose key is only in memory. */
+  public static DevelopmentCa inMemory() {
+    return new DevelopmentCa(create());
+  }
+
+  /** Returns the authority's own certificate. */
+  public X509Certificate certificate() {
+    return own.certificate();
+  }
+
+  /** Returns the authority's own certificate in PEM. */
+  public String certificatePem() {
     return own.certificatePem();
   }
 
   /** Returns a new key with a server certificate for {@code host}, a DNS name or an IP address. */
   TlsIdentity issue(String host) {
+    return issue(List.of(host), start().plus(NODE_LIFETIME));
+  }
+
+  /** Returns a new key with a server certificate for {@code hosts} that expires at {@code end}. */
+  public KeyStore.PrivateKeyEntry issueEntry(List<String> hosts, Instant end) {
+    TlsIdentity issued = issue(hosts, end);
+    return new KeyStore.PrivateKeyEntry(
+        issued.key(), new X509Certificate[] {issued.certificate(), certificate()});
+  }
+
+  private TlsIdentity issue(List<String> hosts, Instant end) {
     try {
       KeyPair keys = newKeys();
       X509Certificate issuer = own.certificate();
-      int type = IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName;
+      GeneralName[] names = hosts.stream().map(DevelopmentCa::name).toArray(GeneralName[]::new);
       X509v3CertificateBuilder builder =
-          builder(issuer.getSubjectX500Principal(), NODE, keys.getPublic(), NODE_LIFETIME)
+          builder(issuer.getSubjectX500Principal(), NODE, keys.getPublic(), end)
               .addExtension(
                   Extension.authorityKeyIdentifier,
                   false,
@@ -91,21 +114,28 @@ final class DevelopmentCa {
                   Extension.extendedKeyUsage,
                   false,
                   new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
-              .addExtension(
-                  Extension.subjectAlternativeName,
-                  false,
-                  new GeneralNames(new GeneralName(type, host)));
+              .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
       return new TlsIdentity(keys.getPrivate(), List.of(sign(builder, own.key()), issuer));
     } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
       throw new IllegalStateException("this Java can't issue a certificate", e);
     }
   }
 
+  private static GeneralName name(String host) {
+    return new GeneralName(
+        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host);
+  }
+
+  /** Certificates are valid since yesterday, for clients whose clock is slow. */
+  private static Instant start() {
+    return Instant.now().minus(Duration.ofDays(1));
+  }
+
   private static TlsIdentity create() {
     try {
       KeyPair keys = newKeys();
       X509v3CertificateBuilder builder =
-          builder(NAME, NAME, keys.getPublic(), CA_LIFETIME)
+          builder(NAME, NAME, keys.getPublic(), start().plus(CA_LIFETIME))
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
               .addExtension(
                   Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -116,15 +146,13 @@ final class DevelopmentCa {
   }
 
   private static X509v3CertificateBuilder builder(
-      X500Principal issuer, X500Principal subject, PublicKey key, Duration lifetime)
+      X500Principal issuer, X500Principal subject, PublicKey key, Instant end)
       throws GeneralSecurityException, IOException {
-    // Valid since yesterday, for clients whose clock is slow.
-    Instant start = Instant.now().minus(Duration.ofDays(1));
     return new JcaX509v3CertificateBuilder(
             issuer,
             new BigInteger(SERIAL_BITS, new SecureRandom()),
-            Date.from(start),
-            Date.from(start.plus(lifetime)),
+            Date.from(start()),
+            Date.from(end),
             subject,
             key)
         .addExtension(
