@@ -48,6 +48,8 @@ ARG KMS_PEER_REFUSED
 ARG KMS_PEER_LEGACY_HANDOVER
 # The hash of the cluster's first master secret, once it has one. Nodes then serve no other.
 ARG KMS_SECRET_ORIGIN
+# The hash of generation 0 of the only master secret that the image serves; unset at first.
+ARG KMS_SECRET_ORIGIN
 # /mnt/journal where capsule.yaml has that mount; without it, data is in memory only.
 ARG KMS_DATA_DIR
 # Unset: the front on the host. 192.0.2.0, which is nobody, where there is none.
@@ -69,6 +71,7 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_PEER_REFUSED=${KMS_PEER_REFUSED} \
   KMS_PEER_LEGACY_HANDOVER=${KMS_PEER_LEGACY_HANDOVER} \
   KMS_SECRET_ORIGIN=${KMS_SECRET_ORIGIN} \
+  KMS_SECRET_ORIGIN=${KMS_SECRET_ORIGIN} \
   KMS_DATA_DIR=${KMS_DATA_DIR} \
   KMS_TRUSTED_PROXIES=${KMS_TRUSTED_PROXIES} \
   JAVA_QUICK_START=${JAVA_QUICK_START} \
@@ -76,6 +79,9 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
 
 # All nodes have the same image: whichever is first makes the secret, and the chain takes one.
 ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
+
+# A node refuses a master secret that is unrelated to the one it served: see docs/recover.md.
+ENV KMS_NEW_SECRET=ask
 
 # A node closes if its light client shows no newer block than this: see docs/membership.md.
 ENV CHAIN_MAX_AGE_SECONDS=120

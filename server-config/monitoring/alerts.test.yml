@@ -857,6 +857,20 @@ tests:
           - labels: 'ALERTS{alertname="KmsJournalNotRewritten",alertstate="firing",severity="warning",cluster="c",instance="stuck"}'
             value: 1
 
+  - interval: 1m
+    name: an unrelated master secret
+    input_series:
+      - series: 'nova_kms_secret_replaced{cluster="c",instance="replaced"}'
+        values: '0 1 1'
+      - series: 'nova_kms_secret_replaced{cluster="c",instance="intact"}'
+        values: '0 0 0'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsSecretReplaced",alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsSecretReplaced",alertstate="firing",severity="critical",cluster="c",instance="replaced"}'
+            value: 1
+
   - interval: 4m
     name: custody files after a rotation
     input_series:

@@ -713,6 +713,17 @@ groups:
             rotation.held in the audit log.
           runbook: docs/rotate.md#if-a-step-fails
 
+      - alert: KmsSecretReplaced
+        expr: max by (cluster, instance) (nova_kms_secret_replaced) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} serves a master secret that is unrelated to its former one.'
+          description: >-
+            Every key has changed, and all values read as absent. The node still has the former
+            secret and its data. Do not restart an enclave.
+          runbook: docs/recover.md#an-unrelated-secret-is-on-the-chain
+
       - alert: KmsJournalNotRewritten
         expr: >-
           sum by (cluster, instance) (nova_kms_journal_rewrite_state{state=~"rewriting|unread"}) > 0

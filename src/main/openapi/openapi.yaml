@@ -3864,6 +3864,10 @@ components:
             - handover_refused
             - handover_failed
             - not_stored
+        missing_bytes:
+          description: With `not_stored`, the disk space that the receiver lacks for its journal's rewrite
+          type: integer
+          format: int64
         bound:
           $ref: "#/components/schemas/BoundAnswer"
           description: What the message belongs to.

@@ -40,6 +40,9 @@ public interface Disk {
   /** Gives a file another name, at once, in the place of any other file of that name. */
   void rename(String from, String to) throws IOException;
 
+  /** Returns how many bytes this process can still write. */
+  long freeBytes() throws IOException;
+
   /** Deletes a file. */
   void delete(String name) throws IOException;
 

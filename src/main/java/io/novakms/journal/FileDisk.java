@@ -97,6 +97,11 @@ public final class FileDisk implements Disk {
   }
 
   @Override
+  public long freeBytes() throws IOException {
+    return Files.getFileStore(directory).getUsableSpace();
+  }
+
+  @Override
   public void delete(String name) throws IOException {
     Files.delete(path(name));
   }

@@ -12,6 +12,7 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.store.DataStore;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ public final class NodeJournal {
 
   /** How long a tick waits for a journal to be read; a small one is by then. */
   private static final Duration MOMENT = Duration.ofSeconds(2);
+
+  /** A partly filled segment, the spare one, and one for the writes during the rewrite. */
+  private static final long REWRITE_MARGIN_SEGMENTS = 3;
 
   private final JournalSetup setup;
   private final Succession succession;
@@ -161,6 +165,18 @@ public final class NodeJournal {
   public RewriteState rewriteState() {
     JournalOpening now = current;
     return now == null ? RewriteState.UNKNOWN : now.rewriteState();
+  }
+
+  /**
+   * Returns how many bytes the disk lacks for the rewrite after a rotation; 0 if it has enough. The
+   * old journal stays until the new one is complete.
+   */
+  public long spaceMissingForRewrite() throws IOException {
+    // Both are upper bounds: the store counts its overhead, and the journal replaced records.
+    long data =
+        Math.min(store.totals().bytes(), status().map(JournalStatus::bytes).orElse(Long.MAX_VALUE));
+    long needed = data + REWRITE_MARGIN_SEGMENTS * setup.segmentBytes();
+    return Math.max(0, needed - setup.disk().freeBytes());
   }
 
   /** The journal now; empty while it is not open. */

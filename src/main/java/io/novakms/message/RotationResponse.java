@@ -13,15 +13,20 @@ import java.util.Optional;
  * @param candidate the hash of the candidate that it holds and has not cancelled
  * @param state the state of that candidate
  * @param refusal why it did not do what was asked; empty if it did
+ * @param missingBytes the disk space that it lacks for rewriting its journal. If this is not 0,
+ *     {@code refusal} is {@code NOT_STORED}, which also stops a node of release 1.1.0
  */
 public record RotationResponse(
     String custodians,
     Optional<SecretHash> candidate,
     Optional<CandidateState> state,
-    Optional<RotationRefusal> refusal) {
+    Optional<RotationRefusal> refusal,
+    long missingBytes) {
   private static final String CUSTODIANS = "custodians";
   private static final String STATE = "state";
   private static final String REFUSED = "refused";
+  private static final String MISSING_BYTES = "missing_bytes";
+  private static final double MIB = 1 << 20;
 
   /**
    * Reads a response.
@@ -34,7 +39,19 @@ public record RotationResponse(
         SyncJson.text(answer, CUSTODIANS),
         RotationRequest.candidate(answer),
         constant(answer, STATE).map(CandidateState::valueOf),
-        constant(answer, REFUSED).map(RotationRefusal::valueOf));
+        constant(answer, REFUSED).map(RotationRefusal::valueOf),
+        answer.path(MISSING_BYTES).asLong(0));
+  }
+
+  /** Returns why the member refused, as the rest of a sentence that starts with its name. */
+  public Optional<String> advice() {
+    if (missingBytes > 0) {
+      return Optional.of(
+          "lacks "
+              + (long) Math.ceil(missingBytes / MIB)
+              + " MiB in KMS_DATA_DIR for the second copy of its journal: free that much space");
+    }
+    return refusal.map(RotationRefusal::advice);
   }
 
   private static Optional<String> constant(JsonNode answer, String field) {
@@ -48,6 +65,6 @@ public record RotationResponse(
     candidate.ifPresent(hash -> json.put(RotationRequest.CANDIDATE, hash.toString()));
     state.ifPresent(known -> json.put(STATE, known.word()));
     refusal.ifPresent(why -> json.put(REFUSED, why.name().toLowerCase(Locale.ROOT)));
-    return json;
+    return missingBytes > 0 ? json.put(MISSING_BYTES, missingBytes) : json;
   }
 }

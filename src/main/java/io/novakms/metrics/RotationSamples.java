@@ -19,6 +19,10 @@ final class RotationSamples {
             "secret_generation",
             "The newest generation of the master secret; NaN until a secret is verified",
             now.generation().map(Integer::doubleValue).orElse(Double.NaN))
+        .gauge(
+            "secret_replaced",
+            "1 if an unrelated master secret has replaced this node's without an operator's consent",
+            now.standing().replaced().isPresent() ? 1 : 0)
         .gauges(
             "rotation_state",
             "1 for the state of the rotation that this node takes part in; all 0 if there is none",

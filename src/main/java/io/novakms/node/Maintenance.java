@@ -80,14 +80,16 @@ public final class Maintenance {
   }
 
   /**
-   * Pushes everything that is pending to all peers once, whatever their back-off.
+   * Pushes everything that is pending to all peers once, whatever their back-off. The result does
+   * not count writes that begin meanwhile, which report their own outcome.
    *
    * @param time how long to wait for that; what is under way goes on after it
    */
   public DrainResult pushNow(Duration time) {
     Map<Wallet, PeerProgress> before = progress();
+    long last = push.head();
     push.flush(WriteConcern.LOCAL, time);
-    return result(true, before);
+    return result(true, before, last);
   }
 
   /**
@@ -126,7 +128,7 @@ public final class Maintenance {
     gate.drain();
     boolean quiet = awaitQuiet(Duration.ofNanos((long) (time.toNanos() * QUIET_PART)));
     push.flush(concern, left(end));
-    return result(quiet, before);
+    return result(quiet, before, Long.MAX_VALUE);
   }
 
   /**
@@ -170,7 +172,7 @@ public final class Maintenance {
       quiet = awaitQuiet(time.dividedBy(4));
     }
     push.flush(concern, left(end));
-    DrainResult result = result(quiet, before);
+    DrainResult result = result(quiet, before, Long.MAX_VALUE);
     LOG.log(result.complete() ? Level.INFO : Level.WARNING, "{0}: {1}", why, result);
     return result;
   }
@@ -201,7 +203,7 @@ public final class Maintenance {
         .collect(Collectors.toMap(PeerProgress::peer, Function.identity()));
   }
 
-  private DrainResult result(boolean requestsEnded, Map<Wallet, PeerProgress> before) {
+  private DrainResult result(boolean requestsEnded, Map<Wallet, PeerProgress> before, long last) {
     PeerSet now = peers.current();
     Map<Wallet, PeerProgress> known = progress();
     SortedMap<Wallet, Delivered> members = new TreeMap<>();
@@ -218,13 +220,14 @@ public final class Maintenance {
             known.containsKey(wallet)
                 ? new Delivered(taken(known.get(wallet)) - taken(before.get(wallet)), null)
                 : nothing);
-    push.lacking()
+    push.lacking().stream()
+        .filter(progress -> progress.position() < last || progress.retriesRejected())
         .forEach(
             progress ->
                 members.computeIfPresent(
                     progress.peer(),
                     (wallet, member) -> new Delivered(member.records(), lacks(progress))));
-    return new DrainResult(requestsEnded, push.notReplicated(concern), members);
+    return new DrainResult(requestsEnded, push.notReplicated(concern, last), members);
   }
 
   private static long taken(PeerProgress progress) {

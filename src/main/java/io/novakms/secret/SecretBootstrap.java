@@ -29,7 +29,7 @@ public final class SecretBootstrap {
 
   private static final String UNDECIDED =
       "a rotation is prepared, and this node offers its hash once the provider has returned every"
-          + " recipient's record and, after a restart, most members are back: within two minutes";
+          + " recipient's record and, after a restart, all members are back: within two minutes";
 
   /** Asks the other members what they have of a secret. */
   @FunctionalInterface

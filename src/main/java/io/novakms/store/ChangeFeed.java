@@ -124,14 +124,19 @@ public final class ChangeFeed {
    * each of them.
    */
   public long countAfter(long position) {
+    return countBetween(position, Long.MAX_VALUE);
+  }
+
+  /** Returns how many records last changed after {@code position}, and not after {@code last}. */
+  public long countBetween(long position, long last) {
     long count = 0;
     long at = position;
-    while (at < head()) {
+    while (at < Math.min(head(), last)) {
       List<Entry> slice = slice(at);
       if (slice.isEmpty()) {
         break;
       }
-      count += slice.size();
+      count += slice.stream().filter(entry -> entry.sequence <= last).count();
       at = slice.get(slice.size() - 1).sequence;
     }
     return count;

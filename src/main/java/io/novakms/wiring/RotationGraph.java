@@ -25,6 +25,7 @@ final class RotationGraph {
   final SecretFetch fetch;
   final Candidates candidates;
   final RotationTicks ticks;
+  final RotationMember member;
   final Rotations rotations;
 
   /** The handlers of peers' requests, by type. */
@@ -54,8 +55,7 @@ final class RotationGraph {
     this.ticks =
         new RotationTicks(
             candidates, node.tee()::wallet, node.tickNow(), world.scheduler(), world.ticker());
-    RotationMember member =
-        new RotationMember(candidates, ticks, fetch, node.custody()::custodiansDigest);
+    this.member = new RotationMember(candidates, ticks, fetch, node.custody()::custodiansDigest);
     MemberPoll poll =
         new MemberPoll(member, node.transport(), world.scheduler(), world.ticker(), requestTime);
     this.rotations =

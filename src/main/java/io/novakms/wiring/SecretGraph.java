@@ -58,6 +58,7 @@ final class SecretGraph {
       KmsConfig.Secret settings, World world, Local node, Cluster cluster, RotationGraph rotation) {
     this.node = node;
     this.cluster = cluster;
+    node.journal().ifPresent(rotation.member::watch);
     HolderSearch holders = new HolderSearch(cluster.transport(), world.scheduler(), HOLDER_SEARCH);
     SecretHistory history =
         new SecretHistory(node.holder(), node.tee().sealedSecrets(), node.disk());

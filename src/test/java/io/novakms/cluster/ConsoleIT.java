@@ -83,7 +83,7 @@ class ConsoleIT {
         .contains("Closed")
         .contains("awaiting_bootstrap")
         .contains("The chain has no hash")
-        .contains("Start one node with KMS_BOOTSTRAP=generate");
+        .contains("start one node with KMS_BOOTSTRAP=generate");
     assertThat(spokenThen).isEqualTo("The gate is open: this node serves.");
     browser.screenshot("cluster-open");
   }

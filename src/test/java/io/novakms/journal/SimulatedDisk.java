@@ -103,6 +103,11 @@ final class SimulatedDisk implements Disk {
     event = what;
   }
 
+  @Override
+  public synchronized long freeBytes() {
+    return capacity - names.values().stream().mapToLong(inode -> inode.seen.bytes.length).sum();
+  }
+
   synchronized void capacity(long bytes) {
     capacity = bytes;
   }
@@ -195,8 +200,7 @@ final class SimulatedDisk implements Disk {
   @Override
   public synchronized DiskFile create(String name, long bytes) throws IOException {
     operate();
-    long used = names.values().stream().mapToLong(inode -> inode.seen.bytes.length).sum();
-    if (used + bytes > capacity) {
+    if (bytes > freeBytes()) {
       throw new DiskFullException("full", null);
     }
     Inode inode = new Inode();

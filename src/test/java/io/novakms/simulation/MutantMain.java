@@ -40,6 +40,7 @@ public final class MutantMain {
     missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);
     missed += missed(MembershipMutants.all(), only, MembershipMutants.class);
     missed += missed(RetryMutants.all(), only, RetryMutants.class);
+    missed += missed(SameSecretMutants.all(), only, SameSecretMutants.class);
     missed += missed(RotationMutants.all(), only, RotationMutants.class);
     System.out.println(missed == 0 ? "every mutant was found" : missed + " mutants were not found");
     System.exit(missed == 0 ? 0 : 1);

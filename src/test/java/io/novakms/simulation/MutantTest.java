@@ -29,6 +29,7 @@ class MutantTest {
             Mutant.ofHandovers(),
             MembershipMutants.all(),
             RetryMutants.all(),
+            SameSecretMutants.all(),
             RotationMutants.all())
         .flatMap(List::stream)
         .toList();

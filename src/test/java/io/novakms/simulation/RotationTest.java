@@ -106,6 +106,37 @@ class RotationTest {
   }
 
   @Test
+  void prepareAndCommitNameAMemberWithoutSpaceForTheRewrite() {
+    start(DISKS);
+    third.disk().setFull(true);
+    assertThatThrownBy(() -> rotator.prepare(first))
+        .hasMessageContainingAll(third.wallet() + " lacks", "MiB in KMS_DATA_DIR");
+
+    third.disk().setFull(false);
+    rotator.prepare(first);
+    first.disk().setFull(true);
+
+    assertThat(rotator.check(first).commitProblems())
+        .singleElement()
+        .asString()
+        .contains(first.wallet() + " lacks");
+    assertThat(rotator.abort(first)).isEmpty();
+  }
+
+  @Test
+  void rotationThatAReorganizationRemovesNeedsOnlyAnotherReset() {
+    start(DISKS);
+    SecretHash rotated = rotator.rotate(first);
+    cluster.nodes().chain().setHash(old);
+    allClose(Reason.SECRET_ROLLED_BACK);
+
+    assertThat(cluster.status(first).at("/node/reason_detail").asText())
+        .contains("reset the hash again")
+        .doesNotContain("remove the node");
+    assertThat(rotator.reset()).isEqualTo(rotated);
+  }
+
+  @Test
   void oneMemberWithEtherIsEnough() {
     start(Map.of());
     cluster.nodes().chain().spendAll(first.wallet());

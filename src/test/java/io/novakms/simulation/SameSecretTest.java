@@ -2,11 +2,14 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
+import io.novakms.secret.TestSecrets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class SameSecretTest {
   private static final Duration LONG = Duration.ofMinutes(3);
   private static final Map<String, String> ALL_GENERATE = Map.of("KMS_BOOTSTRAP", "generate");
+  private static final SecretHash UNRELATED = TestSecrets.secret(9).hash();
   private static final Map<String, String> ASK = Map.of("KMS_NEW_SECRET", "ask");
 
   private ChangingCluster cluster;
@@ -47,6 +51,10 @@ class SameSecretTest {
     second.start();
     third.start();
 
+    cluster.nodes().becomes(() -> first.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT));
+    cluster.nodes().becomes(() -> second.isOpen() && third.isOpen());
+    assertThat(cluster.get(second, "wallet", false).isOk()).isTrue();
+    first.process().execute(() -> first.node().journal().orElseThrow().readOlderJournal());
     assertAllServeWithTheValue(candidate);
   }
 
@@ -104,11 +112,23 @@ class SameSecretTest {
     second.start();
     cluster.pass(Duration.ofMinutes(1));
     third.start();
-    cluster.pass(LONG);
-    assertThat(List.of(second, third)).allMatch(node -> Rotator.serves(node, candidate));
-
+    cluster.pass(Duration.ofSeconds(40));
     first.start();
+
     assertAllServeWithTheValue(candidate);
+  }
+
+  @Test
+  void memberThatStaysDownAfterAPowerCutDelaysTheRotationByTwoMinutes() {
+    start(Map.of());
+    SecretHash candidate = rotator.prepare(first).candidate().hash();
+    cutPowerAndReset();
+
+    List.of(second, third).forEach(Machine::start);
+    cluster.pass(LONG.plus(Rotator.NOTICE));
+
+    assertThat(List.of(second, third)).allMatch(node -> Rotator.serves(node, candidate));
+    assertThat(cluster.get(second, "wallet", false).isOk()).isTrue();
   }
 
   @Test
@@ -154,7 +174,128 @@ class SameSecretTest {
     assertThat(cluster.members()).allMatch(node -> Rotator.serves(node, old));
   }
 
-  private void start(Map<String, String> more) {
+  @Test
+  void withAskNodesRefuseAnUnrelatedSecretAndSetTheirOwnAfterAReset() {
+    Machine stranger = plantUnrelatedSecret(start(ASK));
+
+    assertThat(List.of(first, second, third))
+        .allMatch(node -> node.isClosedFor(Reason.SECRET_NEEDS_CONSENT));
+    assertThat(detail(first)).contains(old.toString(), "use-secret " + UNRELATED);
+    second.cutPower();
+    second.forgetSecrets();
+    second.start();
+    cluster.pass(LONG);
+    assertThat(second.isClosedFor(Reason.SECRET_NEEDS_CONSENT)).isTrue();
+
+    stranger.kill();
+    cluster.remove(stranger);
+    assertThat(rotator.reset()).isEqualTo(old);
+    assertAllServeWithTheValue(old);
+  }
+
+  @Test
+  void withAskNodesServeAnUnrelatedSecretOnceTheOperatorConsents() {
+    plantUnrelatedSecret(start(ASK));
+
+    cluster.members().forEach(node -> node.node().secretChoice().use(UNRELATED));
+
+    cluster.nodes().becomes(() -> Rotator.serves(first, UNRELATED));
+    assertThat(replaced(first)).isEmpty();
+  }
+
+  @Test
+  void withAcceptATakeoverIsReportedAndTheOperatorUndoesItEvenAfterARestart() {
+    plantUnrelatedSecret(start(Map.of()));
+    assertThat(Rotator.serves(first, UNRELATED)).isTrue();
+    assertThat(replaced(first)).contains(old.toString());
+    List.of(second, third).forEach(Machine::cutPower);
+    List.of(second, third).forEach(Machine::start);
+
+    cluster.members().forEach(node -> node.node().secretChoice().use(old));
+
+    assertThat(rotator.reset()).isEqualTo(old);
+    assertAllServeWithTheValue(old);
+    assertThat(replaced(first)).isEmpty();
+  }
+
+  @Test
+  void nodeWithAnOriginServesItsRotationsAndNoOtherSecretWhateverTheOperatorSays() {
+    Map<String, String> settings = start(Map.of());
+    settings.put("KMS_SECRET_ORIGIN", old.toString());
+    Machine pinned = cluster.add();
+    pinned.start();
+    cluster.awaitSettled();
+    assertThat(Rotator.serves(pinned, rotator.rotate(first))).isTrue();
+    settings.remove("KMS_SECRET_ORIGIN");
+
+    plantUnrelatedSecret(settings);
+    pinned.kill();
+    wipe(pinned);
+    pinned.start();
+    pinned.node().secretChoice().use(UNRELATED);
+    cluster.pass(LONG);
+
+    assertThat(pinned.isClosedFor(Reason.SECRET_WRONG_ORIGIN)).isTrue();
+  }
+
+  @Test
+  void operatorCannotPutACancelledCandidateOnTheChain() {
+    start(Map.of());
+    SecretHash cancelled = rotator.prepare(first).candidate().hash();
+    rotator.abort(first);
+
+    cluster.members().forEach(node -> node.node().secretChoice().use(cancelled));
+
+    assertThat(rotator.reset()).isEqualTo(old);
+  }
+
+  @Test
+  void nodesThatStartAfterTheNewHashLandedStillNeedConsentForTheirJournals() {
+    start(Map.of());
+    SecretHash candidate = rotator.prepare(first).candidate().hash();
+    cutPowerAndReset();
+    chain.setHash(candidate);
+    cluster.pass(SimulatedChain.BLOCK);
+
+    cluster.members().forEach(Machine::start);
+    cluster.pass(LONG);
+
+    assertThat(cluster.members()).allMatch(node -> node.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT));
+  }
+
+  @Test
+  void journalOfAGenerationThatWasRetiredEarlierStillNeedsConsent() {
+    start(Map.of());
+    SparseDisk stolen = new SparseDisk(new Chance(1));
+    stolen.overwriteWith(first.disk());
+    rotator.rotate(first);
+    rotator.prepare(first);
+    cutPowerAndReset();
+    cluster.members().forEach(node -> node.disk().overwriteWith(stolen));
+
+    cluster.members().forEach(Machine::start);
+    cluster.pass(LONG);
+
+    assertThat(first.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT)).isTrue();
+  }
+
+  /** Adds a member that has an unrelated secret, and puts its hash on the chain. */
+  private Machine plantUnrelatedSecret(Map<String, String> settings) {
+    settings.put("MASTER_SECRET_HEX", "09".repeat(32));
+    Machine stranger = cluster.add();
+    chain.setHash(UNRELATED);
+    cluster.pass(SimulatedChain.BLOCK);
+    stranger.start();
+    cluster.pass(LONG);
+    return stranger;
+  }
+
+  private Optional<String> replaced(Machine node) {
+    return cluster.snapshot(node).standing().replaced();
+  }
+
+  /** Returns the settings of nodes that are added later. */
+  private Map<String, String> start(Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(more);
     settings.put("KMS_DATA_DIR", "/data");
     cluster = new ChangingCluster(1, 3, settings);
@@ -166,6 +307,7 @@ class SameSecretTest {
     old = rotator.hash();
     assertThat(cluster.put(first, "wallet", "x", false).isOk()).isTrue();
     cluster.pass(Rotator.NOTICE);
+    return settings;
   }
 
   private void cutPowerAndReset() {

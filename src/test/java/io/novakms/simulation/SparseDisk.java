@@ -122,6 +122,11 @@ final class SparseDisk implements Disk {
   }
 
   @Override
+  public long freeBytes() {
+    return full ? 0 : Long.MAX_VALUE;
+  }
+
+  @Override
   public List<String> list() {
     return List.copyOf(names.keySet());
   }

@@ -24,6 +24,7 @@ import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** What an operator has a node of a cluster do. */
@@ -190,6 +191,27 @@ class MaintenanceTest {
     assertThat(removed.notReplicated()).isZero();
     assertThat(removed.members().get(b.wallet)).isEqualTo(new Delivered(1, null));
     assertThat(removed.lacking()).containsOnlyKeys(c.wallet);
+  }
+
+  @Test
+  void pushDoesNotCountWritesThatBeganAfterIt() {
+    network.setTo(Weather.DELAY, b, c);
+    a.put("restored", "1");
+    int before = network.sent.size();
+    CompletableFuture<DrainResult> pushing =
+        CompletableFuture.supplyAsync(() -> maintenance.pushNow(TIME), OwnThread.EXECUTOR);
+    cluster.finish(
+        CompletableFuture.runAsync(
+            () -> Awaitility.await().until(() -> network.sent.size() >= before + 2),
+            OwnThread.EXECUTOR));
+
+    network.setTo(Weather.HANG, b, c);
+    a.put("in flight", "2");
+    cluster.deliver();
+
+    DrainResult delivered = cluster.finish(pushing);
+    assertThat(delivered.notReplicated()).isZero();
+    assertThat(delivered.complete()).isTrue();
   }
 
   @Test

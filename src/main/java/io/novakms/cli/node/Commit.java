@@ -148,8 +148,7 @@ record Commit(
     Optional<ChainSnapshot> chain =
         watch.awaitHash("Waiting for a node to set the hash.", Optional::isPresent);
     if (chain.isEmpty()) {
-      return pending(
-          target, "No node has set the hash yet. 'nova-kms node status' says what it waits for.");
+      return pending(target, "No node has set the hash yet. 'nova-kms rotate status' says why.");
     }
     Optional<SecretHash> landed = chain.get().masterSecretHash();
     if (landed.equals(old)) {
@@ -165,7 +164,8 @@ record Commit(
           target,
           "The chain has the unexpected hash "
               + landed.get()
-              + ". Find out which instance set it, and see 'If a step fails' in docs/rotate.md.");
+              + ". A reorganization may have removed the rotation, or another instance set it. Keep"
+              + " the nodes running, and see 'A wrong hash on the chain' in docs/rotate.md.");
     }
     String text = "The new hash landed: generation " + target.generation() + " is in effect.";
     output.progress("The chain has the new hash " + target.hash() + ".");

@@ -48,8 +48,9 @@ record NodeSecret(int generation, SecretHash hash, Optional<Candidate> candidate
     if (!status.hasNonNull("generation")) {
       throw new CommandException(
           ExitCode.REFUSED,
-          "The node has not verified a master secret. Ask another member, or see 'nova-kms rotate"
-              + " status'");
+          "The node has not verified a master secret since it started. After a reset of the hash,"
+              + " nodes finish a prepared rotation by themselves: 'nova-kms rotate status' says"
+              + " what each one waits for");
     }
     return new NodeSecret(
         status.path("generation").asInt(),

@@ -57,7 +57,13 @@ record Replacement(Wallet old, String url) {
     }
     if (cluster.member(fresh.get()).isEmpty()) {
       return new Step(
-          "register", "Register the new node: nova-kms registry register --node " + url);
+          "register",
+          "Register the new node, and give it ether so that it can set the secret's hash in a"
+              + " rotation: nova-kms registry register --node "
+              + url
+              + " && nova-kms registry fund "
+              + fresh.get()
+              + " 0.05");
     }
     return leaving.isPresent()
         ? remove("Keep the old node running, and remove its record")

@@ -31,7 +31,8 @@ final class RotateStatusCommand extends Subcommand {
     PARTLY_PREPARED(
         "Not all members have prepared the same rotation. Run 'nova-kms rotate prepare' again, or"
             + " 'nova-kms rotate abort'."),
-    COMMITTING("The chain has no hash. The nodes are closed until one of them has set it."),
+    COMMITTING(
+        "The chain has no hash. The nodes are closed until one of them has set it, which they do by themselves, after a restart within two minutes."),
     UNFINISHED("Not all members are known to be up to date:");
 
     private final String text;
@@ -59,7 +60,8 @@ final class RotateStatusCommand extends Subcommand {
         Output.object()
             .put("phase", phase.name().toLowerCase(Locale.ROOT))
             .put("generation", view.generation().orElse(null))
-            .put("hash", hash.orElse(null));
+            .put("hash", hash.orElse(null))
+            .put("origin", view.origin().orElse(null));
     json.set("members", view.json());
     unfinished.forEach(json.putArray("unfinished")::add);
     output()
@@ -69,6 +71,13 @@ final class RotateStatusCommand extends Subcommand {
               output().table(view.rows());
               output().line("");
               hash.ifPresent(known -> output().line("The chain has the hash " + known + "."));
+              view.origin()
+                  .ifPresent(
+                      origin ->
+                          output()
+                              .line(
+                                  "Generation 0 (KMS_SECRET_ORIGIN) has the hash " + origin + "."));
+              view.notes(hash).forEach(note -> output().line(note + "."));
               output().line(phase.text);
               unfinished.forEach(line -> output().line("  " + line));
             });

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -17,6 +18,8 @@ import java.util.Optional;
 record RotationView(List<MemberReport> members) {
   private static final String GENERATION = "/node/master_secret/generation";
   private static final String ROTATION = "/node/master_secret/rotation";
+  private static final String SECRET = "/node/master_secret/";
+  private static final String JOURNAL_STATE = "/node/journal_state";
   private static final String JOURNAL = "/node/journal_rewrite";
 
   /** Returns the newest generation that any member has. */
@@ -26,7 +29,9 @@ record RotationView(List<MemberReport> members) {
 
   /** Returns the generation of {@code member}'s secret. Release 1.0.0 has only generation 0. */
   static Optional<Integer> generationOf(MemberReport member) {
+    // A node that has loaded a secret reports null until the chain has confirmed it.
     return field(member, "/node/master_secret_initialized").asBoolean()
+            && !field(member, GENERATION).isNull()
         ? Optional.of(field(member, GENERATION).asInt(0))
         : Optional.empty();
   }
@@ -42,6 +47,32 @@ record RotationView(List<MemberReport> members) {
     List<String> lines = new ArrayList<>();
     for (MemberReport member : members) {
       lag(member, generation).ifPresent(why -> lines.add(member.url() + " " + why));
+    }
+    return lines;
+  }
+
+  /** Returns the hash of generation 0, if all members that report one agree on it. */
+  Optional<String> origin() {
+    List<String> all =
+        members.stream()
+            .map(member -> field(member, SECRET + "origin").textValue())
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+    return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
+  }
+
+  /** Returns what operators must know about each member's secret, given the chain's hash. */
+  List<String> notes(Optional<String> onChain) {
+    List<String> lines = new ArrayList<>();
+    for (MemberReport member : members) {
+      text(member, SECRET + "served")
+          .filter(served -> !onChain.equals(Optional.of(served)))
+          .ifPresent(served -> lines.add(member.url() + " last served " + served));
+      text(member, SECRET + "replaced")
+          .ifPresent(old -> lines.add(member.url() + " has replaced the unrelated secret " + old));
+      text(member, SECRET + "chosen")
+          .ifPresent(hash -> lines.add(member.url() + " was told by an operator to use " + hash));
     }
     return lines;
   }
@@ -70,6 +101,9 @@ record RotationView(List<MemberReport> members) {
               .put("url", member.url())
               .put("state", member.state())
               .put("generation", generationOf(member).orElse(null))
+              .put("served", field(member, SECRET + "served").textValue())
+              .put("replaced", field(member, SECRET + "replaced").textValue())
+              .put("journal_state", field(member, JOURNAL_STATE).textValue())
               .put("journal_rewrite", field(member, JOURNAL).textValue());
       json.set("rotation", rotationOf(member));
     }
@@ -105,16 +139,26 @@ record RotationView(List<MemberReport> members) {
     if (!member.isRunning()) {
       return Optional.of("does not answer with its registered wallet");
     }
-    if (generationOf(member).orElse(-1) < generation) {
-      return Optional.of("does not have generation " + generation + " (" + member.state() + ")");
+    if (field(member, JOURNAL_STATE).asText().equals("full")) {
+      return Optional.of("has a full disk, and refuses writes: free space in its KMS_DATA_DIR");
+    }
+    String state =
+        member.state() + text(member, "/node/reason_detail").map(why -> ": " + why).orElse("");
+    if (generationOf(member).filter(own -> own < generation).isPresent()) {
+      return Optional.of("does not have generation " + generation + " (" + state + ")");
     }
     // A node that is closed for another reason may not have looked at its journal yet.
-    if (!member.serves() && !field(member, "/node/reason").asText().equals("drained")) {
-      return Optional.of("is " + member.state());
+    boolean isDrained = field(member, "/node/reason").asText().equals("drained");
+    if (generationOf(member).isEmpty() || !member.serves() && !isDrained) {
+      return Optional.of("is " + state);
     }
     return field(member, JOURNAL).asText("complete").equals("complete")
         ? Optional.empty()
         : Optional.of("has not finished rewriting its journal");
+  }
+
+  private static Optional<String> text(MemberReport member, String pointer) {
+    return Optional.ofNullable(field(member, pointer).textValue());
   }
 
   private static JsonNode field(MemberReport member, String pointer) {

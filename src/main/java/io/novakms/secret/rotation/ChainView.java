@@ -33,7 +33,10 @@ record ChainView(Wallet self, ChainSnapshot chain, PeerSet peers, SecretCheck ch
     throw new RotationRefusedException(
         isHashChanging()
             ? "the hash on the chain was reset, and a new one is not final yet: wait until the"
-                + " nodes serve again"
+                + " nodes serve again. This node is closed with "
+                + why.reason().code()
+                + ": "
+                + why.detail()
             : "this node has not verified its master secret ("
                 + why.reason().code()
                 + "): ask a node that serves");

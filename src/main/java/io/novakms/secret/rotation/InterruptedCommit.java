@@ -10,7 +10,6 @@ import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerSet;
-import io.novakms.peer.PeerStatus;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.secret.PendingRotation;
 import io.novakms.secret.SecretBootstrap;
@@ -32,7 +31,8 @@ import java.util.function.Supplier;
  * old secret can forge one afterwards. A node that sees the zero hash and then its prepared
  * candidate's was running when the rotation took effect. It would have read the same journal had it
  * started one block earlier, so it needs no consent. To give the other members the same chance, a
- * restarted node waits for a majority of them before it offers the candidate. For the tick alone.
+ * restarted node waits for all of them before it offers the candidate: those that have restarted
+ * catch up only together. For the tick alone.
  */
 public final class InterruptedCommit implements PendingRotation {
   /** How long a restarted node waits for the others. */
@@ -43,11 +43,13 @@ public final class InterruptedCommit implements PendingRotation {
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.secret");
 
-  /** The reasons of a member that has a secret and reads the zero hash. */
+  /** The reasons of a member that reads the zero hash. */
   private static final Set<String> SEES_RESET =
       Set.of(
           Reason.AWAITING_BOOTSTRAP.code(),
           Reason.AWAITING_CHAIN.code(),
+          Reason.AWAITING_HOLDER.code(),
+          Reason.SECRET_NEEDS_CONSENT.code(),
           Reason.HASH_REFUSED.code());
 
   private final PendingRotation rotation;
@@ -90,10 +92,9 @@ public final class InterruptedCommit implements PendingRotation {
     try {
       long back =
           node.search().statusOf(peers).values().stream()
-              .filter(PeerStatus::hasSecret)
               .filter(status -> status.details().reason().filter(SEES_RESET::contains).isPresent())
               .count();
-      return back + 1 > (peers.wallets().size() + 1) / 2;
+      return back == peers.wallets().size();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -1,6 +1,5 @@
 package io.novakms.secret.rotation;
 
-import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
 import io.novakms.model.Scheduler;
@@ -40,8 +39,8 @@ public final class MemberPoll {
    */
   record Reply(Wallet wallet, Optional<RotationResponse> response, Optional<String> problem) {
     static Reply of(Wallet wallet, RotationResponse response) {
-      Optional<String> advice = response.refusal().map(RotationRefusal::advice);
-      return new Reply(wallet, Optional.of(response), advice.map(text -> about(wallet, text)));
+      return new Reply(
+          wallet, Optional.of(response), response.advice().map(text -> about(wallet, text)));
     }
 
     static Reply none(Wallet wallet, String why) {

@@ -2,6 +2,7 @@ package io.novakms.secret.rotation;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.NodeJournal;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
@@ -12,6 +13,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.secret.SecretFetch;
 import io.novakms.secret.VerifiedSecret;
+import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,7 @@ public final class RotationMember {
   private final RotationTicks ticks;
   private final SecretFetch fetch;
   private final Supplier<String> custodians;
+  private volatile NodeJournal journal;
 
   /** Creates a member; {@code custodians} gives the digest of this node's custodians. */
   public RotationMember(
@@ -37,6 +40,11 @@ public final class RotationMember {
     this.custodians = custodians;
   }
 
+  /** Makes the disk space for rewriting {@code rewritten} a condition of every later rotation. */
+  public void watch(NodeJournal rewritten) {
+    journal = rewritten;
+  }
+
   /**
    * Answers the authenticated member {@code caller}. Every step can be repeated.
    *
@@ -44,16 +52,36 @@ public final class RotationMember {
    * @throws KmsException UNAVAILABLE if this node can't read the chain, or is interrupted
    */
   public RotationResponse answer(VerifiedSecret secret, Wallet caller, RotationRequest request) {
+    long missingBytes = request.action() == RotationRequest.Action.STATUS ? missingSpace() : 0;
     Optional<RotationRefusal> refusal =
         switch (request.action()) {
-          case STATUS -> Optional.empty();
+          case STATUS -> Optional.of(RotationRefusal.NOT_STORED).filter(full -> missingBytes > 0);
           case HOLD -> hold(secret, caller, request);
           case CONFIRM -> confirm(request.candidate().orElseThrow(), caller);
           case CANCEL -> candidates.cancel(request.candidate(), caller, "it was aborted");
         };
     Optional<Candidate> active = candidates.active().map(KeptCandidate::facts);
     return new RotationResponse(
-        custodians.get(), active.map(Candidate::hash), active.map(Candidate::state), refusal);
+        custodians.get(),
+        active.map(Candidate::hash),
+        active.map(Candidate::state),
+        refusal,
+        missingBytes);
+  }
+
+  private long missingSpace() {
+    try {
+      long missing = journal == null ? 0 : journal.spaceMissingForRewrite();
+      if (missing > 0) {
+        LOG.log(Level.WARNING, "KMS_DATA_DIR lacks {0} bytes for a rotation", missing);
+      }
+      return missing;
+    } catch (IOException e) {
+      throw new KmsException(
+          KmsException.Kind.UNAVAILABLE,
+          "the free space in KMS_DATA_DIR can't be read: check the disk",
+          e);
+    }
   }
 
   private Optional<RotationRefusal> confirm(SecretHash hash, Wallet caller) {

@@ -162,14 +162,19 @@ public final class DeltaPush {
 
   /**
    * How many records are known to be held by fewer members than {@code concern} demands, this node
-   * included. Takes O(records).
+   * included. Changes after the position {@code last} do not count. Takes O(records).
    */
-  public long notReplicated(WriteConcern concern) {
+  public long notReplicated(WriteConcern concern, long last) {
     long held;
     synchronized (this) {
       held = replicators.heldTo(concern);
     }
-    return feed.countAfter(held);
+    return feed.countBetween(held, last);
+  }
+
+  /** Returns the position of the latest change. */
+  public long head() {
+    return feed.head();
   }
 
   /** How long an envelope may be, at most, that as many members take as {@code concern} demands. */
@@ -354,6 +359,11 @@ public final class DeltaPush {
 
   /** Ends the flushes that enough members hold, where nothing is being pushed any more. */
   private void endFlushes() {
+    // A node that goes on serving may never stop pushing.
+    flushes.stream()
+        .filter(flush -> flush.concern() == WriteConcern.LOCAL)
+        .filter(flush -> replicators.all().stream().allMatch(one -> one.isPast(flush.head())))
+        .forEach(flush -> flush.over().complete(null));
     if (queue.isOver()) {
       flushes.stream()
           .filter(flush -> stopped || replicators.heldTo(flush.concern()) >= flush.head())

@@ -60,6 +60,14 @@ class ReplacementTest {
   }
 
   @Test
+  void operatorIsToldToFundTheNewNode() {
+    cluster(3);
+    running.put("https://n9", NEW);
+
+    assertThat(next("https://n9").text()).contains("nova-kms registry fund " + NEW);
+  }
+
+  @Test
   void nothingChangesWhileAnotherMemberIsDown() {
     cluster(3);
     running.remove("https://n2");

@@ -488,8 +488,8 @@ class DeltaPushTest {
 
     assertThat(a.push.lacking()).extracting(PeerProgress::peer).containsExactly(b.wallet);
     assertThat(a.push.missing(a.push.lacking().get(0))).isEqualTo(2);
-    assertThat(a.push.notReplicated(WriteConcern.ALL)).isEqualTo(2);
-    assertThat(a.push.notReplicated(WriteConcern.MAJORITY)).isZero();
+    assertThat(a.push.notReplicated(WriteConcern.ALL, Long.MAX_VALUE)).isEqualTo(2);
+    assertThat(a.push.notReplicated(WriteConcern.MAJORITY, Long.MAX_VALUE)).isZero();
   }
 
   @Test
