@@ -7,6 +7,7 @@ import static io.novakms.devnet.DevChain.FIRST_VERSION;
 import static io.novakms.devnet.DevChain.OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SigningAlgorithm;
@@ -20,6 +21,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.PolicyHash;
 import io.novakms.model.SecretHash;
+import io.novakms.model.Wallet;
 import io.novakms.proof.AppKeyStatement;
 import io.novakms.proof.ClusterKeyStatement;
 import io.novakms.registry.InstanceStatus;
@@ -160,6 +162,36 @@ class KeyProofVerifierTest {
     assertThat(verifies(older)).isFalse();
     assertThat(isTrue("verifyFromGeneration", struct(older), proof, new Uint32(1))).isTrue();
     assertThat(isTrue("verifyFromGeneration", struct(older), proof, new Uint32(2))).isFalse();
+  }
+
+  @Test
+  void exampleFeedWithAPinnedVerifierTakesOnlyThePinnedKeysProof() {
+    deploy(false);
+    JsonNode app = ProofCases.FILE.at("/proofs/genuine");
+    Wallet reporter = Wallet.parse(app.get("address").asText());
+    AppKeyStatement key = key(49, "reporter", app.get("public_key").asText(), POLICY, 0);
+    Contract pinned =
+        Contract.deploy(
+            chain.rpc(),
+            OWNER,
+            "PinnedKeyProofVerifier",
+            number(chain.chainId()),
+            address(chain.kmsRegistry().address()),
+            address(clusterKey.wallet()),
+            new Uint32(0));
+    Bytes32 policy = new Bytes32(Hex.decode(POLICY.hex()));
+    Contract feed =
+        Contract.deploy(
+            chain.rpc(), OWNER, "ExamplePriceFeed", address(pinned.address()), number(49), policy);
+    DynamicBytes point = ProofCases.bytes(app.get("public_key"));
+    chain.impersonate(reporter);
+
+    feed.send(reporter, "report", number(42), point, new Uint32(0), proof(clusterKey, key));
+
+    assertThat(feed.callRaw("price")).endsWith("002a");
+    assertReverts(
+        () -> feed.send(reporter, "report", number(1), point, new Uint32(0), proof(first, key)),
+        "NotTheAppsKey()");
   }
 
   private void deploy(boolean isOlderRegistry) {

@@ -92,6 +92,10 @@ final class KeyVerifyCommand extends Subcommand {
     Optional<String> tooOld = generations.objection(statement.generation());
     PublishedKey.require(tooOld.isEmpty(), tooOld.orElse(""));
 
+    if (pinned.isPresent() && minGeneration == null && measurements.isEmpty()) {
+      requireProvider();
+    }
+
     ObjectNode json = json(key);
     List<String> grounds = new ArrayList<>();
     pinned.ifPresent(clusterKey -> grounds.add("the pinned cluster key signed it"));
@@ -107,6 +111,18 @@ final class KeyVerifyCommand extends Subcommand {
               key.describe(output());
             });
     return ExitCode.OK;
+  }
+
+  /** A user who has a pin and no settings probably wants to verify without a network. */
+  private void requireProvider() {
+    try {
+      cluster.settings().rpc();
+    } catch (ToolException e) {
+      throw new ToolException(
+          e.getMessage()
+              + ". To verify with the pin alone, name the oldest generation to accept, as in"
+              + " --min-generation 0");
+    }
   }
 
   private static void requireSigner(PublishedKey key, Wallet clusterKey) {

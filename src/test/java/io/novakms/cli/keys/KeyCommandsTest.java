@@ -148,6 +148,19 @@ class KeyCommandsTest {
         .isFalse();
   }
 
+  @Test
+  void pinWithoutSettingsAsksForTheMinimumGeneration() {
+    String pin = published.at("/proof/signer").asText();
+
+    Result result =
+        new TestShell()
+            .piping(published.toString())
+            .run("key", "verify", "-", "--cluster-key", pin);
+
+    assertThat(result.status()).isNotZero();
+    assertThat(result.err()).contains("--settings", "--min-generation 0");
+  }
+
   private static void assertInvalid(JsonNode proof, String reason) {
     Result result = outsider(proof).run("key", "verify", "-");
 
