@@ -52,6 +52,7 @@ export function renderFacts(state) {
   text($('secret-state'), state1);
   text($('secret-from'), secret.synced_from_wallet ? `from ${nameOf(secret.synced_from_wallet, cluster)}` : origin);
   text($('secret-more'), !node.is_operator ? 'this node is not registered'
+    : secret.replaced ? 'it has replaced an unrelated secret: every key has changed'
     : secret.state === 'uninitialized' ? 'without it the gate stays closed'
     : state.gate.open ? 'its hash matches the chain' : 'not verified while closed');
   text($('secret-generation'), generationLine(secret, journal));

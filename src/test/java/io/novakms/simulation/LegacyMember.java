@@ -41,7 +41,8 @@ import java.util.function.Consumer;
 
 /**
  * A member of the cluster that runs another program: it proves itself as each member has to, and
- * what it says is up to its {@link Conduct}. It listens once it has the cluster's secret.
+ * what it says is up to its {@link Conduct}. Until it has the cluster's secret, it only says that
+ * it has none.
  */
 final class LegacyMember implements Network.Host {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -81,7 +82,7 @@ final class LegacyMember implements Network.Host {
     }
   }
 
-  /** A member that does not listen yet. */
+  /** A member that has no secret yet. */
   LegacyMember(int number, Cluster cluster, Timeline timeline, Network network, Chance chance) {
     this.name = "node-" + number;
     this.cluster = cluster;
@@ -131,7 +132,7 @@ final class LegacyMember implements Network.Host {
     return conduct != null;
   }
 
-  /** Listens from now on. */
+  /** Takes part from now on. */
   void begin(VerifiedSecret known, Conduct how) {
     secret = known;
     conduct = how;
@@ -165,13 +166,17 @@ final class LegacyMember implements Network.Host {
 
   @Override
   public Optional<Process> listening() {
-    return Optional.of(process).filter(running -> isListening());
+    return Optional.of(process);
   }
 
   @Override
   public void answer(String from, PeerHttp.Request request, Consumer<PeerHttp.Answer> answer) {
     String path = request.url().getPath();
-    if (path.equals("/status")) {
+    if (!isListening()) {
+      ObjectNode closed = JsonNodeFactory.instance.objectNode();
+      closed.putObject("node").put("master_secret_initialized", false);
+      answer.accept(answered(path.equals("/status") ? 200 : 503, closed, Map.of()));
+    } else if (path.equals("/status")) {
       answer.accept(answered(200, conduct.status(), Map.of()));
     } else if (path.equals("/nonce")) {
       ObjectNode nonce = JsonNodeFactory.instance.objectNode();
