@@ -8,10 +8,12 @@ import io.novakms.policy.ValueType.Array;
 import io.novakms.policy.ValueType.Atom;
 import io.novakms.policy.ValueType.Struct;
 import io.novakms.policy.ValueType.Tuple;
+import io.novakms.signing.EncodedType;
 import io.novakms.signing.StrictFields;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,22 +49,18 @@ final class ConstraintParser {
     if (json.isEmpty()) {
       throw refused(path, "must not be empty: omit it instead");
     }
-    Map<String, ValueType> types = type.members();
-    for (Map.Entry<String, JsonNode> field : json.properties()) {
-      if (!types.containsKey(field.getKey())) {
-        throw refused(given.path(field.getKey()), "is not a member of the struct " + type.name());
-      }
-    }
+    // Only the given members are resolved, so the work is in proportion to the policy's size.
     List<Fields.Member> members = new ArrayList<>();
-    int index = 0;
-    for (Map.Entry<String, ValueType> member : types.entrySet()) {
-      String name = member.getKey();
-      if (given.has(name)) {
-        Constraint constraint = parse(given.path(name), json.get(name), member.getValue(), depth);
-        members.add(new Fields.Member(name, index, constraint));
+    for (Map.Entry<String, JsonNode> field : json.properties()) {
+      String name = field.getKey();
+      EncodedType.Member member = type.declared().get(name);
+      if (member == null) {
+        throw refused(given.path(name), "is not a member of the struct " + type.name());
       }
-      index++;
+      Constraint own = parse(given.path(name), field.getValue(), type.of(member.type()), depth);
+      members.add(new Fields.Member(name, member.index(), own));
     }
+    members.sort(Comparator.comparingInt(Fields.Member::index));
     return new Fields(List.copyOf(members));
   }
 

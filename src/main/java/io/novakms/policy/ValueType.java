@@ -173,11 +173,16 @@ public sealed interface ValueType {
     /** Returns the types of the members, by name and in order. */
     public Map<String, ValueType> members() {
       Map<String, ValueType> members = new LinkedHashMap<>();
-      declarations.structs().get(name).forEach((member, type) -> members.put(member, of(type)));
+      declared().forEach((key, member) -> members.put(key, of(member.type())));
       return members;
     }
 
-    private ValueType of(String type) {
+    Map<String, EncodedType.Member> declared() {
+      return declarations.structs().get(name);
+    }
+
+    /** Resolves the declared type of a member. */
+    ValueType of(String type) {
       if (!type.endsWith("]")) {
         return declarations.structs().containsKey(type)
             ? new Struct(type, declarations)

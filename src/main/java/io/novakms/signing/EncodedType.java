@@ -19,9 +19,12 @@ import java.util.regex.Pattern;
  *
  * @param text the whole string
  * @param name the name of the primary struct
- * @param structs the members of every struct: their types, by name and in order
+ * @param structs the members of every struct, by name and in order
  */
-public record EncodedType(String text, String name, Map<String, Map<String, String>> structs) {
+public record EncodedType(String text, String name, Map<String, Map<String, Member>> structs) {
+  /** A member's position in its struct, and its declared type. */
+  public record Member(int index, String type) {}
+
   private static final Pattern STRUCT = Pattern.compile("\\G([^()]++)\\(([^()]*+)\\)");
 
   /**
@@ -44,16 +47,18 @@ public record EncodedType(String text, String name, Map<String, Map<String, Stri
     if (!types.encoded(name).equals(text)) {
       throw notCanonical(path);
     }
-    Map<String, Map<String, String>> structs = new LinkedHashMap<>();
+    Map<String, Map<String, Member>> structs = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> struct : declared.properties()) {
       structs.put(struct.getKey(), members(types, struct.getKey()));
     }
     return new EncodedType(text, name, Collections.unmodifiableMap(structs));
   }
 
-  private static Map<String, String> members(StructTypes types, String struct) {
-    Map<String, String> members = new LinkedHashMap<>();
-    types.members(struct).forEach(member -> members.put(member.name(), member.type()));
+  private static Map<String, Member> members(StructTypes types, String struct) {
+    Map<String, Member> members = new LinkedHashMap<>();
+    for (StructTypes.Member member : types.members(struct)) {
+      members.put(member.name(), new Member(members.size(), member.type()));
+    }
     return Collections.unmodifiableMap(members);
   }
 
