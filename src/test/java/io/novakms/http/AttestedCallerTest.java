@@ -67,9 +67,11 @@ class AttestedCallerTest extends ServedApp {
 
     JsonNode key = app.call("POST", DERIVE, request(BY_IMAGE).set("attestation", proof(IMAGE)));
     later(Duration.ofMinutes(59));
+    app.forgetNonce();
     assertThat(app.call("POST", DERIVE, request(BY_IMAGE)).get("key")).isEqualTo(key.get("key"));
 
     later(Duration.ofMinutes(2));
+    app.forgetNonce();
     assertSignedRefusal(derive(BY_IMAGE), 403, REQUIRED, "missing");
   }
 
