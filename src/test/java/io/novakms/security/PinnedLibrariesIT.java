@@ -18,9 +18,9 @@ import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +117,12 @@ class PinnedLibrariesIT {
     platform.node(EnclaveImage.named("hostile"), generating).serving();
     environment =
         Map.of(
-            "PROOF", platform.shell().run("key", "show", "k", "--app", platform.app, "--json").json().toString(),
+            "PROOF",
+                platform
+                    .shell()
+                    .run("key", "show", "k", "--app", platform.app, "--json")
+                    .json()
+                    .toString(),
             "NOVA_KMS_CLIENT_VIA", "nodes",
             "NOVA_KMS_CLIENT_RPC_URL", platform.chain.rpc().url().toString(),
             "NOVA_KMS_CLIENT_REGISTRY", platform.chain.appRegistry().address().address(),
@@ -152,7 +157,9 @@ class PinnedLibrariesIT {
   void javaIsDeceivedOnlyWithoutThePin() throws Exception {
     Path source = Files.writeString(platform.directory.resolve("Pinned.java"), JAVA);
     String jars =
-        ClientJars.all().stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+        ClientJars.all().stream()
+            .map(Path::toString)
+            .collect(Collectors.joining(File.pathSeparator));
 
     assertDeceivedOnlyWithoutThePin(
         Jvm.line(
