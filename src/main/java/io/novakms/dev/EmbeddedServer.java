@@ -2,12 +2,14 @@ package io.novakms.dev;
 
 import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.http.NovaKmsApplication;
+import jakarta.servlet.Servlet;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Function;
 import org.apache.catalina.Context;
 import org.apache.catalina.LifecycleException;
 import org.apache.catalina.WebResourceRoot;
@@ -27,7 +29,7 @@ import org.glassfish.jersey.server.ResourceConfig;
 import org.glassfish.jersey.servlet.ServletContainer;
 
 /** Serves the WAR's {@code web.xml} and JAX-RS application with Tomcat and Jersey. */
-final class EmbeddedServer implements AutoCloseable {
+public final class EmbeddedServer implements AutoCloseable {
   private final ListenAddress address;
   private final Tomcat tomcat = new Tomcat();
 
@@ -38,12 +40,30 @@ final class EmbeddedServer implements AutoCloseable {
    * @throws BindException if the port is in use
    */
   EmbeddedServer(Beans beans, ListenAddress address, int port, Path scratch) throws IOException {
+    this(beans::get, new ServletContainer(application(beans)), true, address, port, scratch);
+  }
+
+  /**
+   * Starts serving with other parts than a node's own.
+   *
+   * @param filters returns the instance of each filter or listener that {@code web.xml} names
+   * @param routes answers the requests that the filters pass on
+   * @param requiresRoutes whether the start fails if {@code routes} can't be initialized
+   */
+  public EmbeddedServer(
+      Function<Class<?>, Object> filters,
+      Servlet routes, boolean requiresRoutes,
+      ListenAddress address,
+      int port,
+      Path scratch)
+      throws IOException {
     this.address = address;
     Registry.disableRegistry();
     tomcat.setBaseDir(Files.createDirectories(scratch).toString());
     tomcat.setConnector(connector(port));
     ((StandardHost) tomcat.getHost()).setErrorReportValveClass("");
-    Context war = deploy(beans, Files.createDirectories(scratch.resolve("empty")));
+    StandardContext war = deploy(filters, routes, Files.createDirectories(scratch.resolve("empty")));
+    war.setFailCtxIfServletStartFails(requiresRoutes);
     try {
       tomcat.start();
     } catch (LifecycleException e) {
@@ -59,7 +79,8 @@ final class EmbeddedServer implements AutoCloseable {
     }
   }
 
-  URI url() {
+  /** Returns the URL at which this machine reaches the server. */
+  public URI url() {
     return address.url(tomcat.getConnector().getLocalPort());
   }
 
@@ -87,11 +108,10 @@ final class EmbeddedServer implements AutoCloseable {
     return connector;
   }
 
-  private Context deploy(Beans beans, Path empty) {
+  private StandardContext deploy(Function<Class<?>, Object> filters, Servlet servlet, Path empty) {
     StandardContext war = (StandardContext) tomcat.addContext("", empty.toString());
     war.setResources(webFiles(war));
     war.setParentClassLoader(EmbeddedServer.class.getClassLoader());
-    war.setFailCtxIfServletStartFails(true);
     war.setIgnoreAnnotations(true);
     // These checks for leaks between redeployments need access to the JDK's internals.
     war.setClearReferencesObjectStreamClassCaches(false);
@@ -107,10 +127,10 @@ final class EmbeddedServer implements AutoCloseable {
         new SimpleInstanceManager() {
           @Override
           public Object newInstance(String name) throws ClassNotFoundException {
-            return beans.get(Class.forName(name));
+            return filters.apply(Class.forName(name));
           }
         });
-    Wrapper routes = Tomcat.addServlet(war, "routes", new ServletContainer(application(beans)));
+    Wrapper routes = Tomcat.addServlet(war, "routes", servlet);
     routes.setLoadOnStartup(1);
     routes.setAsyncSupported(true);
     new ApplicationServletRegistration(routes, war).addMapping("/*");

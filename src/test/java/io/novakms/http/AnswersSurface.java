@@ -9,13 +9,13 @@ import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestNode;
 import io.novakms.testing.TestSettings;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.catalina.LifecycleException;
 
 /**
  * What the routes for everyone answer about a node whose past is known. A schema says that a field
@@ -61,7 +61,7 @@ public final class AnswersSurface {
       } finally {
         server.afterAll(null);
       }
-    } catch (LifecycleException e) {
+    } catch (IOException e) {
       throw new IllegalStateException(e);
     }
   }

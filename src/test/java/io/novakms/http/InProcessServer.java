@@ -7,6 +7,8 @@ import io.novakms.auth.NonceStore;
 import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
+import io.novakms.dev.EmbeddedServer;
+import io.novakms.dev.capsule.ListenAddress;
 import io.novakms.http.api.AppAdmins;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppSecrets;
@@ -33,28 +35,20 @@ import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.server.LockWatchdog;
 import io.novakms.wiring.server.ServerSupport;
+import jakarta.servlet.Servlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
-import java.io.File;
-import java.lang.reflect.InvocationTargetException;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.Optional;
-import javax.naming.NamingException;
-import org.apache.catalina.LifecycleException;
-import org.apache.catalina.Wrapper;
-import org.apache.catalina.connector.Connector;
-import org.apache.catalina.core.ApplicationServletRegistration;
-import org.apache.catalina.core.StandardHost;
-import org.apache.catalina.startup.ContextConfig;
-import org.apache.catalina.startup.Tomcat;
-import org.apache.tomcat.SimpleInstanceManager;
-import org.apache.tomcat.util.scan.StandardJarScanner;
 import org.glassfish.jersey.internal.inject.AbstractBinder;
 import org.glassfish.jersey.server.ResourceConfig;
 import org.glassfish.jersey.servlet.ServletContainer;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * The HTTP entry in the tests' own process: the WAR's {@code web.xml}, and JAX-RS with {@link
@@ -63,7 +57,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   private final Optional<Class<? extends HttpServlet>> inPlaceOfRoutes;
-  private Tomcat tomcat;
+  private EmbeddedServer server;
   private volatile TestNode node;
   private volatile MemoryBudget memory;
   private volatile LockWatchdog locks;
@@ -91,7 +85,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
     this.memory = memory;
     this.support = new ServerSupport();
     this.locks = new LockWatchdog(node.graph, node.world);
-    URI url = URI.create("http://127.0.0.1:" + tomcat.getConnector().getLocalPort() + "/");
+    URI url = server.url().resolve("/");
     this.own = new OwnRequests(node.graph, node.world, () -> Optional.of(url));
     return new RawHttp(url, LiveAnswers.OF_THIS_BUILD);
   }
@@ -117,59 +111,35 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
   }
 
   @Override
-  public void beforeAll(ExtensionContext test) throws LifecycleException {
-    tomcat = new Tomcat();
-    tomcat.setBaseDir(new File("target/in-process-server").getAbsolutePath());
-    // Not a part of the product: its own error pages would show where it refused a request.
-    ((StandardHost) tomcat.getHost()).setErrorReportValveClass("");
-    tomcat.setConnector(loopback());
-    org.apache.catalina.Context war =
-        tomcat.addContext("", new File("src/main/webapp").getAbsolutePath());
-    ContextConfig descriptors = new ContextConfig();
-    descriptors.setDefaultWebXml(tomcat.noDefaultWebXmlPath());
-    war.addLifecycleListener(descriptors);
-    StandardJarScanner scanner = new StandardJarScanner();
-    scanner.setScanClassPath(false);
-    war.setJarScanner(scanner);
-    war.setInstanceManager(
-        new SimpleInstanceManager() {
-          @Override
-          public Object newInstance(String name)
-              throws IllegalAccessException,
-                  InvocationTargetException,
-                  NamingException,
-                  InstantiationException,
-                  ClassNotFoundException,
-                  NoSuchMethodException {
-            if (name.equals(RequestContextFilter.class.getName())) {
-              return new RequestContextFilter(
-                  InProcessServer.this::routes, () -> node.metrics, () -> node.clients, () -> own);
-            }
-            return name.equals(ExchangeFilter.class.getName())
-                ? new ExchangeFilter(
-                    () -> node.config,
-                    () -> memory,
-                    () -> node.clients,
-                    () -> node.authentication,
-                    () -> node.limits,
-                    () -> node.metrics,
-                    () -> locks)
-                : super.newInstance(name);
-          }
-        });
-    Wrapper routes =
-        inPlaceOfRoutes
-            .map(other -> Tomcat.addServlet(war, "routes", other.getName()))
-            .orElseGet(() -> Tomcat.addServlet(war, "routes", new ServletContainer(application())));
-    routes.setLoadOnStartup(1);
-    new ApplicationServletRegistration(routes, war).addMapping("/*");
-    tomcat.start();
+  public void beforeAll(ExtensionContext test) throws IOException {
+    Servlet routes =
+        inPlaceOfRoutes.isPresent()
+            ? ReflectionSupport.newInstance(inPlaceOfRoutes.get())
+            : new ServletContainer(application());
+    Path scratch = Path.of("target", "in-process-server").toAbsolutePath();
+    server = new EmbeddedServer(this::filter, routes, inPlaceOfRoutes.isEmpty(), ListenAddress.LOOPBACK, 0, scratch);
   }
 
   @Override
-  public void afterAll(ExtensionContext test) throws LifecycleException {
-    tomcat.stop();
-    tomcat.destroy();
+  public void afterAll(ExtensionContext test) {
+    server.close();
+  }
+
+  private Object filter(Class<?> type) {
+    if (type == RequestContextFilter.class) {
+      return new RequestContextFilter(
+          this::routes, () -> node.metrics, () -> node.clients, () -> own);
+    }
+    return type == ExchangeFilter.class
+        ? new ExchangeFilter(
+            () -> node.config,
+            () -> memory,
+            () -> node.clients,
+            () -> node.authentication,
+            () -> node.limits,
+            () -> node.metrics,
+            () -> locks)
+        : ReflectionSupport.newInstance(type);
   }
 
   private ResourceConfig application() {
@@ -248,14 +218,5 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.nonces,
         node.audit,
         node.metrics);
-  }
-
-  private static Connector loopback() {
-    Connector connector = new Connector();
-    // As Payara and WildFly: %2F is no reason to refuse a path.
-    connector.setEncodedSolidusHandling("passthrough");
-    connector.setPort(0);
-    connector.setProperty("address", "127.0.0.1");
-    return connector;
   }
 }
