@@ -2,15 +2,22 @@
 #
 #   docker build --platform linux/amd64 -f server-config/enclave/Dockerfile \
 #     --build-arg NOVA_APP_REGISTRY_ADDRESS=0x... --build-arg KMS_REGISTRY_ADDRESS=0x... --build-arg KMS_APP_ID=... \
-#     -t nova-kms:enclave .
+#     --build-arg BASE_IMAGE=...@sha256:... --build-arg BUILD_IMAGE=...@sha256:... -t nova-kms:enclave .
 #
 # The settings are in the image, so they are measured with it, and everybody can read them: no secret may be
 # among them, and none is needed. docs/deploy-enclave.md says what comes after.
-ARG BASE_IMAGE=debian:trixie-slim
+#
+# Both images must be named with their digests, as build arguments or in the next two lines, which pin.sh
+# fills in. BASE_IMAGE is Debian. BUILD_IMAGE has Maven and the JDK from which the image's Java is made.
+ARG BASE_IMAGE=
+ARG BUILD_IMAGE=
 
-FROM ${BASE_IMAGE} AS build
-RUN apt-get update \
-  && apt-get install -y --no-install-recommends maven openjdk-25-jdk-headless
+FROM ${BUILD_IMAGE} AS build
+ARG BASE_IMAGE
+ARG BUILD_IMAGE
+RUN for image in "${BASE_IMAGE}" "${BUILD_IMAGE}"; do \
+    case "${image}" in *@sha256:*) ;; *) echo "'${image}' must name a digest: run server-config/enclave/pin.sh images" >&2; exit 1 ;; esac; \
+  done
 WORKDIR /build
 COPY pom.xml ./
 COPY .mvn .mvn
@@ -18,14 +25,15 @@ COPY src src
 COPY server-config/tools server-config/tools
 # Maven leaves out what seems to be of 1970, as all files are where they get the time 0.
 RUN find . -exec touch {} + \
-  && JAVA_HOME="$(echo /usr/lib/jvm/java-25-openjdk-*)" mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
+  && mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
 
 # All that this image adds to its base, made so that others can make the same: docs/deploy-enclave.md.
 COPY server-config/enclave server-config/enclave
 COPY server-config/payara server-config/payara
 ARG PAYARA_MICRO_SHA256=3ad4bf8e17f9e1871aecefd6e84b104f5a08b3242020af995077910f4f914481
 RUN echo "${PAYARA_MICRO_SHA256}  target/server/payara-micro.jar" | sha256sum -c - \
-  && JAVA_HOME="$(echo /usr/lib/jvm/java-25-openjdk-*)" sh server-config/enclave/assemble.sh /opt target/server/payara-micro.jar target/nova-kms.war
+  && env -C target/lib sha256sum --check --quiet ../../server-config/enclave/libraries.sha256 \
+  && sh server-config/enclave/assemble.sh /opt target/server/payara-micro.jar target/nova-kms.war
 
 FROM ${BASE_IMAGE}
 COPY --from=build /opt/java /opt/java
@@ -100,4 +108,4 @@ ENV JAVA_HOME=/opt/java
 RUN mkdir -p /var/lib/nova-kms
 WORKDIR /var/lib/nova-kms
 EXPOSE 8000
-ENTRYPOINT ["/opt/nova-kms/server-config/enclave/start.sh", "/opt/nova-kms/payara-micro.jar", "/opt/nova-kms/nova-kms.war"]
+ENTRYPOINT ["/opt/nova-kms/server-config/enclave/as-user.sh", "/opt/nova-kms/server-config/enclave/start.sh", "/opt/nova-kms/payara-micro.jar", "/opt/nova-kms/nova-kms.war"]

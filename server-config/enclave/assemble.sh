@@ -18,15 +18,16 @@ set -eu
   exit 2
 }
 config=$(cd "$(dirname "$0")/.." && pwd)
+jdk=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v jlink)")")")}
 java=$1/java
 node=$1/nova-kms
 mkdir -p "$node/server-config"
 
-"${JAVA_HOME:+$JAVA_HOME/bin/}jlink" --output "$java" --strip-java-debug-attributes --no-header-files --no-man-pages \
-  --add-modules java.se,jdk.charsets,jdk.crypto.ec,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.xml.dom,jdk.zipfs
+"$jdk/bin/jlink" --output "$java" --strip-java-debug-attributes --no-header-files --no-man-pages \
+  --add-modules java.se,jdk.charsets,jdk.crypto.ec,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.xml.dom,jdk.zipfs
 # Debian's modules contain 700 MiB of debug symbols, and an enclave keeps its whole image in memory.
 find "$java" -name '*.debuginfo' -delete
-"${JAVA_HOME:+$JAVA_HOME/bin/}java" "$config/enclave/AuthorityList.java" /etc/ssl/certs/java/cacerts "$java/lib/security/cacerts"
+"$jdk/bin/java" "$config/enclave/AuthorityList.java" "$jdk/lib/security/cacerts" "$java/lib/security/cacerts"
 
 cp -R "$config/enclave" "$config/payara" "$node/server-config"
 cp "$2" "$node/payara-micro.jar"

@@ -52,7 +52,8 @@ public final class EmbeddedServer implements AutoCloseable {
    */
   public EmbeddedServer(
       Function<Class<?>, Object> filters,
-      Servlet routes, boolean requiresRoutes,
+      Servlet routes,
+      boolean requiresRoutes,
       ListenAddress address,
       int port,
       Path scratch)
@@ -62,7 +63,8 @@ public final class EmbeddedServer implements AutoCloseable {
     tomcat.setBaseDir(Files.createDirectories(scratch).toString());
     tomcat.setConnector(connector(port));
     ((StandardHost) tomcat.getHost()).setErrorReportValveClass("");
-    StandardContext war = deploy(filters, routes, Files.createDirectories(scratch.resolve("empty")));
+    StandardContext war =
+        deploy(filters, routes, Files.createDirectories(scratch.resolve("empty")));
     war.setFailCtxIfServletStartFails(requiresRoutes);
     try {
       tomcat.start();

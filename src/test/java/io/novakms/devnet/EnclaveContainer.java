@@ -77,6 +77,12 @@ final class EnclaveContainer implements AutoCloseable {
         TeePublicKey.parse(tee.identity().teePubkey()));
   }
 
+  /** Returns the id of the user that the node runs as. */
+  int userId() throws IOException {
+    String process = podman("inspect", "--format={{.State.Pid}}", name);
+    return (Integer) Files.getAttribute(Path.of("/proc", process), "unix:uid");
+  }
+
   @Override
   public void close() throws IOException {
     ways.close();

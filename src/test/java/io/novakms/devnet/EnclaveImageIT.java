@@ -34,6 +34,7 @@ class EnclaveImageIT {
       List.of("podman", "buildah", "runc", "debootstrap", "nsenter");
 
   private static final String BASE = "localhost/nova-kms-base-trixie";
+  private static final String BUILDER = "localhost/nova-kms-builder";
   private static final String IMAGE = "localhost/nova-kms-enclave";
 
   private static boolean isBaseOurs;
@@ -58,6 +59,7 @@ class EnclaveImageIT {
       run("sh", "-c", "tar -C '" + system + "' -c . | podman import - " + BASE);
       Directories.delete(Path.of(system));
     }
+    buildBuilder();
     build("first", clone("first"));
   }
 
@@ -65,7 +67,7 @@ class EnclaveImageIT {
   static void removeImages() throws Exception {
     if (chain != null) {
       chain.close();
-      run("podman", "rmi", "--force", IMAGE + ":first", IMAGE + ":second");
+      run("podman", "rmi", "--force", IMAGE + ":first", IMAGE + ":second", BUILDER);
       if (isBaseOurs) {
         run("podman", "rmi", "--force", BASE);
       }
@@ -106,7 +108,65 @@ class EnclaveImageIT {
 
       assertThat(app.get("key").orElseThrow().bytes()).containsExactly(1);
       assertThat(app.derive("path", "", 32)).hasSize(32);
+      assertThat(node.userId()).isEqualTo(10_001);
     }
+  }
+
+  @Test
+  void imageHasNoJmxAgentAndNoFlightRecorder() throws IOException {
+    assertThat(
+            EnclaveContainer.run(
+                DIRECTORY,
+                "--rm",
+                "--entrypoint=/opt/java/bin/java",
+                IMAGE + ":first",
+                "--list-modules"))
+        .contains("java.base")
+        .doesNotContain("jdk.jfr", "jdk.management.agent");
+  }
+
+  @Test
+  void journalOfAnEarlierImagePassesToTheUnprivilegedUser() throws IOException {
+    Path journal = Directories.make(DIRECTORY.resolve("journal"));
+    Files.writeString(journal.resolve("segment"), "of root");
+
+    String printed =
+        EnclaveContainer.run(
+            DIRECTORY,
+            "--rm",
+            "--volume=" + journal + ":/mnt/journal",
+            "--env=KMS_DATA_DIR=/mnt/journal",
+            "--entrypoint=/opt/nova-kms/server-config/enclave/as-user.sh",
+            IMAGE + ":first",
+            "sh",
+            "-ec",
+            "echo more >> /mnt/journal/segment; id -u");
+
+    assertThat(printed.strip()).isEqualTo("10001");
+  }
+
+  /** Makes an image with Maven and a JDK 25, as {@code BUILD_IMAGE} must have them. */
+  private static void buildBuilder() throws IOException, InterruptedException {
+    Path context = Directories.make(DIRECTORY.resolve("builder"));
+    Files.writeString(
+        context.resolve("Dockerfile"),
+        """
+        FROM %s
+        RUN apt-get update && apt-get install -y --no-install-recommends maven openjdk-25-jdk-headless
+        ENV JAVA_HOME=/usr/lib/jvm/java-25-openjdk-amd64
+        """
+            .formatted(BASE));
+    run(
+        "buildah",
+        "bud",
+        "--isolation=chroot",
+        "--pull=never",
+        "--tag=" + BUILDER,
+        context.toString());
+  }
+
+  private static String withDigest(String image) throws IOException, InterruptedException {
+    return image + "@" + run("podman", "image", "inspect", "--format={{.Digest}}", image).strip();
   }
 
   /** A copy of what a clone has that images are built from, in a directory of its own. */
@@ -139,7 +199,8 @@ class EnclaveImageIT {
     line.add("--volume=" + trusted.toRealPath() + ":/root/cacerts:ro");
     line.add("--volume=" + options + ":/root/.mavenrc:ro");
     Map.of(
-            "BASE_IMAGE", BASE,
+            "BASE_IMAGE", withDigest(BASE),
+            "BUILD_IMAGE", withDigest(BUILDER),
             "NOVA_APP_REGISTRY_ADDRESS", chain.contracts().appRegistry().address().address(),
             "KMS_REGISTRY_ADDRESS", chain.contracts().kmsRegistry().address().address(),
             "KMS_APP_ID", chain.contracts().kmsAppId().toString())

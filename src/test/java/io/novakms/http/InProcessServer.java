@@ -117,7 +117,9 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
             ? ReflectionSupport.newInstance(inPlaceOfRoutes.get())
             : new ServletContainer(application());
     Path scratch = Path.of("target", "in-process-server").toAbsolutePath();
-    server = new EmbeddedServer(this::filter, routes, inPlaceOfRoutes.isEmpty(), ListenAddress.LOOPBACK, 0, scratch);
+    server =
+        new EmbeddedServer(
+            this::filter, routes, inPlaceOfRoutes.isEmpty(), ListenAddress.LOOPBACK, 0, scratch);
   }
 
   @Override
