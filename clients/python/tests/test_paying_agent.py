@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import json
+import subprocess
 import time
 from typing import Any
 
 import pytest
 from eth_account import Account
-from programs import REPOSITORY
+from programs import REPOSITORY, nova_kms
 from web3 import Web3
 from web3.middleware import SignAndSendRawMiddlewareBuilder
 from x402 import x402ClientSync, x402FacilitatorSync
@@ -26,27 +27,17 @@ DOLLAR = 10**6
 WINDOW = 60  # The shortest that a policy can have.
 
 
-def policy_for(token: str) -> dict[str, Any]:
-    payment = {
-        "chain_id": CHAIN_ID,
-        "verifying_contract": token,
-        "type": "TransferWithAuthorization(address from,address to,uint256 value,"
-        "uint256 validAfter,uint256 validBefore,bytes32 nonce)",
-        "fields": {"value": {"max": DOLLAR, "charge": ["dollars"]}},
-    }
-    way_out = {
-        "chain_id": CHAIN_ID,
-        "to": [token],
-        "max_value": 0,
-        "max_fee": 10**16,
-        "function": "transfer(address,uint256)",
-        "arguments": [{"one_of": [RECOVERY]}, {}],
-    }
-    return {
-        "policy": 1,
-        "budgets": {"dollars": {"max": 3 * DOLLAR, "seconds": WINDOW}},
-        "allow": [{"typed_data": payment}, {"transaction": way_out}],
-    }
+def policy_for(token: str) -> Any:
+    """Returns what `nova-kms policy new pay` writes, with a day shortened to one window."""
+    options = (
+        f"policy new pay --chain {CHAIN_ID} --token {token} --decimals 6"
+        f" --per-payment 1 --per-day 3 --recovery {RECOVERY} --max-fee 0.01"
+    )
+    written = subprocess.run([*nova_kms(), *options.split()], capture_output=True, check=True)
+    policy = json.loads(written.stdout)
+    for budget in policy["budgets"].values():
+        budget["seconds"] = WINDOW
+    return policy
 
 
 def deploy_token(w3: Web3) -> Any:
@@ -109,16 +100,16 @@ def test_agent_pays_within_its_budget_and_can_always_recover_its_funds(
         shop.sell(buyer, 900_000)
     with pytest.raises(BudgetExceeded) as refused:
         shop.sell(buyer, 900_000)
-    assert (refused.value.budget, refused.value.remaining) == ("dollars", 300_000)
-    assert balance(SELLER).call() == real.usage(name, policy=policy)["dollars"].used == 2_700_000
+    assert (refused.value.budget, refused.value.remaining) == ("tokens", 300_000)
+    assert balance(SELLER).call() == real.usage(name, policy=policy)["tokens"].used == 2_700_000
 
     deadline = time.monotonic() + 3 * WINDOW
-    while real.usage(name, policy=policy)["dollars"].used > 0:
+    while real.usage(name, policy=policy)["tokens"].used > 0:
         assert time.monotonic() < deadline, "the window did not pass"
         time.sleep(1)
     for _ in range(3):
         shop.sell(buyer, DOLLAR)
-    assert real.usage(name, policy=policy)["dollars"].remaining == 0
+    assert real.usage(name, policy=policy)["tokens"].remaining == 0
 
     everything = balance(agent.address).call()
     with pytest.raises(PolicyDenied):

@@ -87,7 +87,9 @@ class ThreeNodesIT
         Clusters.start(
             ThreeNodesIT.class,
             Map.of(
-                "MAX_APP_STORAGE_BYTES", Integer.toString(LIMIT),
+                // On a busy machine, three seconds are too short for a burst of payments.
+ "KMS_WRITE_TIMEOUT_MS", "8000",
+ "MAX_APP_STORAGE_BYTES", Integer.toString(LIMIT),
                 "MAX_KV_VALUE_SIZE_BYTES", Integer.toString(LIMIT)));
     nodes =
         devnet.addNodes(

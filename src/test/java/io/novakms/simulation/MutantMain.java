@@ -36,7 +36,8 @@ public final class MutantMain {
     int missed = 0;
     Files.createDirectories(MUTANTS);
     missed += missed(Mutant.all(), only, Search.class);
-    missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
+    missed += missed(BudgetMutants.all(), only, Search.class);
+missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
     missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);
     missed += missed(MembershipMutants.all(), only, MembershipMutants.class);
     missed += missed(RetryMutants.all(), only, RetryMutants.class);

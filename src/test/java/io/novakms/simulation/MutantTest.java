@@ -25,7 +25,7 @@ class MutantTest {
   private static List<Mutant> allOfThem() {
     return Stream.of(
             Mutant.all(),
-            Mutant.ofClaims(),
+            Mutant.ofClaims(), BudgetMutants.all(),
             Mutant.ofHandovers(),
             MembershipMutants.all(),
             RetryMutants.all(),
