@@ -17,7 +17,7 @@ from x402.mechanisms.evm import EthAccountSigner, FacilitatorWeb3Signer
 from x402.mechanisms.evm.exact import ExactEvmClientScheme, ExactEvmFacilitatorScheme
 from x402.schemas import PaymentRequired, PaymentRequirements
 
-from nova_kms import BudgetExceeded, NovaKms, PolicyDenied
+from nova_kms import BudgetExceeded, NovaKms
 
 CHAIN_ID = 31337
 NETWORK = f"eip155:{CHAIN_ID}"
@@ -100,19 +100,19 @@ def test_agent_pays_within_its_budget_and_can_always_recover_its_funds(
         shop.sell(buyer, 900_000)
     with pytest.raises(BudgetExceeded) as refused:
         shop.sell(buyer, 900_000)
-    assert (refused.value.budget, refused.value.remaining) == ("tokens", 300_000)
-    assert balance(SELLER).call() == real.usage(name, policy=policy)["tokens"].used == 2_700_000
+    assert (refused.value.budget, refused.value.remaining) == ("daily", 300_000)
+    assert balance(SELLER).call() == real.usage(name, policy=policy)["daily"].used == 2_700_000
 
     deadline = time.monotonic() + 3 * WINDOW
-    while real.usage(name, policy=policy)["tokens"].used > 0:
+    while real.usage(name, policy=policy)["daily"].used > 0:
         assert time.monotonic() < deadline, "the window did not pass"
         time.sleep(1)
     for _ in range(3):
         shop.sell(buyer, DOLLAR)
-    assert real.usage(name, policy=policy)["tokens"].remaining == 0
+    assert real.usage(name, policy=policy)["daily"].remaining == 0
 
     everything = balance(agent.address).call()
-    with pytest.raises(PolicyDenied):
+    with pytest.raises(BudgetExceeded):
         token.functions.transfer(SELLER, 1).transact({"from": agent.address})
     sent = token.functions.transfer(RECOVERY, everything).transact({"from": agent.address})
     w3.eth.wait_for_transaction_receipt(sent)

@@ -107,7 +107,7 @@ final class Ledger {
     OptionalLong seconds =
         shortage.endMs() == NEVER
             ? OptionalLong.empty()
-            : OptionalLong.of((shortage.endMs() - now.passedMs() + 999) / 1000);
+            : OptionalLong.of((now.msUntil(shortage.endMs()) + 999) / 1000);
     return new BudgetExceededException(
         shortage.budget().name(), remaining(shortage.budget()), seconds);
   }

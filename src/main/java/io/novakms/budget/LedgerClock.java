@@ -16,6 +16,7 @@ public final class LedgerClock {
   private final LongSupplier majorityMs;
   private final Supplier<Instant> newestBlock;
   private final long maxSkewMs;
+  private final Duration tick;
 
   /**
    * Creates the clock of a node.
@@ -24,9 +25,15 @@ public final class LedgerClock {
    * @param majorityMs the time of the majority of the clocks that this node knows
    * @param newestBlock the timestamp of the newest verified block
    * @param maxSkew {@code MAX_CLOCK_SKEW_MS}
+   * @param tick the interval at which the newest block is read
    */
   public LedgerClock(
-      Clock own, LongSupplier majorityMs, Supplier<Instant> newestBlock, Duration maxSkew) {
+      Clock own,
+      LongSupplier majorityMs,
+      Supplier<Instant> newestBlock,
+      Duration maxSkew,
+      Duration tick) {
+    this.tick = tick;
     this.own = own;
     this.majorityMs = majorityMs;
     this.newestBlock = newestBlock;
@@ -35,7 +42,8 @@ public final class LedgerClock {
 
   /** Returns the present time without checking it. */
   LedgerTime now() {
-    return new LedgerTime(majorityMs.getAsLong(), newestBlock.get().toEpochMilli());
+    return new LedgerTime(
+        majorityMs.getAsLong(), newestBlock.get().toEpochMilli(), tick.toMillis());
   }
 
   /**

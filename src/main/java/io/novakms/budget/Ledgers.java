@@ -5,6 +5,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Budget;
 import io.novakms.secret.VerifiedSecret;
@@ -35,6 +36,7 @@ public final class Ledgers {
   private final LedgerRegisters registers;
   private final SealedLedgers sealed;
   private final LedgerClock clock;
+  private final Ticker ticker;
   private final SharedRounds<Job, Attempt<Map<String, BigInteger>>> rounds;
 
   /** Reads or charges a ledger, and returns an amount for each budget. */
@@ -59,7 +61,12 @@ public final class Ledgers {
 
   /** Creates the ledgers of a node, whose callers wait in {@code waiting}. */
   public Ledgers(
-      LedgerRegisters registers, StoredValues values, LedgerClock clock, WaitingRequests waiting) {
+      LedgerRegisters registers,
+      StoredValues values,
+      LedgerClock clock,
+      WaitingRequests waiting,
+      Ticker ticker) {
+    this.ticker = ticker;
     this.registers = registers;
     this.sealed = new SealedLedgers(values);
     this.clock = clock;
@@ -85,19 +92,20 @@ public final class Ledgers {
         byAddress.computeIfAbsent(spendings.get(i).address(), address -> new ArrayList<>()).add(i);
       }
     }
-    RuntimeException failure = null;
+    long deadline = ticker.nanos() + registers.maxWait().toNanos();
+    boolean hasFailed = false;
     for (Map.Entry<Wallet, List<Integer>> ofKey : byAddress.entrySet()) {
-      List<Job> jobs =
-          ofKey.getValue().stream().map(i -> job(secret, app, spendings.get(i))).toList();
-      List<Attempt<Map<String, BigInteger>>> done = null;
-      try {
-        // After one failure, a batch must not hold its thread for a time-out for each further key.
-        done = failure == null ? run(secret, LedgerKeys.of(app, ofKey.getKey()), jobs) : null;
-      } catch (KmsException e) {
-        failure = e;
-      }
-      for (int i = 0; i < jobs.size(); i++) {
-        results.set(ofKey.getValue().get(i), done == null ? Attempt.failed(failure) : done.get(i));
+      List<Integer> places = ofKey.getValue();
+      List<Job> jobs = places.stream().map(i -> job(secret, app, spendings.get(i))).toList();
+      // A batch must not hold its thread for a time-out for each of its keys.
+      Attempt<List<Attempt<Map<String, BigInteger>>>> round =
+          hasFailed || ticker.nanos() - deadline > 0
+              ? Attempt.failed(notStarted())
+              : Attempt.of(() -> run(secret, LedgerKeys.of(app, ofKey.getKey()), jobs));
+      hasFailed = round.result().isEmpty();
+      for (int i = 0; i < places.size(); i++) {
+        int job = i;
+        results.set(places.get(i), Attempt.of(() -> round.get().get(job).get()));
       }
     }
     return results;
@@ -114,6 +122,12 @@ public final class Ledgers {
     Job read =
         draft -> budgets.stream().collect(Collectors.toMap(Budget::name, draft.ledger::used));
     return run(secret, LedgerKeys.of(app, address), List.of(read)).get(0).get();
+  }
+
+  private static UndecidedException notStarted() {
+    return new UndecidedException(
+        "an earlier charge of the batch failed or took too long, so this one was not made: send"
+            + " the operation again");
   }
 
   private Job job(VerifiedSecret secret, AppId app, Spending spending) {

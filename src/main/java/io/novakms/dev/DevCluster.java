@@ -221,6 +221,11 @@ public final class DevCluster implements AutoCloseable {
     // These limits apply to each client address, and here all clients have the same one.
     settings.put("NONCE_RATE_LIMIT_PER_MINUTE", UNLIMITED);
     settings.put("PUBLIC_RATE_LIMIT_PER_MINUTE", UNLIMITED);
+    if (!options.settings().containsKey("KMS_NODE_TICK_SECONDS")) {
+      // Budgets and time locks go by the block of the last tick, and tests wait for them.
+      settings.put("KMS_NODE_TICK_SECONDS", "2");
+      settings.put("KMS_GATE_LEASE_SECONDS", "45");
+    }
     settings.putAll(options.settings());
     settings.putAll(fixed);
     return settings;

@@ -27,10 +27,11 @@ final class BudgetGraph {
             world.clock(),
             agreed::majorityMillis,
             chain::newestBlockTime,
-            config.store().maxClockSkew());
+            config.store().maxClockSkew(),
+            config.tick().interval());
     WaitingRequests waiting =
         new WaitingRequests(config.writes().timeout(), world.scheduler(), world.ticker());
-    this.ledgers = new Ledgers(registers, values, clock, waiting);
+    this.ledgers = new Ledgers(registers, values, clock, waiting, world.ticker());
     this.sweeper = new LedgerSweeper(registers, values, clock, world.ticker());
   }
 }

@@ -30,7 +30,7 @@ class LedgerTest {
   private static final Budget HOURLY = budget("hourly", 30, HOUR);
 
   private byte[] stored = LedgerCodec.encode(new Ledger());
-  private LedgerTime now = new LedgerTime(START, START);
+  private LedgerTime now = time(START, START);
 
   @Test
   void budgetCanBeSpentExactly() {
@@ -53,7 +53,7 @@ class LedgerTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void sourceThatIsBehindDoesNotBackdateACharge(boolean isClockBehind) {
-    now = isClockBehind ? new LedgerTime(START - DAY, START) : new LedgerTime(START, START - DAY);
+    now = isClockBehind ? time(START - DAY, START) : time(START, START - DAY);
     charge(1, of(DAILY, 100));
 
     assertThat(usedAt(START + DAY - 1, START + DAY - 1)).isEqualTo(100);
@@ -73,7 +73,7 @@ class LedgerTest {
   @Test
   void identityIsChargedAgainAfterItsChargesHaveEnded() {
     charge(1, of(HOURLY, 30));
-    now = new LedgerTime(START + 2 * HOUR, START + 2 * HOUR);
+    now = time(START + 2 * HOUR, START + 2 * HOUR);
 
     assertThat(charge(1, of(HOURLY, 30))).isEqualTo(amounts("hourly", 30));
   }
@@ -119,14 +119,14 @@ class LedgerTest {
     long atMs = START;
     for (int identity = 0; identity < 1_000; identity++) {
       atMs += random.nextLong(windowMs / 10);
-      now = new LedgerTime(atMs, atMs);
+      now = time(atMs, atMs);
       Charge charge = of(budget, 1 + random.nextInt(30));
       if (charge.amount().add(open().used(budget)).compareTo(budget.max()) > 0) {
         long waitMs = 1000 * refusal(identity, charge).retryAfterSeconds().orElseThrow();
-        now = new LedgerTime(atMs + waitMs - 1000, atMs + waitMs - 1000);
-        assertThat(refusal(identity, charge)).as("a second too early").isNotNull();
+        now = time(atMs + waitMs - 4_000, atMs + waitMs - 4_000);
+        assertThat(refusal(identity, charge)).as("before the margin for a block").isNotNull();
         atMs += waitMs;
-        now = new LedgerTime(atMs, atMs);
+        now = time(atMs, atMs);
       }
       charge(identity, charge);
       paid.add(new Paid(atMs, charge.amount().longValue()));
@@ -154,8 +154,7 @@ class LedgerTest {
       List<Charge> charges = budgets.stream().map(budget -> new Charge(budget, amount)).toList();
       BigInteger identity = UINT256.shiftLeft(257).add(BigInteger.valueOf(i));
       ledger.charge(
-          new Spending(Wallet.NOBODY, identity, charges),
-          new LedgerTime(START + 3_000L * i, START));
+          new Spending(Wallet.NOBODY, identity, charges), time(START + 3_000L * i, START));
     }
     stored = LedgerCodec.encode(ledger);
 
@@ -196,8 +195,12 @@ class LedgerTest {
   }
 
   private BigInteger usedAt(long clockMs, long blockMs) {
-    now = new LedgerTime(clockMs, blockMs);
+    now = time(clockMs, blockMs);
     return open().used(DAILY);
+  }
+
+  private static LedgerTime time(long clockMs, long blockMs) {
+    return new LedgerTime(clockMs, blockMs, 0);
   }
 
   private static Spending spending(long identity, Charge... charges) {

@@ -33,10 +33,10 @@ interface BudgetsContract {
         .until(() -> clients.stream().allMatch(client -> used(client, agent) == 0));
     ExecutorService threads = Executors.newFixedThreadPool(90);
     try {
- // Opens the connections first. Otherwise TLS handshakes would spread the payments out.
- race(clients, new Payments("rehearsal", 25_000, 86_400), threads);
+      // Opens the connections first. Otherwise TLS handshakes would spread the payments out.
+      race(clients, new Payments("rehearsal", 25_000, 86_400), threads);
 
- assertThat(race(clients, agent, threads))
+      assertThat(race(clients, agent, threads))
           .isEqualTo(Map.of("charged 1000", 25L, "budget_exceeded", 65L));
     } finally {
       threads.shutdownNow();
@@ -45,14 +45,19 @@ interface BudgetsContract {
   }
 
   /** Returns how often each outcome occurred. */
- private static Map<String, Long> race(List<AppClient> clients, Payments key, ExecutorService threads) {
- CompletableFuture<Void> start = new CompletableFuture<>();
- List<CompletableFuture<String>> racing = IntStream.range(0, 90).mapToObj(i -> start.thenApplyAsync(go -> pay(clients.get(i % 3), key, i), threads)).toList();
- start.complete(null);
- return racing.stream().collect(Collectors.groupingBy(CompletableFuture::join, Collectors.counting()));
- }
+  private static Map<String, Long> race(
+      List<AppClient> clients, Payments key, ExecutorService threads) {
+    CompletableFuture<Void> start = new CompletableFuture<>();
+    List<CompletableFuture<String>> racing =
+        IntStream.range(0, 90)
+            .mapToObj(i -> start.thenApplyAsync(go -> pay(clients.get(i % 3), key, i), threads))
+            .toList();
+    start.complete(null);
+    return racing.stream()
+        .collect(Collectors.groupingBy(CompletableFuture::join, Collectors.counting()));
+  }
 
- private static String pay(AppClient client, Payments agent, int nonce) {
+  private static String pay(AppClient client, Payments agent, int nonce) {
     try {
       return "charged "
           + Payments.charged(

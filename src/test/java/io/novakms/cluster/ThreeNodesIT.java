@@ -88,9 +88,12 @@ class ThreeNodesIT
             ThreeNodesIT.class,
             Map.of(
                 // On a busy machine, three seconds are too short for a burst of payments.
- "KMS_WRITE_TIMEOUT_MS", "8000",
- "MAX_APP_STORAGE_BYTES", Integer.toString(LIMIT),
-                "MAX_KV_VALUE_SIZE_BYTES", Integer.toString(LIMIT)));
+                "KMS_WRITE_TIMEOUT_MS",
+                "8000",
+                "MAX_APP_STORAGE_BYTES",
+                Integer.toString(LIMIT),
+                "MAX_KV_VALUE_SIZE_BYTES",
+                Integer.toString(LIMIT)));
     nodes =
         devnet.addNodes(
             List.of(NodePlan.named("node-1"), NodePlan.named("node-2"), NodePlan.named("node-3")));

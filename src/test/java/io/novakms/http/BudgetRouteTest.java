@@ -83,7 +83,7 @@ class BudgetRouteTest extends ServedApp {
     assertThat(error.path("code").asText()).isEqualTo("budget_exceeded");
     assertThat(error.path("budget").textValue()).isEqualTo("ether");
     assertThat(error.path("remaining").textValue()).isEqualTo("40");
-    assertThat(error.path("retry_after_seconds").longValue()).isBetween(3_600L, 3_751L);
+    assertThat(error.path("retry_after_seconds").longValue()).isBetween(3_600L, 3_769L);
     assertThat(log.last().path("detail").asText()).isEqualTo("budget_exceeded");
     assertThat(metrics().value("nova_kms_budget_exceeded_total")).isEqualTo(1);
     later(Duration.ofSeconds(error.path("retry_after_seconds").longValue()));

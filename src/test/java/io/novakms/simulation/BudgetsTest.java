@@ -160,6 +160,22 @@ class BudgetsTest {
   }
 
   @Test
+  void paymentFitsWithinABlockOfTheWaitThatItsRefusalNames() {
+    start(Map.of());
+    ok(sign(node(0), SHORT.pay(0, 100)));
+    for (int nonce = 1; nonce <= 8; nonce++) {
+      cluster.pass(Duration.ofMillis(700L * nonce));
+      Reply refused = sign(node(0), SHORT.pay(nonce, 100));
+
+      cluster.pass(
+          Duration.ofSeconds(refused.body().get("retry_after_seconds").longValue())
+              .plus(SimulatedChain.BLOCK));
+
+      ok(sign(node(0), SHORT.pay(nonce, 100)));
+    }
+  }
+
+  @Test
   void nodeWithAStalledProviderRefillsNothing() {
     start(Map.of());
     ok(sign(node(0), SHORT.pay(1, 100)));

@@ -37,7 +37,7 @@ public final class MutantMain {
     Files.createDirectories(MUTANTS);
     missed += missed(Mutant.all(), only, Search.class);
     missed += missed(BudgetMutants.all(), only, Search.class);
-missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
+    missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
     missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);
     missed += missed(MembershipMutants.all(), only, MembershipMutants.class);
     missed += missed(RetryMutants.all(), only, RetryMutants.class);

@@ -25,7 +25,8 @@ class MutantTest {
   private static List<Mutant> allOfThem() {
     return Stream.of(
             Mutant.all(),
-            Mutant.ofClaims(), BudgetMutants.all(),
+            Mutant.ofClaims(),
+            BudgetMutants.all(),
             Mutant.ofHandovers(),
             MembershipMutants.all(),
             RetryMutants.all(),
