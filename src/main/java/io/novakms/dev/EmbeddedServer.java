@@ -129,10 +129,12 @@ public final class EmbeddedServer implements AutoCloseable {
         new SimpleInstanceManager() {
           @Override
           public Object newInstance(String name) throws ClassNotFoundException {
-            return filters.apply(Class.forName(name));
+            Class<?> type = Class.forName(name);
+            return type == servlet.getClass() ? servlet : filters.apply(type);
           }
         });
-    Wrapper routes = Tomcat.addServlet(war, "routes", servlet);
+    // By name, because Tomcat handles a failed initialization only of servlets that it loads.
+    Wrapper routes = Tomcat.addServlet(war, "routes", servlet.getClass().getName());
     routes.setLoadOnStartup(1);
     routes.setAsyncSupported(true);
     new ApplicationServletRegistration(routes, war).addMapping("/*");
