@@ -292,6 +292,20 @@ tests:
           - labels: 'ALERTS{alertname="KmsNoTicks",alertstate="firing",severity="critical",cluster="c",instance="a"}'
             value: 1
 
+  - name: a node that serves in its grace period
+    interval: 15s
+    input_series:
+      - series: 'nova_kms_gate_grace_left_seconds{cluster="c",instance="a"}'
+        values: '0x4 3585-15x20'
+      - series: 'nova_kms_gate_grace_left_seconds{cluster="c",instance="b"}'
+        values: '0x25'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsChainGrace",alertstate="firing"}
+        eval_time: 3m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsChainGrace",alertstate="firing",severity="critical",cluster="c",instance="a"}'
+            value: 1
+
   - name: a chain that fails, and one that stands still
     interval: 15s
     input_series:

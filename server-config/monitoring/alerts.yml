@@ -202,6 +202,20 @@ groups:
 
   - name: nova-kms-chain
     rules:
+      - alert: KmsChainGrace
+        expr: nova_kms_gate_grace_left_seconds > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            {{ $labels.instance }} serves without the chain, and closes in {{ $value | humanizeDuration }}.
+          description: >-
+            No member can read the chain. Known apps get keys, signatures and stored values, but
+            writes fail and revocations do not take effect. Check the RPC provider and the chain. Do
+            not restart nodes, because they can't open without the chain.
+          runbook: docs/registry.md#when-the-chain-is-away
+
       - alert: KmsChainFailing
         expr: instance:nova_kms_chain_requests_failed:ratio_rate5m > 0.2
         for: 3m
@@ -211,8 +225,8 @@ groups:
           summary: '{{ $value | humanizePercentage }} of the chain requests of {{ $labels.instance }} fail.'
           description: >-
             If only one node is affected, test its NODE_URL from its machine. If all are affected,
-            check the RPC provider and the chain. A node closes if all of its requests fail for a
-            whole lease.
+            check the RPC provider and the chain. A node closes, or begins its grace period, if all
+            of its requests fail for a whole lease.
           runbook: docs/recover.md#the-chain-is-unreachable
 
       # Fit the ten minutes to the chain: a few times what passes between two blocks.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import json
 import os
 import threading
@@ -36,6 +37,8 @@ class Chain:
         self.version_status = {1: 0, 2: 1, 3: 2}
         self.is_older = False
         self.is_down = False
+        self.may_answer = threading.Event()
+        self.may_answer.set()
         self.calls = 0
         chain = self
 
@@ -44,11 +47,14 @@ class Chain:
 
             def do_POST(self) -> None:
                 body = json.loads(self.rfile.read(int(self.headers["content-length"])))
+                chain.may_answer.wait(60)
                 answer = json.dumps(chain.answer(body["params"][0]["data"])).encode()
                 self.send_response(503 if chain.is_down else 200)
                 self.send_header("Content-Length", str(len(answer)))
-                self.end_headers()
-                self.wfile.write(answer)
+                # The client may have stopped waiting.
+                with contextlib.suppress(ConnectionError):
+                    self.end_headers()
+                    self.wfile.write(answer)
 
             def log_message(self, *words: Any) -> None:
                 pass
@@ -158,6 +164,27 @@ def test_chain_that_is_away_later_does_not_matter(kms: NovaKms, chain: Chain) ->
     chain.is_down = True
 
     assert kms.get("k") == b"v"
+
+
+@pytest.mark.parametrize("is_silent", [False, True])
+def test_known_nodes_are_used_in_time_if_reading_them_again_fails(
+    chain: Chain, *, is_silent: bool
+) -> None:
+    async def read_twice() -> None:
+        registry = Registry(ZERO, KMS_APP, f"http://127.0.0.1:{chain.server.server_port}")
+        before = await registry.nodes(Deadline(30))
+        chain.is_down = True
+        if is_silent:
+            chain.may_answer.clear()
+        call = Deadline(6)
+        try:
+            assert await registry.nodes(call, max_age=0) == before
+            assert call.remaining() > 0
+        finally:
+            chain.may_answer.set()
+            await registry.close()
+
+    asyncio.run(read_twice())
 
 
 @pytest.mark.usefixtures("one_round")

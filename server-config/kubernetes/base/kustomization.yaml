@@ -9,7 +9,7 @@ resources:
   - stateful-set.yaml
   - disruption-budget.yaml
   - network-policy.yaml
-# A change of a setting changes the map's name, and so restarts the pods, one at a time.
+# A change of a setting changes the map's name, so that ../update.sh replaces the pods.
 configMapGenerator:
   - name: nova-kms-settings
     envs:

@@ -13,10 +13,14 @@ spec:
     matchLabels:
       app.kubernetes.io/name: nova-kms
   # All start at once: one that waits for another's secret is not ready, and must not keep it from
-  # starting. An update still takes one after the other, and goes on only while the last one serves.
+  # starting.
   podManagementPolicy: Parallel
+  # With Parallel, a rolling update deletes a pod even while another is down (kubernetes/kubernetes
+  # 96218), which costs the majority. So Kubernetes replaces no pod by itself: run ../update.sh.
   updateStrategy:
-    type: RollingUpdate
+    type: OnDelete
+    # Removes the default that an earlier RollingUpdate has left in the StatefulSet.
+    rollingUpdate: null
   minReadySeconds: 30
   template:
     metadata:

@@ -3795,9 +3795,10 @@ components:
         Asks whether the receiver can read the chain. Sent only to a node that lists `chain_grace`
         under `node.protocol`. It is the only request that a node answers in its grace period.
       type: object
-      required: [type]
+      required: [type, challenge]
       properties:
         type: {description: "`outage`", type: string, const: outage}
+        challenge: {description: Random text that the response repeats, type: string}
         sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
@@ -3805,9 +3806,10 @@ components:
     OutageResponse:
       description: Whether the receiver can read the chain.
       type: object
-      required: [status, reads_fail, read_age_ms]
+      required: [status, challenge, reads_fail, read_age_ms]
       properties:
         status: {description: "`ok`", type: string, const: ok}
+        challenge: {description: That of the request, type: string}
         reads_fail: {description: Whether its latest reading failed or is overdue, type: boolean}
         read_age_ms:
           description: How long ago its last successful reading began

@@ -5,15 +5,28 @@ import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.web3j.abi.TypeReference;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.generated.Uint256;
 
-/** Finds the nodes that the registry lists as ACTIVE, as the Capsule runtime of an app does. */
-record ActiveNodes(Supplier<DevChain> chain, Supplier<List<NodeAddress>> nodes)
-    implements Supplier<List<NodeAddress>> {
+/**
+ * Finds the nodes that the registry lists as ACTIVE, as the Capsule runtime of an app does. While
+ * the chain is away it keeps its last reading, which the real runtime does only until its cache
+ * expires ({@code resolve_discovered_nodes} in its {@code nova_kms.rs}).
+ */
+final class ActiveNodes implements Supplier<List<NodeAddress>> {
+  private final Supplier<DevChain> chain;
+  private final Supplier<List<NodeAddress>> nodes;
+  private final Map<AppId, List<?>> lastRead = new ConcurrentHashMap<>();
+
+  ActiveNodes(Supplier<DevChain> chain, Supplier<List<NodeAddress>> nodes) {
+    this.chain = chain;
+    this.nodes = nodes;
+  }
 
   @Override
   public List<NodeAddress> get() {
@@ -38,16 +51,22 @@ record ActiveNodes(Supplier<DevChain> chain, Supplier<List<NodeAddress>> nodes)
   private List<?> activeWallets(AppId app) {
     DevChain contracts = chain.get();
     try {
-      return (List<?>)
-          contracts
-              .appRegistry()
-              .call(
-                  "getActiveInstances",
-                  List.of(new TypeReference<DynamicArray<Address>>() {}),
-                  new Uint256(app.value()))
-              .get(0)
-              .getValue();
+      List<?> active =
+          (List<?>)
+              contracts
+                  .appRegistry()
+                  .call(
+                      "getActiveInstances",
+                      List.of(new TypeReference<DynamicArray<Address>>() {}),
+                      new Uint256(app.value()))
+                  .get(0)
+                  .getValue();
+      lastRead.put(app, active);
+      return active;
     } catch (RuntimeException e) {
+      if (lastRead.containsKey(app)) {
+        return lastRead.get(app);
+      }
       throw new KmsException(
           KmsException.Kind.UNAVAILABLE, "registry discovery failed: the chain does not answer", e);
     }

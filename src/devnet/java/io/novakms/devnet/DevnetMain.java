@@ -26,10 +26,10 @@ import java.util.stream.IntStream;
  * <p>System properties: {@code devnet.exit=true} ends it by itself, with status 0 after the scene,
  * and with 1 where a part of that failed, or the nodes don't serve in {@code devnet.timeout}
  * seconds (180); {@code devnet.scene=disaster} plays the {@link DisasterScene} in its place, {@code
- * devnet.scene=rotation} the {@link RotationScene}, and {@code devnet.scene=false} none; {@code
- * devnet.nodes} is the number of nodes (3); {@code devnet.directory} is where it writes ({@code
- * target/devnet}); {@code devnet.enclave=true} has each node run in a world like that of an
- * enclave.
+ * devnet.scene=rotation} the {@link RotationScene}, {@code devnet.scene=outage} the {@link
+ * OutageScene}, and {@code devnet.scene=false} none; {@code devnet.nodes} is the number of nodes
+ * (3); {@code devnet.directory} is where it writes ({@code target/devnet}); {@code
+ * devnet.enclave=true} has each node run in a world like that of an enclave.
  */
 public final class DevnetMain {
   private static final Duration LOOK_EVERY = Duration.ofMillis(500);
@@ -72,6 +72,7 @@ public final class DevnetMain {
       DAILY,
       DISASTER,
       ROTATION,
+      OUTAGE,
       NONE;
 
       static Play of(String text) {
@@ -81,7 +82,11 @@ public final class DevnetMain {
         if (TypedText.unquoted(text).equalsIgnoreCase("rotation")) {
           return ROTATION;
         }
-        return read("devnet.scene", text, "true, false, disaster or rotation", TypedText::isOn)
+        if (TypedText.unquoted(text).equalsIgnoreCase("outage")) {
+          return OUTAGE;
+        }
+        return read(
+                "devnet.scene", text, "true, false, disaster, rotation or outage", TypedText::isOn)
             ? DAILY
             : NONE;
       }
@@ -92,6 +97,11 @@ public final class DevnetMain {
         throw new DevnetException(
             "the rotation scene removes a node, so devnet.nodes must be at least "
                 + RotationScene.MIN_NODES);
+      }
+      if (scene == Play.OUTAGE && nodes < OutageScene.MIN_NODES) {
+        throw new DevnetException(
+            "a single node has no grace period, so devnet.nodes must be at least "
+                + OutageScene.MIN_NODES);
       }
     }
 
@@ -178,6 +188,9 @@ public final class DevnetMain {
   }
 
   private List<NodePlan> plans(Devnet started) {
+    if (settings.scene() == Settings.Play.OUTAGE) {
+      return OutageScene.plans(settings.nodes());
+    }
     if (settings.scene() == Settings.Play.DAILY || settings.scene() == Settings.Play.NONE) {
       return IntStream.rangeClosed(1, settings.nodes())
           .mapToObj(i -> NodePlan.named("node-" + i))
@@ -303,6 +316,8 @@ public final class DevnetMain {
       } else if (settings.scene() == Settings.Play.ROTATION) {
         new RotationScene(stage, settings.network(), custodians, settings.timeout(), this::say)
             .play();
+      } else if (settings.scene() == Settings.Play.OUTAGE) {
+        new OutageScene(stage, settings.timeout(), this::say).play();
       } else {
         new Scene(new DevnetStage(stage), SPREADING, settings.timeout(), this::say).play();
         new SecretScene(stage, SPREADING, this::say).play();

@@ -69,7 +69,7 @@ public class NodeOperations {
 
   /** Returns the operations that rotate the master secret. */
   RotationOperations rotation() {
-    return new RotationOperations(node.rotations(), runner);
+    return new RotationOperations(node.rotations(), gate, runner);
   }
 
   /** Pushes restored records, so that they do not depend on this node alone. */

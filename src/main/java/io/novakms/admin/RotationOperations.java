@@ -10,6 +10,8 @@ import static io.novakms.admin.Shown.all;
 import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.config.TypedText;
 import io.novakms.model.SecretHash;
+import io.novakms.node.Gate;
+import io.novakms.node.GatePermit;
 import io.novakms.secret.rotation.Candidate;
 import io.novakms.secret.rotation.Proposal;
 import io.novakms.secret.rotation.RotationCheck;
@@ -18,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 
 /** The operations of the {@link NodeBean} that rotate the master secret, and their results. */
-record RotationOperations(Rotations rotations, OperationRunner runner) {
+record RotationOperations(Rotations rotations, Gate gate, OperationRunner runner) {
   static final Shown<SecretHash> HASH = STRING.of(SecretHash::toString);
 
   static final Shown<Candidate> CANDIDATE =
@@ -55,7 +57,7 @@ record RotationOperations(Rotations rotations, OperationRunner runner) {
     return runner.run(
         AdminOperation.ROTATE_CHECK.event(),
         null,
-        rotations::check,
+        () -> withChain().check(),
         check ->
             check.commitProblems().isEmpty()
                 ? "ready to commit"
@@ -68,7 +70,7 @@ record RotationOperations(Rotations rotations, OperationRunner runner) {
     return runner.run(
         AdminOperation.ROTATE_PREPARE.event(),
         null,
-        rotations::prepare,
+        () -> withChain().prepare(),
         proposal ->
             "generation "
                 + proposal.candidate().generation()
@@ -83,7 +85,7 @@ record RotationOperations(Rotations rotations, OperationRunner runner) {
         null,
         () -> {
           SecretHash candidate = parse(hash);
-          rotations.confirm(candidate);
+          withChain().confirm(candidate);
           return candidate;
         },
         candidate -> "hash " + candidate);
@@ -93,8 +95,16 @@ record RotationOperations(Rotations rotations, OperationRunner runner) {
     return runner.run(
         AdminOperation.ROTATE_ABORT.event(),
         null,
-        rotations::abort,
+        () -> withChain().abort(),
         missed -> missed.isEmpty() ? "every member was told" : String.join("; ", missed));
+  }
+
+  /** Refuses at once in the grace period, instead of waiting for a tick that will fail. */
+  private Rotations withChain() {
+    if (gate.isInGrace()) {
+      throw GatePermit.refusalInGrace("every step of a rotation");
+    }
+    return rotations;
   }
 
   private static SecretHash parse(String hash) {

@@ -15,8 +15,12 @@ import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Instance;
 import io.novakms.registry.Member;
 import io.novakms.registry.Web3Chain;
+import io.novakms.registry.rpc.ChainException;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -27,6 +31,11 @@ import java.util.function.UnaryOperator;
 public final class ClusterNodes implements AutoCloseable {
   private static final UrlPolicy ANY_URL = new UrlPolicy(false, true);
 
+  /** No node's grace period is longer. */
+  private static final Duration MAX_UNREAD = Duration.ofDays(1);
+
+  private final Shell shell;
+  private final Optional<Path> cache;
   private final Web3Chain chain;
   private final HttpTransport transport;
   private final Optional<Wallet> clusterKey;
@@ -44,6 +53,8 @@ public final class ClusterNodes implements AutoCloseable {
   public ClusterNodes(ClusterOptions options, Optional<Wallet> clusterKey) {
     ClusterSettings settings = options.settings();
     this.clusterKey = clusterKey;
+    this.shell = options.shell();
+    this.cache = LastKnownNodes.fileFor(settings, shell);
     this.chain =
         Machine.chain(
             Machine.world(options.authorities()),
@@ -69,12 +80,39 @@ public final class ClusterNodes implements AutoCloseable {
 
   /** Reads the members and the master secret's hash at the newest block. */
   public ChainSnapshot read() {
-    return chain.read();
+    ChainSnapshot registry = chain.read();
+    cache.ifPresent(file -> LastKnownNodes.write(file, addresses(registry)));
+    return registry;
+  }
+
+  /**
+   * Returns the nodes of the last reading that succeeded, and warns that they may have changed.
+   *
+   * @throws ChainException {@code failure} if there was none within {@code maxAge}
+   */
+  public LastKnownNodes lastKnown(ChainException failure, Duration maxAge) {
+    LastKnownNodes known =
+        cache
+            .flatMap(LastKnownNodes::read)
+            .filter(last -> Duration.between(last.readAt(), Instant.now()).compareTo(maxAge) < 0)
+            .orElseThrow(() -> failure);
+    new Output(shell, false)
+        .progress(
+            "Warning: "
+                + failure.getMessage()
+                + ". Using the nodes that the registry listed at "
+                + known.readAt()
+                + ".");
+    return known;
   }
 
   /** Reads the members that can be called. The list may be empty. */
   public List<NodeAddress> addresses() {
-    return read().members().stream()
+    return addresses(read());
+  }
+
+  private static List<NodeAddress> addresses(ChainSnapshot registry) {
+    return registry.members().stream()
         .filter(Member::isEligible)
         .flatMap(member -> addressOf(member.instance()).stream())
         .toList();
@@ -92,17 +130,28 @@ public final class ClusterNodes implements AutoCloseable {
 
   /** Returns such a caller of only those members that {@code select} returns. */
   public ClusterCaller asPerson(WalletKey wallet, UnaryOperator<List<NodeAddress>> select) {
-    return callers(select, node -> NodeCaller.asPerson(node, wallet, transport));
+    return callers(addresses(), select, node -> NodeCaller.asPerson(node, wallet, transport));
   }
 
-  /** Returns a caller that uses an app instance's keys and fails over between the members. */
+  /**
+   * Returns a caller that uses an app instance's keys and fails over between the members. Nodes
+   * serve apps in their grace period, so it uses the last known ones while the chain is away.
+   */
   public ClusterCaller asApp(CallerKeys keys) {
-    return callers(UnaryOperator.identity(), node -> NodeCaller.asApp(node, keys, transport));
+    List<NodeAddress> nodes;
+    try {
+      nodes = addresses();
+    } catch (ChainException e) {
+      nodes = lastKnown(e, MAX_UNREAD).nodes();
+    }
+    return callers(
+        nodes, UnaryOperator.identity(), node -> NodeCaller.asApp(node, keys, transport));
   }
 
   private ClusterCaller callers(
-      UnaryOperator<List<NodeAddress>> select, Function<NodeAddress, NodeCaller> caller) {
-    List<NodeAddress> nodes = addresses();
+      List<NodeAddress> nodes,
+      UnaryOperator<List<NodeAddress>> select,
+      Function<NodeAddress, NodeCaller> caller) {
     if (nodes.isEmpty()) {
       throw new CommandException(
           ExitCode.UNAVAILABLE,

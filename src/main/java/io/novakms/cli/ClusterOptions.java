@@ -78,7 +78,7 @@ public final class ClusterOptions {
     }
   }
 
-  private Shell shell() {
+  Shell shell() {
     return NovaKmsCommand.of(command).shell();
   }
 }

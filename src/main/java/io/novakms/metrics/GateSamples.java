@@ -49,6 +49,10 @@ final class GateSamples {
             "When an open gate closes by itself unless a tick renews it; 0 if it is closed",
             now.leaseLeft().toMillis() / 1000.0)
         .gauge(
+            "gate_grace_left_seconds",
+            "The rest of the grace period while the node serves without the chain; otherwise 0",
+            now.graceLeft().orElse(Duration.ZERO).toMillis() / 1000.0)
+        .gauge(
             "gate_lease_seconds",
             "How long a tick that verified everything keeps the gate open: KMS_GATE_LEASE_SECONDS",
             lease.toSeconds());

@@ -218,6 +218,11 @@ public final class Gate {
     move(now -> unexpired(now).resumed(clock.instant()));
   }
 
+  /** Returns whether the node is in its grace period, drained or not. */
+  public boolean isInGrace() {
+    return currentStatus().verified() instanceof Serving open && open.isInGrace();
+  }
+
   /** Whether an operator holds the gate closed, with or without another reason. */
   public boolean isDrained() {
     return status.get().isDrained();

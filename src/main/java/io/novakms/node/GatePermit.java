@@ -53,12 +53,17 @@ public final class GatePermit implements AutoCloseable {
    */
   public void requireChain(String operation) {
     if (isInGrace) {
-      throw new KmsException(
-          KmsException.Kind.UNAVAILABLE,
-          "this node can't read the chain (chain_unreachable), so it refuses "
-              + operation
-              + " and has changed nothing: try again when the chain is back");
+      throw refusalInGrace(operation);
     }
+  }
+
+  /** Returns the error with which a node in its grace period refuses {@code operation}. */
+  public static KmsException refusalInGrace(String operation) {
+    return new KmsException(
+        KmsException.Kind.UNAVAILABLE,
+        "this node can't read the chain (chain_unreachable), so it refuses "
+            + operation
+            + " and has changed nothing: try again when the chain is back");
   }
 
   /** Ends it; a second time does nothing. */

@@ -1,16 +1,16 @@
 package io.novakms.node;
 
 import io.novakms.message.OutageReport;
+import io.novakms.model.Hex;
 import io.novakms.model.Reason;
 import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
-import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.VerifiedSecret;
+import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,17 +36,18 @@ public final class OutagePoll {
   /** A member that serves responds so if it has read this node's removal, or a new secret. */
   private static final Set<Integer> NOT_ACCEPTED = Set.of(401, 403);
 
-  /** An unbound response could be the replay of one from an earlier outage. */
-  private static final List<String> EXTENSIONS =
-      List.of(OutageReport.EXTENSION, PeerClient.BOUND_ANSWER);
+  private static final int RATE_LIMITED = 429;
+  private static final int CHALLENGE_BYTES = 16;
 
   private final PeerTransport transport;
   private final Duration requestTime;
+  private final SecureRandom random;
 
   /** Creates a poll; {@code requestTime} is the time limit of one request between nodes. */
-  public OutagePoll(PeerTransport transport, Duration requestTime) {
+  public OutagePoll(PeerTransport transport, Duration requestTime, SecureRandom random) {
     this.transport = transport;
     this.requestTime = requestTime;
+    this.random = random;
   }
 
   /** Returns the vote of {@code peer}. The future never fails, and completes in bounded time. */
@@ -54,18 +55,32 @@ public final class OutagePoll {
     return transport
         .status(peer)
         .thenCompose(status -> ask(peer, status, secret))
+        // Anybody can use up the rate limit of /status, and must not end a grace period by that.
+        .exceptionallyCompose(
+            failure ->
+                httpStatus(failure) == RATE_LIMITED
+                    ? report(peer, secret)
+                    : CompletableFuture.failedFuture(failure))
         .exceptionally(failure -> new OutageVote.Silent());
   }
 
   private CompletableFuture<OutageVote> ask(Peer peer, PeerStatus status, VerifiedSecret secret) {
-    if (!status.protocol().containsAll(EXTENSIONS)) {
+    if (!status.protocol().contains(OutageReport.EXTENSION)) {
       // An older release serves only while it reads the chain.
       return CompletableFuture.completedFuture(withoutReport(status, true));
     }
+    return report(peer, secret)
+        .exceptionally(
+            failure -> withoutReport(status, NOT_ACCEPTED.contains(httpStatus(failure))));
+  }
+
+  private CompletableFuture<OutageVote> report(Peer peer, VerifiedSecret secret) {
+    byte[] bytes = new byte[CHALLENGE_BYTES];
+    random.nextBytes(bytes);
+    String challenge = Hex.encode(bytes);
     return transport
-        .sync(peer, OutageReport.request(), Optional.of(secret.syncMac()), requestTime)
-        .<OutageVote>thenApply(response -> new OutageVote.Reported(OutageReport.of(response)))
-        .exceptionally(failure -> withoutReport(status, isNotAccepted(failure)));
+        .sync(peer, OutageReport.request(challenge), Optional.of(secret.syncMac()), requestTime)
+        .thenApply(response -> new OutageVote.Reported(OutageReport.of(response, challenge)));
   }
 
   private static OutageVote withoutReport(PeerStatus status, boolean readsIfServing) {
@@ -76,8 +91,7 @@ public final class OutagePoll {
     return reads ? new OutageVote.Reads() : new OutageVote.Silent();
   }
 
-  private static boolean isNotAccepted(Throwable failure) {
-    return Failures.cause(failure) instanceof PeerException refusal
-        && NOT_ACCEPTED.contains(refusal.status().orElse(0));
+  private static int httpStatus(Throwable failure) {
+    return Failures.cause(failure) instanceof PeerException known ? known.status().orElse(0) : 0;
   }
 }

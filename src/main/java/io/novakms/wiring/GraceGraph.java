@@ -55,7 +55,7 @@ final class GraceGraph {
     this.config = config;
     this.scheduler = world.scheduler();
     this.reads = new ChainReads(config.tick().lease(), world.ticker(), node.tickNow());
-    this.poll = new OutagePoll(node.transport(), config.peers().requestTimeout());
+    this.poll = new OutagePoll(node.transport(), config.peers().requestTimeout(), world.random());
     this.grace =
         new ChainGrace(
             new ChainGrace.Parts(node.gate(), reads, poll, this::readAgain),
@@ -73,7 +73,7 @@ final class GraceGraph {
   /** Returns {@code others} and the handler of the request {@code outage}. */
   Map<String, SyncHandler> handlersBeside(Map<String, SyncHandler> others) {
     Map<String, SyncHandler> all = new HashMap<>(others);
-    all.put(OutageReport.TYPE, request -> reads.report().toJson());
+    all.put(OutageReport.TYPE, request -> reads.report().answering(request.inner()));
     return all;
   }
 

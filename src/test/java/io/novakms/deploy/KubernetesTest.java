@@ -116,8 +116,8 @@ class KubernetesTest {
     ObjectNode set = Overlay.statefulSet();
 
     assertThat(budget.at("/spec/maxUnavailable").asInt()).isEqualTo(1);
-    assertThat(set.at("/spec/updateStrategy/type").asText()).isEqualTo("RollingUpdate");
-    assertThat(set.at("/spec/updateStrategy/rollingUpdate").isMissingNode()).isTrue();
+    assertThat(set.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
+    assertThat(set.at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
     assertThat(set.at("/spec/template/spec/terminationGracePeriodSeconds").asInt())
         .isGreaterThanOrEqualTo(node(set).at("/lifecycle/preStop/exec/command/1").asInt() + 40);
   }

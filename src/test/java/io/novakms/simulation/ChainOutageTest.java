@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
+import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.Reason;
 import io.novakms.node.GateState;
 import io.novakms.node.PeerSnapshot;
 import io.novakms.simulation.AppClient.Reply;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +33,19 @@ class ChainOutageTest {
   private static final Duration FOREVER = Duration.ofDays(1);
   private static final Duration LEASE = Duration.ofSeconds(15);
   private static final String GRACE = "KMS_CHAIN_GRACE_SECONDS";
+
+  private static final String BUDGET =
+      """
+      {"policy": 1, "budgets": {"ether": {"max": 1000000, "seconds": 3600}},
+       "allow": [{"message": {"prefix": "hi"}},
+                 {"transaction": {"chain_id": 1, "max_value": 10, "max_fee": 21000,
+                  "to": ["0x1111111111111111111111111111111111111111"], "charge": ["ether"]}}]}
+      """;
+  private static final String PAYMENT =
+      """
+      {"chainId": 1, "nonce": 0, "gas": 21000, "gasPrice": 1, "value": 1,
+       "to": "0x1111111111111111111111111111111111111111"}
+      """;
 
   private ChangingCluster cluster;
   private List<Machine> nodes;
@@ -92,6 +108,22 @@ class ChainOutageTest {
   }
 
   @Test
+  void keyWithABudgetSignsOnlyWhatIsNotCharged() {
+    startInGrace();
+    AppClient app = cluster.app();
+    ObjectNode key = object().put("key", "wallet").set("policy", StrictJson.object(BUDGET));
+    ObjectNode payment = key.deepCopy().set("transaction", StrictJson.object(PAYMENT));
+
+    assertRefusedAtOnce(app, () -> app.call(a, "POST", "/kms/sign", payment));
+    assertRefusedAtOnce(
+        app, () -> app.call(a, "POST", "/kms/public-key", key.deepCopy().put("usage", true)));
+    DataCalls.ok(
+        call(() -> app.call(a, "POST", "/kms/sign", key.deepCopy().put("message", "hi there"))));
+    DataCalls.ok(
+        call(() -> app.call(a, "POST", "/kms/public-key", key.deepCopy().put("proof", true))));
+  }
+
+  @Test
   void batchServesItsReadsAndRefusesItsWrites() {
     startInGrace();
     ObjectNode batch = object();
@@ -122,6 +154,8 @@ class ChainOutageTest {
     assertThat(node.path("service_available").asBoolean()).isTrue();
     assertThat(node.path("takes_writes").asBoolean(true)).isFalse();
     assertThat(node.path("grace_left_ms").asLong()).isBetween(3_500_000L, 3_540_000L);
+    assertThat(new String(a.node().metrics().scrape(ScrapeFormat.TEXT), StandardCharsets.UTF_8))
+        .containsPattern("nova_kms_gate_grace_left_seconds 35\\d\\d");
   }
 
   @Test
@@ -156,6 +190,16 @@ class ChainOutageTest {
     cluster.pass(LEASE);
 
     assertStayClosed(List.of(a));
+  }
+
+  @Test
+  void olderMemberThatServesKeepsTheOthersOutOfGrace() {
+    start(1, 3, Map.of());
+    c.speakEarlierProtocol();
+    silence(List.of(a, b), FOREVER);
+    cluster.pass(LEASE);
+
+    assertStayClosed(List.of(a, b));
   }
 
   @Test
@@ -306,7 +350,7 @@ class ChainOutageTest {
   private void use() {
     AppClient app = cluster.app();
     ObjectNode message =
-        object().put("key", "wallet").put("algorithm", "secp256k1").put("message", "aGk=");
+        object().put("key", "wallet").put("algorithm", "secp256k1").put("message", "hi there");
     for (Machine node : nodes) {
       call(
           () -> {

@@ -133,6 +133,7 @@ final class Cluster {
     }
     settings.put("NODE_URL", String.join(",", providers));
     settings.put("CHAIN_TIMEOUT_SECONDS", "5");
+    settings.put("KMS_CHAIN_GRACE_SECONDS", Long.toString(plan.grace().toSeconds()));
     settings.put("KMS_BOOTSTRAP", number == 1 ? "generate" : "wait");
     settings.put("KMS_NODE_TICK_SECONDS", Integer.toString(plan.tickSeconds()));
     settings.put("SYNC_INTERVAL_SECONDS", Integer.toString(sync));
@@ -419,6 +420,11 @@ final class Cluster {
    */
   Set<Optional<SecretHash>> hashesShownLately() {
     return chain.hashesSince(lease().plus(plan.chainLag()));
+  }
+
+  /** As {@link #hashesShownLately}, for a node in its grace period. */
+  Set<Optional<SecretHash>> hashesShownWithinGrace() {
+    return chain.hashesSince(plan.grace().plus(plan.chainLag()));
   }
 
   private Duration lease() {

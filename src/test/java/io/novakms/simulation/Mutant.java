@@ -78,8 +78,13 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "a lease never runs out",
             "node/Gate.java",
-            "leaseLeft(open).toNanos() <= 0",
-            "leaseLeft(open).toNanos() < 0"),
+            "if (!leaseLeft(open).isZero()) {",
+            "if (!leaseLeft(open).isNegative()) {"),
+        new Mutant(
+            "a grace period never ends",
+            "node/ChainGrace.java",
+            "return lastReading(basis) + grace.toNanos();",
+            "return lastReading(basis) + 100 * grace.toNanos();"),
         new Mutant(
             "a lease is longer than the settings say",
             "node/NodeTick.java",
@@ -89,9 +94,9 @@ record Mutant(String name, List<Edit> edits) {
             "a doubt renews the lease",
             "node/Gate.java",
             "open.leaseEnd(),\n"
-                + "                      new Unavailable(reason, detail, clock.instant()))",
+                + "                      new Unavailable(reason, detail, clock.instant()),",
             "ticker.nanos() + 60_000_000_000L,\n"
-                + "                      new Unavailable(reason, detail, clock.instant()))"),
+                + "                      new Unavailable(reason, detail, clock.instant()),"),
         new Mutant(
             "a member whose record is unknown is taken for none",
             "registry/SnapshotAssembler.java",
@@ -187,8 +192,8 @@ record Mutant(String name, List<Edit> edits) {
         new Mutant(
             "requests under way are not counted down",
             "node/Gate.java",
-            "return new GatePermit(serving().secret(), requests::leave);",
-            "return new GatePermit(serving().secret(), () -> {});"),
+            "open.isInGrace(), requests::leave);",
+            "open.isInGrace(), () -> {});"),
         new Mutant(
             "what is unknown is taken for absent",
             "quorum/CrashConsistentQuorum.java",

@@ -113,6 +113,11 @@ record Plan(
     return hasLiar() && concern == WriteConcern.ALL ? WriteConcern.MAJORITY : concern;
   }
 
+  /** {@code KMS_CHAIN_GRACE_SECONDS}: none, one that an outage can outlast, or an hour. */
+  Duration grace() {
+    return Duration.ofSeconds(new Chance(seed).of("grace").oneOf(List.of(0, 120, 3_600)));
+  }
+
   /** Whether members leave, or come with other keys. */
   boolean changesMembers() {
     return rates.containsKey(Faults.Kind.MEMBER_LEAVES)

@@ -68,6 +68,7 @@ final class SameSecretRun {
   List<String> run() {
     Map<String, String> settings = new HashMap<>(Map.of("KMS_DATA_DIR", "/data"));
     settings.put("KMS_NEW_SECRET", asks ? "ask" : "accept");
+    settings.put("KMS_CHAIN_GRACE_SECONDS", seed % 2 == 0 ? "3600" : "0");
     try (ChangingCluster started = new ChangingCluster(seed, 1, settings)) {
       cluster = started;
       rotator = new Rotator(cluster);

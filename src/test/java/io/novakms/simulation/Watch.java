@@ -1,6 +1,7 @@
 package io.novakms.simulation;
 
 import io.novakms.model.Reason;
+import io.novakms.model.SecretHash;
 import io.novakms.node.GateState;
 import io.novakms.peer.PeerSet;
 import java.time.Duration;
@@ -51,7 +52,9 @@ final class Watch {
   }
 
   private void open(Machine machine, GateState.Serving serving) {
-    if (!cluster.hashesShownLately().contains(Optional.of(serving.secret().hash()))) {
+    Set<Optional<SecretHash>> shown =
+        serving.isInGrace() ? cluster.hashesShownWithinGrace() : cluster.hashesShownLately();
+    if (!shown.contains(Optional.of(serving.secret().hash()))) {
       cluster.broken(
           "true-secret", machine.name() + " serves a secret that the chain does not show");
     }
@@ -59,8 +62,12 @@ final class Watch {
     if (machine.node().gate().leaseLeft(serving).compareTo(lease) > 0) {
       cluster.broken("lease", machine.name() + " has a lease longer than " + lease);
     }
-    if (cluster.disturbances().chainSilentFor().compareTo(lease.plusSeconds(30)) > 0) {
+    Duration allowed = serving.isInGrace() ? cluster.plan().grace() : lease;
+    if (cluster.disturbances().chainSilentFor().compareTo(allowed.plusSeconds(30)) > 0) {
       cluster.broken("lease", machine.name() + " is open although the chain says nothing");
+    }
+    if (serving.isInGrace() && (machine.membersInView() == 1 || !mayBeUnread(machine))) {
+      cluster.broken("lease", machine.name() + " is in grace without a confirmed outage");
     }
   }
 

@@ -7,11 +7,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.LastKnownNodes;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
+import io.novakms.registry.rpc.ChainException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -20,7 +26,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description =
         "Show every member, and the registry records that should be removed. Succeeds if all"
-            + " members serve.",
+            + " members serve, and they and this command can read the chain.",
     footer = "  nova-kms cluster status --settings cluster.env")
 final class ClusterStatusCommand extends Subcommand {
   private static final List<String> COLUMNS =
@@ -31,20 +37,34 @@ final class ClusterStatusCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     ClusterView view;
+    Optional<Instant> staleSince = Optional.empty();
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      view = ClusterView.read(nodes);
+      try {
+        view = ClusterView.read(nodes);
+      } catch (ChainException e) {
+        LastKnownNodes known = nodes.lastKnown(e, ChronoUnit.FOREVER.getDuration());
+        view = ClusterView.of(known, nodes);
+        staleSince = Optional.of(known.readAt());
+      }
     }
     long serving = view.members().stream().filter(MemberReport::serves).count();
-    ObjectNode json = Output.object().put("serving", serving).put("majority", view.majority());
-    json.put("secret_access", view.secretAccess());
+    ObjectNode json =
+        Output.object()
+            .put("serving", serving)
+            .put("majority", staleSince.isEmpty() ? view.majority() : null);
+    json.put("members_as_of", staleSince.map(Instant::toString).orElse(null));
+    json.put("secret_access", staleSince.isEmpty() ? view.secretAccess() : "unknown");
     ArrayNode members = json.putArray("members");
     view.members().forEach(member -> members.add(json(member)));
     ArrayNode remove = json.putArray("records_to_remove");
-    view.recordsToRemove()
-        .forEach(
-            (wallet, why) -> remove.addObject().put("wallet", wallet.address()).put("why", why));
+    if (staleSince.isEmpty()) {
+      view.recordsToRemove()
+          .forEach(
+              (wallet, why) -> remove.addObject().put("wallet", wallet.address()).put("why", why));
+    }
     output().result(json, () -> print(json));
-    return NodeSubcommand.okIf(serving > 0 && serving == view.members().size());
+    boolean readsChain = staleSince.isEmpty() && !hasGrace(json);
+    return NodeSubcommand.okIf(readsChain && serving > 0 && serving == view.members().size());
   }
 
   private static ObjectNode json(MemberReport member) {
@@ -55,11 +75,16 @@ final class ClusterStatusCommand extends Subcommand {
             .put("url", member.url())
             .put("state", member.state())
             .put("problem", member.problem().isEmpty() ? null : member.problem());
+    json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
     json.set("version", status.path("node").get("version"));
     json.put("generation", RotationView.generationOf(member).orElse(null));
     json.set("rotation", RotationView.rotationOf(member));
     json.set("values", status.path("data_store").get("total_keys"));
     return json.set("caught_up", status.path("node").get("vouches"));
+  }
+
+  private static boolean hasGrace(JsonNode json) {
+    return json.path("members").valueStream().anyMatch(one -> one.hasNonNull("grace_left_ms"));
   }
 
   private static boolean isPrepared(JsonNode member) {
@@ -74,8 +99,14 @@ final class ClusterStatusCommand extends Subcommand {
         member -> rows.add(COLUMNS.stream().map(name -> member.path(name).asText("?")).toList()));
     output().table(rows);
     output().line("");
-    String needed = " members serve. A write needs " + json.path("majority") + ".";
+    String needed =
+        json.hasNonNull("members_as_of")
+            ? " last known members serve. The present members are unknown."
+            : " members serve. A write needs " + json.path("majority") + ".";
     output().line(json.path("serving") + " of " + members.size() + needed);
+    if (hasGrace(json)) {
+      output().line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");
+    }
     output().line("Who can obtain the master secret: " + json.path("secret_access").asText() + ".");
     for (JsonNode member : members) {
       if (member.hasNonNull("problem")) {

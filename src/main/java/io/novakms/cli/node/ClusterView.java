@@ -1,6 +1,7 @@
 package io.novakms.cli.node;
 
 import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.LastKnownNodes;
 import io.novakms.handover.SecretAccess;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -31,15 +33,28 @@ record ClusterView(List<MemberReport> members) {
     List<CompletableFuture<MemberReport>> asked =
         registry.members().stream()
             .filter(Member::isEligible)
-            .map(
-                member ->
-                    CompletableFuture.supplyAsync(
-                        () -> ask(member.instance(), nodes), task -> new Thread(task).start()))
+            .map(member -> inParallel(() -> ask(member.instance(), nodes)))
             .toList();
     List<MemberReport> members = new ArrayList<>();
     asked.forEach(report -> members.add(report.join()));
     registry.unknown().forEach((wallet, why) -> members.add(MemberReport.silent(wallet, "?", why)));
     return new ClusterView(members);
+  }
+
+  /** Asks all of {@code known} at once. */
+  static ClusterView of(LastKnownNodes known, ClusterNodes nodes) {
+    List<CompletableFuture<MemberReport>> asked =
+        known.nodes().stream()
+            .map(
+                node ->
+                    inParallel(
+                        () -> MemberReport.ask(node.wallet(), node.url(), nodes.transport())))
+            .toList();
+    return new ClusterView(asked.stream().map(CompletableFuture::join).toList());
+  }
+
+  private static CompletableFuture<MemberReport> inParallel(Supplier<MemberReport> question) {
+    return CompletableFuture.supplyAsync(question, task -> new Thread(task).start());
   }
 
   private static MemberReport ask(Instance instance, ClusterNodes nodes) {

@@ -81,6 +81,14 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
     return isRunning() && status.at("/node/service_available").asBoolean();
   }
 
+  /** Returns the rest of its grace period; empty unless it serves without the chain. */
+  Optional<Duration> graceLeft() {
+    JsonNode left = status.at("/node/grace_left_ms");
+    return serves() && left.isNumber()
+        ? Optional.of(Duration.ofMillis(left.asLong()))
+        : Optional.empty();
+  }
+
   /** Returns whether it serves, has all data, and counts exactly {@code members} as members. */
   boolean isSettledWith(Set<Wallet> members) {
     JsonNode membership = status.at("/cluster/membership");
@@ -91,7 +99,7 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
             : membership.path("settled").asBoolean()
                 && texts(membership.path("members"))
                     .equals(members.stream().map(Wallet::address).collect(Collectors.toSet()));
-    return serves() && status.at("/node/vouches").asBoolean() && agrees;
+    return serves() && graceLeft().isEmpty() && status.at("/node/vouches").asBoolean() && agrees;
   }
 
   /** Returns whether this node says that it cannot reach {@code other}. */
@@ -107,6 +115,9 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
 
   /** Returns the state in a few words. */
   String state() {
+    if (graceLeft().isPresent()) {
+      return "grace: " + graceLeft().get().toMinutes() + " min left";
+    }
     if (isRunning()) {
       return serves() ? "serving" : "closed: " + status.at("/node/reason").asText("unknown");
     }

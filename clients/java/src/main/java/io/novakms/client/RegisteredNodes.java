@@ -17,6 +17,11 @@ final class RegisteredNodes extends Nodes {
   /** How often the registry is asked about the same nodes at most, once it was asked again. */
   private static final Duration BETWEEN = Duration.ofSeconds(5);
 
+  /** Each attempt delays one call. If no node answers, the registry is asked sooner. */
+  private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
+
+  private static final int READ_SHARE = 4;
+
   private final Registry registry;
   private final BigInteger appId;
   private final Function<Deadline, Pauses> retries;
@@ -44,9 +49,11 @@ final class RegisteredNodes extends Nodes {
       // One caller looks; the others need not wait.
       if (reading.tryLock()) {
         try {
-          read(deadline);
+          // A silent provider must leave the call time for the nodes that are known.
+          read(Deadline.in(deadline.left().dividedBy(READ_SHARE)));
         } catch (NodeException | IllegalArgumentException e) {
-          freshUntil = Deadline.in(BETWEEN);
+          freshUntil = Deadline.in(AFTER_FAILURE);
+          notBefore = Deadline.in(BETWEEN);
         } finally {
           reading.unlock();
         }

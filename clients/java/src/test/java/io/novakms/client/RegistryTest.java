@@ -12,6 +12,8 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -90,6 +92,30 @@ class RegistryTest {
     nodes.noneAnswers();
 
     assertThat(now()).isEqualTo(before);
+  }
+
+  @Test
+  void silentProviderLeavesTheCallTimeForTheKnownNodes() {
+    List<Node> before = now();
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    AtomicInteger requests = new AtomicInteger();
+    chain.tamper =
+        response -> {
+          requests.incrementAndGet();
+          over.join();
+          return response;
+        };
+    nodes.noneAnswers();
+    Deadline call = Deadline.in(Duration.ofSeconds(6));
+
+    try {
+      assertThat(nodes.now(call)).isEqualTo(before);
+      assertThat(call.hasPassed()).isFalse();
+      assertThat(nodes.now(call)).isEqualTo(before);
+      assertThat(requests).hasValueLessThan(2);
+    } finally {
+      over.complete(null);
+    }
   }
 
   @Test

@@ -1,0 +1,120 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.StrictJson;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.tool.ClusterSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command while its provider refuses everything, and the node still serves. */
+class CommandsWithoutChainTest {
+  private static final int UNAVAILABLE = ExitCode.UNAVAILABLE.number();
+  private static DevCluster cluster;
+
+  private final TestShell shell = DevApps.ownerShell(cluster);
+
+  @AutoClose
+  private final RpcDouble provider =
+      RpcDouble.inFrontOf(
+          ClusterSettings.of(Optional.of(cluster.settingsFile()), Optional.empty(), Map.of())
+              .rpc());
+
+  @TempDir private Path home;
+
+  @BeforeAll
+  static void start() {
+    cluster = DevCluster.start(DevOptions.defaults());
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void useOnceAndLoseTheChain() {
+    JsonNode environment = cluster.description().path("env");
+    environment.properties().forEach(one -> shell.with(one.getKey(), one.getValue().asText()));
+    shell.with("HOME", home).piping("kept");
+    run("kv", "put", "key").ok();
+    provider.reply(403, "");
+  }
+
+  @Test
+  void appReadsAtTheNodesThatTheRegistryListedBefore() {
+    Result read = run("kv", "get", "key").ok();
+
+    assertThat(read.out()).isEqualTo("kept");
+    assertThat(read.err()).contains("HTTP status 403", "Using the nodes that the registry listed");
+  }
+
+  @Test
+  void clusterStatusShowsTheLastKnownMembersAndFails() {
+    Result table = run("cluster", "status");
+    JsonNode json = StrictJson.value(run("cluster", "status", "--json").out());
+
+    assertThat(table.status()).isNotZero();
+    assertThat(table.out())
+        .containsPattern(cluster.url() + " +serving")
+        .contains("1 of 1 last known members serve. The present members are unknown.");
+    assertThat(json.path("majority").isNull()).isTrue();
+    assertThat(json.path("members_as_of").isTextual()).isTrue();
+  }
+
+  @Test
+  void secretIsNotSentToANodeThatMayHaveBeenRemoved() {
+    Result set =
+        run("secret", "set", "TOKEN", "--app", cluster.description().at("/apps/0/app_id").asText());
+
+    assertThat(set.status()).as(set.err()).isEqualTo(UNAVAILABLE);
+  }
+
+  @Test
+  void appDoesNotUseAListThatIsOlderThanAnyGracePeriod() throws IOException {
+    changeCache(text -> text.replaceFirst("\"20\\d\\d-", "\"2020-"));
+
+    assertThat(run("kv", "get", "key").status()).isEqualTo(UNAVAILABLE);
+    assertThat(run("cluster", "status").out()).contains("last known members");
+  }
+
+  @Test
+  void damagedListIsIgnoredAndReplaced() throws IOException {
+    changeCache(text -> text.substring(0, text.length() / 2));
+    assertThat(run("kv", "get", "key").status()).isEqualTo(UNAVAILABLE);
+
+    provider.behave();
+    run("cluster", "status").ok();
+    provider.reply(403, "");
+
+    run("kv", "get", "key").ok();
+  }
+
+  private void changeCache(UnaryOperator<String> change) throws IOException {
+    try (Stream<Path> files = Files.list(home.resolve(".cache/nova-kms"))) {
+      Path file = files.findFirst().orElseThrow();
+      Files.writeString(file, change.apply(Files.readString(file)));
+    }
+  }
+
+  private Result run(Object... arguments) {
+    return shell.run(
+        Stream.concat(Stream.of(arguments), Stream.of("--rpc", provider.url())).toArray());
+  }
+}

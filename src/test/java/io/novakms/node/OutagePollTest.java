@@ -1,0 +1,104 @@
+package io.novakms.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.StrictJson;
+import io.novakms.crypto.SyncMac;
+import io.novakms.message.OutageReport;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerException;
+import io.novakms.peer.PeerStatus;
+import io.novakms.peer.PeerTransport;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.tee.TeeKeys;
+import io.novakms.testing.Members;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OutagePollTest implements PeerTransport {
+  private static final CryptoProviders CRYPTO = CryptoProviders.available();
+  private static final OutageReport FAILING = new OutageReport(true, Duration.ofSeconds(20));
+
+  private CompletableFuture<PeerStatus> status = status(true, "");
+  private Function<JsonNode, JsonNode> member = FAILING::answering;
+
+  @Test
+  void reportIsTheMembersVote() {
+    assertThat(vote()).isEqualTo(new OutageVote.Reported(FAILING));
+  }
+
+  @Test
+  void responseToAnotherQuestionIsNoVote() {
+    member = request -> FAILING.answering(OutageReport.request("earlier"));
+
+    assertThat(vote()).isEqualTo(new OutageVote.Silent());
+  }
+
+  @Test
+  void memberIsAskedAlthoughOthersHaveUsedUpTheRateLimitOfItsStatus() {
+    status = CompletableFuture.failedFuture(PeerException.refused(429, "rate_limited"));
+
+    assertThat(vote()).isEqualTo(new OutageVote.Reported(FAILING));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, '', 403, true",
+    "true, '', 503, false",
+    "false, not_registered, 503, true",
+    "false, secret_unavailable, 503, true",
+    "false, chain_unreachable, 503, false",
+    "false, starting, 503, false"
+  })
+  void memberThatRefusesTheQuestionObjectsOnlyIfItHasReadTheChain(
+      boolean serves, String reason, int refusal, boolean reads) {
+    status = status(serves, reason);
+    member =
+        request -> {
+          throw PeerException.refused(refusal, "");
+        };
+
+    assertThat(vote()).isEqualTo(reads ? new OutageVote.Reads() : new OutageVote.Silent());
+  }
+
+  private OutageVote vote() {
+    Peer peer =
+        Members.peer(
+            Members.wallet(2), TeeKeys.generate(CRYPTO).envelopeKeys().publicKey(), "https://peer");
+    return new OutagePoll(this, Duration.ofSeconds(10), new SecureRandom())
+        .ask(peer, VerifiedSecret.throwawayForWarmUp(CRYPTO))
+        .join();
+  }
+
+  private static CompletableFuture<PeerStatus> status(boolean serves, String reason) {
+    ObjectNode json = StrictJson.object("{\"node\": {\"protocol\": [\"chain_grace\"]}}");
+    json.withObjectProperty("node").put("service_available", serves).put("reason", reason);
+    return CompletableFuture.completedFuture(PeerStatus.of(json));
+  }
+
+  @Override
+  public CompletableFuture<PeerStatus> status(Peer peer) {
+    return status;
+  }
+
+  @Override
+  public CompletableFuture<JsonNode> sync(
+      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
+    return CompletableFuture.<JsonNode>completedFuture(body).thenApply(member);
+  }
+
+  @Override
+  public CompletableFuture<JsonNode> syncProven(
+      Peer peer, Function<String, ObjectNode> body, Duration deadline) {
+    throw new UnsupportedOperationException("a poll sends no such request");
+  }
+}
