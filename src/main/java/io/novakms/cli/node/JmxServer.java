@@ -65,7 +65,7 @@ final class JmxServer {
         "No node runs in "
             + directory
             + ", or this user may not read its JMX credentials. A node that the runnable jar started"
-            + " has no JMX: use --node";
+            + " without the server command has no JMX: use --node";
     return new JmxServer(found.orElseThrow(() -> new ToolException(none)), password);
   }
 
