@@ -4,6 +4,7 @@ import io.novakms.journal.NodeJournal;
 import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
+import io.novakms.secret.SecretStatus.Origin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -202,6 +203,10 @@ final class SameSecretRun {
   private void watch() {
     cluster.app().process().after(Duration.ofSeconds(1), this::watch);
     for (Machine node : cluster.members()) {
+      // Nodes with 'ask' would refuse such a secret, but it would keep the cluster closed.
+      if (node.incarnations() > 1 && node.node().secret().status().origin() == Origin.GENERATED) {
+        violations.add("same-secret: " + node.name() + " generated a secret, after " + steps);
+      }
       if (Rotator.served(node).filter(secret -> !secret.continues(origin)).isPresent()) {
         violations.add(
             "same-secret: " + node.name() + " serves an unrelated secret, after " + steps);
