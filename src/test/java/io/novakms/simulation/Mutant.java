@@ -311,8 +311,8 @@ record Mutant(String name, List<Edit> edits) {
             "if (terms.wallet() == null) {"),
         new Mutant(
             "any image of a genuine enclave is allowed",
-            file,
-            "return own.known().filter(mine -> isSameImage(mine, proven)).isPresent()",
-            "return own.known().isPresent()"));
+            "handover/ImageRules.java",
+            "if (!isOwn && !isNamed(peer)) {",
+            "if (own.isEmpty() && !isNamed(peer)) {"));
   }
 }
