@@ -1698,14 +1698,13 @@ components:
         after:
           description: The last key of the page before; missing at first
           type: object
-          oneOf: [{required: [app_id, key]}, {required: [ledger]}]
+          required: [app_id, key]
           properties:
             app_id:
               description: The number of the app in decimal
               type: string
               pattern: "^(0|[1-9][0-9]{0,77})$"
             key: {description: "The key, any text", type: string}
-            ledger: {$ref: "#/components/schemas/LedgerKey", description: Replaces the other two}
         with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
@@ -1749,10 +1748,14 @@ components:
         to accept a proposal (`accept`). Only towards a node that names `claims` under
         `node.protocol`.
       type: object
-      required: [type, life, lives]
-      oneOf: [{required: [app_id, key]}, {required: [ledger]}]
+      required: [type, life, lives, app_id, key]
       properties:
-        type: {description: "`claim` or `accept`", type: string, enum: [claim, accept]}
+        type:
+          description: >-
+            `claim` or `accept`. The types with `ledger_` are for the ledger of a budget, which is
+            the record `APP/ADDRESS` of app 0, and go only to nodes that list `budgets`
+          type: string
+          enum: [claim, accept, ledger_claim, ledger_accept]
         life: {description: The sender's incarnation, type: integer, format: int64, minimum: 1}
         lives:
           description: The latest incarnation of each member that it knows of
@@ -1762,7 +1765,6 @@ components:
           type: string
           pattern: "^(0|[1-9][0-9]{0,77})$"
         key: {description: "The key, any text", type: string}
-        ledger: {$ref: "#/components/schemas/LedgerKey", description: Replaces `app_id` and `key`}
         promise:
           description: The ballot to promise
           type: string
@@ -2990,15 +2992,13 @@ components:
     KeyClaim:
       description: What a node keeps for one key.
       type: object
-      required: [promised_ms]
-      oneOf: [{required: [app_id, key]}, {required: [ledger]}]
+      required: [app_id, key, promised_ms]
       properties:
         app_id:
           description: The number of the app in decimal
           type: string
           pattern: "^(0|[1-9][0-9]{0,77})$"
         key: {description: "The key, any text", type: string}
-        ledger: {$ref: "#/components/schemas/LedgerKey", description: Replaces `app_id` and `key`}
         promised_ms:
           description: The time of its latest promise, in Unix milliseconds
           type: integer
@@ -3213,13 +3213,6 @@ components:
         available:
           description: Whether those are a majority of every membership that is in force
           type: boolean
-    LedgerKey:
-      description: >-
-        The app and the address of a key with budgets. Its ledger is the record with this key under
-        app 0, and goes only to nodes that list `budgets`.
-      type: string
-      pattern: "^[1-9][0-9]*/0x[0-9a-f]{40}$"
-
     MembersWithoutClaims:
       description: The members that the sender has seen to lack conditional writes; omitted if none.
       type: array

@@ -6,6 +6,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -34,6 +35,12 @@ public record ClaimRequest(
   /** The value of {@code type} where something is. */
   public static final String ACCEPT = "accept";
 
+  /** Replaces {@link #CLAIM} for a ledger, so that a node that keeps none refuses the request. */
+  public static final String LEDGER_CLAIM = "ledger_claim";
+
+  /** Replaces {@link #ACCEPT} for a ledger. */
+  public static final String LEDGER_ACCEPT = "ledger_accept";
+
   private static final String PROMISE = "promise";
 
   /**
@@ -48,7 +55,7 @@ public record ClaimRequest(
           view(body, caller),
           RecordKey.of(body),
           Optional.ofNullable(body.path(PROMISE).textValue()).map(Ballot::parse),
-          SyncJson.type(body).equals(ACCEPT)
+          List.of(ACCEPT, LEDGER_ACCEPT).contains(SyncJson.type(body))
               ? Optional.of(ProposalData.of(body))
               : Optional.empty(),
           WriteName.of(body));
@@ -62,9 +69,16 @@ public record ClaimRequest(
         .orElseThrow(() -> new IllegalArgumentException("an incarnation is missing"));
   }
 
+  private String type() {
+    if (recordKey.isLedger()) {
+      return proposal.isPresent() ? LEDGER_ACCEPT : LEDGER_CLAIM;
+    }
+    return proposal.isPresent() ? ACCEPT : CLAIM;
+  }
+
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = SyncJson.request(proposal.isPresent() ? ACCEPT : CLAIM, Optional.empty());
+    ObjectNode body = SyncJson.request(type(), Optional.empty());
     IncarnationViewJson.write(body, view);
     recordKey.writeTo(body);
     ballot.ifPresent(one -> body.put(PROMISE, one.toString()));

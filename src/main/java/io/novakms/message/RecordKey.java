@@ -15,9 +15,6 @@ public record RecordKey(AppId app, String key) {
   private static final String APP_ID = "app_id";
   private static final String KEY = "key";
 
-  /** Names a ledger instead of the other two fields, so that older nodes refuse the message. */
-  private static final String LEDGER = "ledger";
-
   /** Returns whether this is the key of a ledger. */
   public boolean isLedger() {
     return LedgerKeys.isNamespace(app);
@@ -34,9 +31,7 @@ public record RecordKey(AppId app, String key) {
    * @throws IllegalArgumentException where it is none
    */
   static RecordKey of(JsonNode json) {
-    if (LedgerKeys.owner(json.path(LEDGER).asText()).isPresent()) {
-      return new RecordKey(LedgerKeys.NAMESPACE, json.get(LEDGER).textValue());
-    }
+
     if (!json.path(APP_ID).isTextual() || !json.path(KEY).isTextual()) {
       throw new IllegalArgumentException("a key must consist of two strings");
     }
@@ -44,10 +39,6 @@ public record RecordKey(AppId app, String key) {
   }
 
   void writeTo(ObjectNode json) {
-    if (isLedger()) {
-      json.put(LEDGER, key);
-    } else {
-      json.put(APP_ID, app.toString()).put(KEY, key);
-    }
+    json.put(APP_ID, app.toString()).put(KEY, key);
   }
 }

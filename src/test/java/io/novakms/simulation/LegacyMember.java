@@ -206,7 +206,7 @@ final class LegacyMember implements Network.Host {
       String body = new String(request.body().orElseThrow(), StandardCharsets.UTF_8);
       JsonNode envelope = StrictJson.object(body);
       ObjectNode opened = (ObjectNode) envelopes.open(key, envelope).body();
-      if (opened.path("data").has("0") || opened.has("ledger") && opened.has("record")) {
+      if (opened.path("data").has("0") || opened.path("type").asText().equals("ledger_accept")) {
         cluster.broken("isolated", from.name() + " sent a ledger to " + name);
       }
       ObjectNode plain = conduct.answer(from.wallet(), opened);

@@ -123,11 +123,11 @@ class LedgerReplicationTest {
     // A sole member takes part in claims from its first one on.
     holder.graph.claims().read(holder.secret, Replica.APP, "key");
     String key = LedgerKeys.of(Replica.APP, Members.wallet(1));
-    ObjectNode claim = request("claim").put("ledger", key);
+    ObjectNode claim = request("ledger_claim").put("app_id", "0").put("key", key);
     ask(claim.put("promise", holder.clock.millis() + "-0000000000000001"));
 
     assertThat(ask(request("claim_page")).path("claims")).isEmpty();
-    assertThat(ask(LedgerJson.mark(request("claim_page"))).at("/claims/0/ledger").asText())
+    assertThat(ask(LedgerJson.mark(request("claim_page"))).at("/claims/0/key").asText())
         .isEqualTo(key);
   }
 

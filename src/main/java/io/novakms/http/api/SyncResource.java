@@ -47,6 +47,8 @@ public class SyncResource {
           LookupRequest.TYPE,
           ClaimRequest.CLAIM,
           ClaimRequest.ACCEPT,
+          ClaimRequest.LEDGER_CLAIM,
+          ClaimRequest.LEDGER_ACCEPT,
           ClaimPageRequest.TYPE,
           OutageReport.TYPE);
 

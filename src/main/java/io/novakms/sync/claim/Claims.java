@@ -144,6 +144,10 @@ public final class Claims {
         claims,
         ClaimRequest.ACCEPT,
         claims,
+        ClaimRequest.LEDGER_CLAIM,
+        claims,
+        ClaimRequest.LEDGER_ACCEPT,
+        claims,
         ClaimPageRequest.TYPE,
         request ->
             member

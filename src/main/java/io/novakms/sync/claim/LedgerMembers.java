@@ -12,7 +12,7 @@ import java.util.function.Function;
 
 /**
  * Decides which members get the claims of ledgers. Safety does not depend on it, because a node
- * without the extension refuses such a claim as malformed. Safe for use by many threads.
+ * without the extension refuses their request types. Safe for use by many threads.
  */
 final class LedgerMembers {
   private final Function<Wallet, Optional<Probe>> lastProbe;
