@@ -36,6 +36,8 @@ final class RotationRun {
   /** How long the operator waits before telling nodes to read their older journals. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  private static final Duration PUSH_TIMEOUT = Duration.ofSeconds(10);
+
   private final long seed;
   private final Chance chance;
   private final boolean hasDisks;
@@ -66,7 +68,11 @@ final class RotationRun {
 
   /** Returns the violations of the history that the seed chooses. */
   List<String> run() {
-    Map<String, String> settings = hasDisks ? Map.of("KMS_DATA_DIR", "/data") : Map.of();
+    Map<String, String> settings = new HashMap<>();
+    settings.put("PEER_REQUEST_TIMEOUT_SECONDS", Long.toString(PUSH_TIMEOUT.toSeconds()));
+    if (hasDisks) {
+      settings.put("KMS_DATA_DIR", "/data");
+    }
     try (ChangingCluster started =
         new ChangingCluster(seed, chance.oneOf(List.of(3, 3, 4, 5)), settings)) {
       cluster = started;
@@ -224,9 +230,20 @@ final class RotationRun {
     if (!now.hash().equals(before)) {
       landed.add(now.hash());
     }
-    // A push that was lost in the last partition has to time out first.
-    cluster.pass(Duration.ofSeconds(15));
+    awaitLostPushes(start);
     probe.roundThatMustSucceed();
+  }
+
+  /**
+   * Waits until every push that a partition lost has timed out. A node has one batch in flight per
+   * peer and cannot tell a lost batch from a slow one, and unlike TCP this network never
+   * retransmits. Until the time-out, a write queues behind that batch and gets 503.
+   *
+   * <p>The wait counts from the end of the faults, so it hides no failure after a later recovery.
+   */
+  private void awaitLostPushes(long faultsEnded) {
+    long left = faultsEnded + PUSH_TIMEOUT.toNanos() - cluster.nodes().now();
+    cluster.pass(Duration.ofNanos(Math.max(0, left)));
   }
 
   private void consent(Machine node) {
