@@ -3,6 +3,7 @@ package io.novakms.acceptance;
 import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
+import io.novakms.testing.JvmProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -119,8 +120,12 @@ final class PayaraServer implements ServerUnderTest {
 
   @Override
   public void stop() {
-    asadmin("stop-domain", "--kill=false", "--timeout", Long.toString(ENDING.toSeconds()))
-        .run(STEP);
+    try {
+      asadmin("stop-domain", "--kill=false", "--timeout", Long.toString(ENDING.toSeconds()))
+          .run(STEP);
+    } catch (IllegalStateException e) {
+      throw process.map(running -> notEnded(running, e)).orElse(e);
+    }
     ended();
   }
 
@@ -290,12 +295,20 @@ final class PayaraServer implements ServerUnderTest {
             running.onExit().get(ENDING.toSeconds(), TimeUnit.SECONDS);
             OrphanGuard.ofThisJvm().drop(running);
           } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException("Payara Server does not end", e);
+            throw notEnded(running, e);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
           }
         });
     process = Optional.empty();
+  }
+
+  /** Puts a thread dump into the failure, because a CI run may keep nothing but its output. */
+  private static IllegalStateException notEnded(ProcessHandle running, Exception cause) {
+    return new IllegalStateException(
+        "Payara Server did not stop cleanly. Its threads:\n"
+            + new JvmProcess(running.pid()).threadDump(),
+        cause);
   }
 }

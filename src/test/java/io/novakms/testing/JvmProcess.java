@@ -51,6 +51,15 @@ public final class JvmProcess {
     return Long.parseLong(total.group(1));
   }
 
+  /** Returns the stacks and locks of its threads, or the reason why the JVM gave none. */
+  public String threadDump() {
+    try {
+      return ask("Thread.print");
+    } catch (IllegalStateException | UncheckedIOException e) {
+      return "no thread dump of process " + pid + ": " + e.getMessage();
+    }
+  }
+
   private int count(String what, Predicate<Path> which) {
     try (Stream<Path> entries = Files.list(Path.of("/proc", Long.toString(pid), what))) {
       return Math.toIntExact(entries.filter(which).count());
