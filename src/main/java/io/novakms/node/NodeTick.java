@@ -49,7 +49,7 @@ public final class NodeTick {
   /** Compares this node's clock with others; {@link ClockSkewMonitor#check}. */
   @FunctionalInterface
   public interface ClockCheck {
-    /** Returns the clock's fault, or empty. Does not block. */
+    /** Returns the clock's fault, or empty; bounded in time. */
     Optional<String> check(ChainBlock block, PeerSet peers);
   }
 

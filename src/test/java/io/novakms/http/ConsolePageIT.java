@@ -83,6 +83,19 @@ class ConsolePageIT {
   }
 
   @Test
+  void nodeInItsGracePeriodShowsWhatItServesAndTheTimeLeft() {
+    console.reason = "chain_unreachable";
+    console.detail = "no answer in 5 s";
+    console.graceLeftMs = Duration.ofSeconds(42 * 60 + 50).toMillis();
+    visit("Open, without the chain");
+
+    assertThat(browser.text(".gate"))
+        .contains("Writes get 503", "Grace period: 42 min", "Do not restart nodes");
+    assertThat(spoken()).contains("takes no writes");
+    browser.screenshot("grace");
+  }
+
+  @Test
   void openNodeThatTakesNoWritesSaysSoAndWhatToDo() {
     console.journalProblem = "the disk is full: make room on it";
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
+import io.novakms.crypto.StrictJson;
 import io.novakms.http.console.ConsoleCluster;
 import io.novakms.http.console.ConsoleFiles;
 import io.novakms.model.SecretHolding;
@@ -305,6 +306,20 @@ class ConsoleRouteTest extends ServedNode {
     assertThat(other.path("state").textValue()).isEqualTo("unknown");
     assertThat(other.path("sees").isNull()).isTrue();
     assertThat(other.path("probe").isNull()).isTrue();
+  }
+
+  @Test
+  void stateShowsAnOutdatedReportOfAPeerAsUnknown() {
+    node.members(peer.member());
+    PeerStatus open = PeerStatus.of(StrictJson.object("{\"node\": {\"service_available\": true}}"));
+    node.world.statuses = asked -> CompletableFuture.completedFuture(open);
+    node.health.refresh(node.peers.current());
+    assertThat(state().at("/cluster/members/1/state").textValue()).isEqualTo("open");
+    node.world.statuses = asked -> new CompletableFuture<>();
+
+    time.advance(node.config.peers().cacheTtl().plus(node.config.tick().lease()));
+
+    assertThat(state().at("/cluster/members/1/state").textValue()).isEqualTo("unknown");
   }
 
   @Test

@@ -73,6 +73,7 @@ final class ScriptedConsole implements AutoCloseable {
   volatile boolean open = true;
   volatile String reason;
   volatile String detail;
+  volatile Long graceLeftMs;
   volatile String journalProblem;
   volatile String rotation;
   volatile String rewrite = "complete";
@@ -142,6 +143,7 @@ final class ScriptedConsole implements AutoCloseable {
         .put("detail", detail)
         .put("since", now.minusSeconds(42).toString())
         .put("lease_left_ms", open ? LEASE_MS - now.toEpochMilli() % 2000 : null)
+        .put("grace_left_ms", graceLeftMs)
         .put("lease_ms", LEASE_MS);
     state.withObject("/ticks").set("last", last(now));
     // Number 95 hung.

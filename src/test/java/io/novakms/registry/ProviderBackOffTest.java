@@ -1,8 +1,11 @@
 package io.novakms.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.model.Wallet;
+import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.RpcDouble;
 import java.time.Duration;
 import java.util.Map;
@@ -41,6 +44,19 @@ class ProviderBackOffTest extends OnScriptedRegistry {
     failTicks(TICKS);
 
     assertThat(node.batches().stream().mapToInt(JsonNode::size).sum()).isLessThan(TICKS);
+  }
+
+  @Test
+  void failingLookUpsOfOneWalletDoNotPauseTheTicks() {
+    Wallet stranger = Structs.wallet(77);
+    registry.answer(registry.apps.getInstanceByWallet(stranger), RpcDouble.error(1, "failed", ""));
+
+    for (int i = 0; i < 10; i++) {
+      ticker.advance(TICK);
+      assertThatThrownBy(() -> chain.find(stranger)).isInstanceOf(ChainException.class);
+    }
+
+    assertThat(chain.read().members()).hasSize(3);
   }
 
   @Test

@@ -1,10 +1,13 @@
 package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AdminOperation;
+import io.novakms.admin.RemoteAdmin;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
 import io.novakms.metrics.ScrapeFormat;
@@ -12,6 +15,7 @@ import io.novakms.model.Reason;
 import io.novakms.node.GateState;
 import io.novakms.node.PeerSnapshot;
 import io.novakms.simulation.AppClient.Reply;
+import io.novakms.testing.PersonBeans;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -121,6 +125,16 @@ class ChainOutageTest {
         call(() -> app.call(a, "POST", "/kms/sign", key.deepCopy().put("message", "hi there"))));
     DataCalls.ok(
         call(() -> app.call(a, "POST", "/kms/public-key", key.deepCopy().put("proof", true))));
+  }
+
+  @Test
+  void rotationIsRefusedAtOnce() {
+    startInGrace();
+    RemoteAdmin admin = new PersonBeans(a.node()).admin();
+
+    assertThatThrownBy(
+            () -> admin.run(AdminOperation.ROTATE_PREPARE, object(), target -> {}, done -> {}))
+        .hasMessageContainingAll("chain_unreachable", "rotation");
   }
 
   @Test

@@ -60,7 +60,8 @@ public final class Provider implements ChainSource {
       backOff.failed(e.getMessage());
       throw e;
     }
-    if (reads.isEmpty() || reads.stream().anyMatch(round.answers()::isAnswered)) {
+    // Anybody can cause the single read of a wallet, so its failure must not make ticks pause.
+    if (reads.size() <= 1 || reads.stream().anyMatch(round.answers()::isAnswered)) {
       backOff.answered();
     } else {
       backOff.failed(name() + " returns blocks, but answers no call of a contract");

@@ -1,0 +1,42 @@
+package io.novakms.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.Output;
+import io.novakms.model.Wallet;
+import io.novakms.testing.Members;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class MemberReportTest {
+  private static final Wallet WALLET = Members.wallet(1);
+
+  @Test
+  void memberInItsGracePeriodShowsTheTimeLeftAndIsNotSafeToBuildOn() {
+    MemberReport member = servingWith(1_830_000L);
+
+    assertThat(member.state()).isEqualTo("grace: 30 min left");
+    assertThat(member.isSettledWith(Set.of(WALLET))).isFalse();
+  }
+
+  @Test
+  void memberThatReadsTheChainServes() {
+    MemberReport member = servingWith(null);
+
+    assertThat(member.state()).isEqualTo("serving");
+    assertThat(member.isSettledWith(Set.of(WALLET))).isTrue();
+  }
+
+  private static MemberReport servingWith(Long graceLeftMs) {
+    ObjectNode status = Output.object();
+    status.putObject("cluster").put("total_instances", 1);
+    status
+        .putObject("node")
+        .put("tee_wallet", WALLET.address())
+        .put("service_available", true)
+        .put("vouches", true)
+        .put("grace_left_ms", graceLeftMs);
+    return new MemberReport(WALLET, "https://node", status, "");
+  }
+}
