@@ -224,9 +224,9 @@ class PolicyOnChainTest {
             FIRST_VERSION,
             NewInstance.verified(OWNER, node.url().toString(), app.node().publicKey().spki()));
     try {
-      TestShell.Result disagreeing = shell.piping(proof).run("key", "verify", "-");
-      assertThat(disagreeing.status()).isEqualTo(1);
-      assertThat(disagreeing.err()).contains("only 1 of 2 members");
+      TestShell.Result unsigned = shell.piping(proof).run("key", "verify", "-");
+      assertThat(unsigned.status()).isEqualTo(3);
+      assertThat(unsigned.err()).contains("1 of 2 members");
 
       chain.updateInstance(second, "not a URL", new byte[0]);
       TestShell.Result silent = shell.piping(proof).run("key", "verify", "-");
