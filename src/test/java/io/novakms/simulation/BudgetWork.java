@@ -16,7 +16,8 @@ import java.util.Map;
 /**
  * Pays with a key that has a budget, at several nodes at once, and checks {@code within-budget}:
  * whatever the nodes report as charged, the payments that are signed within one window must add up
- * to at most the maximum.
+ * to at most the maximum. The usage that a node reports must cover them, which exposes a lost
+ * charge before the budget is exhausted.
  */
 final class BudgetWork {
   private static final Payments KEY = new Payments("budgeted", 100, 300);
@@ -46,13 +47,17 @@ final class BudgetWork {
       return;
     }
     Process process = app.client().process();
-    for (int left = chance.between(1, 3); left > 0; left--) {
+    for (int left = chance.between(2, 4); left > 0; left--) {
       // Some payments repeat or replace an earlier one, as a client does after a failure.
       long chosen = chance.once(0.2) ? nonce : ++nonce;
-      int amount = chance.between(1, 40);
+      int amount = chance.between(1, 16);
       Machine node = chance.oneOf(cluster.machines());
-      process.execute(() -> pay(node, chosen, amount));
+      // Within a few messages of each other, so that one node's prepare meets another's accept.
+      long delayNanos = (long) (chance.unit() * 4e6 * cluster.plan().latencyMs());
+      process.after(Duration.ofNanos(delayNanos), () -> pay(node, chosen, amount));
     }
+    Machine reader = chance.oneOf(cluster.machines());
+    process.after(Duration.ofSeconds(3), () -> readUsage(reader));
     process.after(chance.around(THINK), this::begin);
   }
 
@@ -63,9 +68,25 @@ final class BudgetWork {
     cluster.trace(
         "payment " + chosen + " of " + amount + " at " + node.name() + ": " + reply.status());
     if (reply.isOk()) {
-      check(signer(reply.body()), payment);
+      Wallet address = signer(reply.body());
+      signed.computeIfAbsent(address, none -> new ArrayList<>()).add(payment);
+      check(address, signed.get(address), KEY.max(), "the maximum");
     } else if (reply.status() == 500 || reply.status() == 400 || reply.status() == 507) {
       cluster.broken("standing", node.name() + " answered a payment with " + reply);
+    }
+  }
+
+  private void readUsage(Machine node) {
+    Map<Wallet, List<Asked>> before = new HashMap<>();
+    signed.forEach((address, payments) -> before.put(address, List.copyOf(payments)));
+    AppClient.Reply reply = app.client().call(node, "POST", "/kms/public-key", KEY.usage());
+    if (reply.isOk()) {
+      Wallet address = Wallet.parse(reply.body().path("address").asText());
+      check(
+          address,
+          before.getOrDefault(address, List.of()),
+          Payments.used(reply.body()),
+          "the usage at " + node.name());
     }
   }
 
@@ -76,11 +97,10 @@ final class BudgetWork {
         WalletSignature.parse(response.path("signature").asText()));
   }
 
-  private void check(Wallet address, Asked latest) {
-    signed.computeIfAbsent(address, none -> new ArrayList<>()).add(latest);
+  private void check(Wallet address, List<Asked> payments, long limit, String what) {
     long from = cluster.now() - window().toNanos();
     Map<Long, Long> largest = new HashMap<>();
-    signed.get(address).forEach(one -> largest.merge(one.nonce(), one.amount(), Math::max));
+    payments.forEach(one -> largest.merge(one.nonce(), one.amount(), Math::max));
     Map<Long, Long> earlier = new HashMap<>();
     asked.stream()
         .filter(one -> one.atNanos() < from)
@@ -89,8 +109,10 @@ final class BudgetWork {
         largest.entrySet().stream()
             .mapToLong(one -> Math.max(0, one.getValue() - earlier.getOrDefault(one.getKey(), 0L)))
             .sum();
-    if (total > KEY.max() && keepsWrites()) {
-      cluster.broken("within-budget", address + " signed for " + total + " within one window");
+    if (total > limit && keepsWrites()) {
+      cluster.broken(
+          "within-budget",
+          address + " signed for " + total + " in a window, but " + what + " is " + limit);
     }
   }
 
