@@ -21,7 +21,7 @@ final class BudgetPart implements Part {
   private static final int CALLERS = 32;
   private static final double MAX_LATENCY_RATIO = 1.5;
   private static final double MIN_RATE_RATIO = 3;
-  private static final Payments KEY = new Payments("agent", Long.MAX_VALUE, 86_400);
+  private static final Payments KEY = new Payments("agent", 1_000_000_000_000_000L, 86_400);
 
   private final AtomicLong nonce = new AtomicLong();
   private final LongAdder failures = new LongAdder();

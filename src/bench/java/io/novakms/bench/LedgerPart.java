@@ -75,6 +75,6 @@ final class LedgerPart implements Part {
   }
 
   private static Payments key(String name) {
-    return new Payments(name, Long.MAX_VALUE, DAY.toSeconds());
+    return new Payments(name, 1_000_000_000_000_000L, DAY.toSeconds());
   }
 }

@@ -2,6 +2,7 @@ package io.novakms.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.StrictJson;
 import io.novakms.policy.PolicyVectors;
 
 /**
@@ -36,7 +37,14 @@ final class PolicyPart implements Part {
         if (known.path("name").asText().equals(request)) {
           ObjectNode policy = vector.get("policy").<ObjectNode>deepCopy().without("budgets");
           policy.findParents("charge").forEach(parent -> ((ObjectNode) parent).remove("charge"));
-          compare(stage, report, title, known.get("request"), policy, NESTED_TARGET);
+          // The constraint "self" means another address here than in the vectors.
+          String own = stage.address("agent", policy).address().substring(2);
+          String text =
+              known
+                  .get("request")
+                  .toString()
+                  .replace(vector.get("address").asText().substring(2), own);
+          compare(stage, report, title, StrictJson.object(text), policy, NESTED_TARGET);
           return;
         }
       }

@@ -3,8 +3,12 @@ package io.novakms.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ClientAddress;
+import io.novakms.crypto.SigningAlgorithm;
+import io.novakms.crypto.SigningKey;
 import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
+import io.novakms.policy.Policy;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.NodeEntry;
 import io.novakms.testing.TestCaller;
@@ -28,12 +32,15 @@ final class SigningStage implements AutoCloseable {
   private static final ClientAddress CLIENT =
       new ClientAddress(InetAddress.getLoopbackAddress(), false);
 
+  private static final AppId APP = AppId.of(49);
+
   private final Logger audit = Logger.getLogger("io.novakms.audit");
   private final Level auditLevel = audit.getLevel();
   private final ManualTime time = new ManualTime();
   private final TestNode node =
       new TestNode(
-          TestSettings.with(Map.of("RATE_LIMIT_PER_MINUTE", "10000000")),
+          TestSettings.with(
+              Map.of("RATE_LIMIT_PER_MINUTE", "10000000", "KMS_GATE_LEASE_SECONDS", "3600")),
           time,
           time,
           Runnable::run);
@@ -43,11 +50,21 @@ final class SigningStage implements AutoCloseable {
   SigningStage() {
     audit.setLevel(Level.OFF);
     node.heart.open();
-    node.registry.put(app.wallet(), () -> app.instanceOf(AppId.of(49)));
+    node.registry.put(app.wallet(), () -> app.instanceOf(APP));
   }
 
   TestNode node() {
     return node;
+  }
+
+  /** Returns the address of the app's signing key {@code name} under {@code policy}. */
+  Wallet address(String name, JsonNode policy) {
+    try (SigningKey key =
+        node.secret
+            .keys()
+            .signingKey(APP, Policy.parse(policy).hash(), SigningAlgorithm.SECP256K1, name)) {
+      return key.address().orElseThrow();
+    }
   }
 
   /** Moves the node's clock and its newest block on by {@code span}. */
