@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 /** Budgets in a cluster with a real node of release 1.1.0, which knows no ledgers. */
 @Tag("long")
 class BudgetsWithReleaseIT {
-  private static final String RELEASE_1_1_0 = "8e86855d";
   private static final Payments AGENT = new Payments("agent", 100, 86_400);
 
   private final List<OperatedNode> nodes = new ArrayList<>();
@@ -46,7 +45,7 @@ class BudgetsWithReleaseIT {
 
   @Test
   void budgetKeepsCountingWhileNodesChangeTheirRelease() throws IOException {
-    Release released = Release.of(RELEASE_1_1_0);
+    Release released = Release.of(Release.V1_1_0);
     start(Release.present(), Release.present(), released);
 
     eventually(() -> pay(0, 1, 60));

@@ -28,6 +28,9 @@ import java.util.concurrent.TimeUnit;
  * @param files where its {@code docs} and its {@code server-config} are
  */
 record Release(String name, Path war, Path files) {
+  /** The commit of release 1.1.0. */
+  static final String V1_1_0 = "8e86855d";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -63,14 +66,18 @@ record Release(String name, Path war, Path files) {
     return new Release(commit, directory.resolve("nova-kms.war"), directory);
   }
 
-  /** Returns the JDK that it runs on: former releases shipped with Java 17. */
+  /** Returns the JDK that it runs on: releases before 1.1.0 shipped with Java 17. */
   Path javaHome() {
-    return equals(present()) ? Jdks.ofThisTest() : Jdks.oldest();
+    return supportsPayara7() ? Jdks.ofThisTest() : Jdks.oldest();
   }
 
-  /** Returns the Payara Micro that it runs on: former releases shipped with version 6. */
+  /** Returns the Payara Micro that it runs on: releases before 1.1.0 shipped with version 6. */
   Path server() {
-    return equals(present()) ? PayaraMicroSetup.preparedJar(war) : MicroJars.version6();
+    return supportsPayara7() ? PayaraMicroSetup.preparedJar(present().war()) : MicroJars.version6();
+  }
+
+  private boolean supportsPayara7() {
+    return equals(present()) || name.equals(V1_1_0);
   }
 
   private static Path cache() {

@@ -26,12 +26,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three nodes of a former release are upgraded one after the other while an app works, and taken
- * back, as {@code docs/upgrade.md} says. Former releases run on Payara 6 and Java 17, and this one
- * on the server and JDK of the build. {@code -Dkms.release=COMMIT} tries one release only.
+ * back, as {@code docs/upgrade.md} says. Releases before 1.1.0 run on Payara 6 and Java 17, and
+ * later ones on the server and JDK of the build. {@code -Dkms.release=COMMIT} tries one release
+ * only.
  */
 @Tag("long")
 class UpgradeIT {
   private static final String RELEASE_1_0_0 = "5d015dc";
+  private static final List<String> BEFORE_1_0_0 = List.of("f8079c2", "ee606d3");
   private static final int NODES = 3;
   private static final Duration CALL = Duration.ofSeconds(20);
 
@@ -88,7 +90,9 @@ class UpgradeIT {
 
   static List<String> releases() {
     String only = System.getProperty("kms.release", "");
-    return only.isEmpty() ? List.of("f8079c2", "ee606d3", RELEASE_1_0_0) : List.of(only);
+    return only.isEmpty()
+        ? List.of("f8079c2", "ee606d3", RELEASE_1_0_0, Release.V1_1_0)
+        : List.of(only);
   }
 
   private void startCluster(Release release) {
@@ -119,8 +123,7 @@ class UpgradeIT {
     node.stop();
     node.install(release);
     node.start();
-    if (!release.equals(Release.present()) && !release.name().equals(RELEASE_1_0_0)) {
-      // Back to a commit before 1.0.0.
+    if (BEFORE_1_0_0.contains(release.name())) {
       node.register(DevChain.FIRST_VERSION);
     }
     awaitReady(node);
