@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,9 @@ class RetriesAcrossRotationTest {
   void callWhoseFirstAttemptMetAClosedGateSucceedsAfterTheRotation() {
     ObjectNode put = calls.once(value("k", "v"));
     operator.rotate();
+    // Nodes tick every second after a commit, which leaves this seed's provider no calls to look
+    // up a new caller.
+    calls.nodes.pass(Duration.ofSeconds(15));
 
     ok(calls.send(1, retry(put)));
 

@@ -304,11 +304,22 @@ public final class JsonRpc implements AutoCloseable {
     }
   }
 
-  private List<RpcResponse> send(List<RpcCall> calls) {
+  /**
+   * Waits out a short {@code Retry-After}, because a failure would make the caller split batches.
+   */
+  private void awaitRetryAfter() {
     Optional<RpcTransport.RefusedException> pending = retryAfter.pending();
-    if (pending.isPresent()) {
+    if (pending.isEmpty()) {
+      return;
+    }
+    if (pending.get().retryAfter().compareTo(timeout.dividedBy(2)) > 0) {
       throw failed(pending.get());
     }
+    pause(pending.get().retryAfter());
+  }
+
+  private List<RpcResponse> send(List<RpcCall> calls) {
+    awaitRetryAfter();
     pause(rateLimit.reserve(calls.size()));
     long start = ticker.nanos();
     Outcome outcome = Outcome.UNREACHABLE;
