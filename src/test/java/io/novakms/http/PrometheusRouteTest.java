@@ -34,7 +34,14 @@ class PrometheusRouteTest extends ServedNode {
   private static final String TOKEN = "s3cret-token-of-the-scraper";
 
   PrometheusRouteTest() {
-    super(Map.of("NONCE_RATE_LIMIT_PER_MINUTE", "100000", "RATE_LIMIT_PER_MINUTE", "1000000"));
+    super(
+        Map.of(
+            "NONCE_RATE_LIMIT_PER_MINUTE",
+            "100000",
+            "RATE_LIMIT_PER_MINUTE",
+            "1000000",
+            "PUBLIC_RATE_LIMIT_PER_MINUTE",
+            "1000000"));
   }
 
   private Exposition scrape() {
