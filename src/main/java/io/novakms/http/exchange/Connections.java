@@ -46,7 +46,7 @@ final class Connections {
     Object server = unwrapped(request);
     try {
       if (PAYARA.get(0).isOf(server)) {
-        TERMINATE.call(follow(server, PAYARA));
+        terminateOnPayara(server);
       } else if (WILDFLY.get(0).isOf(server)
           && follow(server, WILDFLY) instanceof Closeable connection) {
         connection.close();
@@ -57,6 +57,18 @@ final class Connections {
           "a connection could not be closed; this server version may be unsupported",
           e);
     }
+  }
+
+  /** Does nothing if Payara has recycled the request: a getter then returns null. */
+  private static void terminateOnPayara(Object request) throws ReflectiveOperationException {
+    Object at = request;
+    for (NamedMethod getter : PAYARA) {
+      at = getter.call(at);
+      if (at == null) {
+        return;
+      }
+    }
+    TERMINATE.call(at);
   }
 
   /**

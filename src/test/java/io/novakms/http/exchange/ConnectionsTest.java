@@ -23,6 +23,18 @@ class ConnectionsTest {
   }
 
   @Test
+  void endingARecycledRequestLogsNothing() {
+    ServersRequest.OfPayara request = new ServersRequest.OfPayara(0);
+    request.isRecycled = true;
+
+    try (LogLines log = new LogLines("io.novakms.http")) {
+      Connections.end(request);
+
+      assertThat(log.lines()).isEmpty();
+    }
+  }
+
+  @Test
   void nothingIsCompletedOnPayaraBeforeTheDispatchHasReturned() {
     ServersRequest.OfPayara request = new ServersRequest.OfPayara(0);
     AtomicInteger completed = new AtomicInteger();

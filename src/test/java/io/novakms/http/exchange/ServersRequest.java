@@ -33,6 +33,9 @@ abstract class ServersRequest extends Request {
     /** Whether the request, which is asynchronous, has left its dispatch. */
     boolean hasReturned;
 
+    /** Whether the server has finished with the request, and detached its connection. */
+    boolean isRecycled;
+
     /** Opens when the connection has ended, for who reads from it. */
     final CountDownLatch cut = new CountDownLatch(1);
 
@@ -56,7 +59,7 @@ abstract class ServersRequest extends Request {
       }
 
       public Object getConnection() {
-        return this;
+        return isRecycled ? null : this;
       }
 
       public Object getTransport() {
