@@ -70,7 +70,7 @@ public final class Ledgers {
     this.registers = registers;
     this.sealed = new SealedLedgers(values);
     this.clock = clock;
-    this.rounds = new SharedRounds<>(waiting, registers.maxWait());
+    this.rounds = new SharedRounds<>(waiting, registers.maxWait(), registers::awaitTurn);
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -21,6 +22,7 @@ import java.util.function.Function;
 final class SharedRounds<J, R> {
   private final WaitingRequests waiting;
   private final Duration maxWait;
+  private final Consumer<String> awaitTurn;
 
   /** The callers that wait for the next round of each key that has a round under way. */
   private final Map<String, List<Caller>> queues = new HashMap<>();
@@ -32,7 +34,7 @@ final class SharedRounds<J, R> {
     final CompletableFuture<Boolean> woken = new CompletableFuture<>();
 
     // Both guarded by the lock of the enclosing object.
-    List<Caller> toLead;
+    boolean leads;
     Attempt<List<R>> results;
 
     Caller(List<J> jobs) {
@@ -40,8 +42,13 @@ final class SharedRounds<J, R> {
     }
   }
 
-  /** Creates rounds for which a caller waits at most {@code maxWait}, unless it runs them. */
-  SharedRounds(WaitingRequests waiting, Duration maxWait) {
+  /**
+   * Creates rounds for which a caller waits at most {@code maxWait}, unless it runs them.
+   *
+   * @param awaitTurn delays a key's round. Jobs that arrive meanwhile still join that round
+   */
+  SharedRounds(WaitingRequests waiting, Duration maxWait, Consumer<String> awaitTurn) {
+    this.awaitTurn = awaitTurn;
     this.waiting = waiting;
     this.maxWait = maxWait;
   }
@@ -64,9 +71,8 @@ final class SharedRounds<J, R> {
       if (!enter(key, caller)) {
         waiting.await(caller.woken, maxWait);
       }
-      List<Caller> group = leave(key, caller);
-      if (group != null) {
-        lead(key, group, round);
+      if (leave(key, caller)) {
+        lead(key, caller, round);
       }
       List<R> results = resultsOf(caller).get();
       waiting.answered();
@@ -80,24 +86,27 @@ final class SharedRounds<J, R> {
   private synchronized boolean enter(String key, Caller caller) {
     List<Caller> queue = queues.putIfAbsent(key, new ArrayList<>());
     if (queue == null) {
-      caller.toLead = List.of(caller);
+      caller.leads = true;
     } else {
       queue.add(caller);
     }
     return queue == null;
   }
 
-  /** Ends the caller's wait, and returns the group whose round it must run, or null. */
-  private synchronized List<Caller> leave(String key, Caller caller) {
+  /** Ends the caller's wait, and returns whether it must run a round. */
+  private synchronized boolean leave(String key, Caller caller) {
     if (queues.containsKey(key)) {
       queues.get(key).remove(caller);
     }
-    return caller.toLead;
+    return caller.leads;
   }
 
-  private void lead(String key, List<Caller> group, Function<List<J>, List<R>> round) {
-    List<J> jobs = group.stream().flatMap(caller -> caller.jobs.stream()).toList();
+  private void lead(String key, Caller leader, Function<List<J>, List<R>> round) {
+    List<Caller> group = new ArrayList<>(List.of(leader));
     try {
+      awaitTurn.accept(key);
+      group.addAll(takeQueue(key));
+      List<J> jobs = group.stream().flatMap(caller -> caller.jobs.stream()).toList();
       distribute(group, Attempt.of(() -> round.apply(jobs)));
     } finally {
       Caller next = handOver(key);
@@ -106,6 +115,10 @@ final class SharedRounds<J, R> {
       }
       group.forEach(caller -> caller.woken.complete(true));
     }
+  }
+
+  private synchronized List<Caller> takeQueue(String key) {
+    return queues.put(key, new ArrayList<>());
   }
 
   private synchronized void distribute(List<Caller> group, Attempt<List<R>> all) {
@@ -119,13 +132,13 @@ final class SharedRounds<J, R> {
 
   /** Returns the caller that runs the next round; null if none waits. */
   private synchronized Caller handOver(String key) {
-    List<Caller> group = queues.remove(key);
-    if (group.isEmpty()) {
+    if (queues.get(key).isEmpty()) {
+      queues.remove(key);
       return null;
     }
-    queues.put(key, new ArrayList<>());
-    group.get(0).toLead = group;
-    return group.get(0);
+    Caller next = queues.get(key).remove(0);
+    next.leads = true;
+    return next;
   }
 
   private synchronized Attempt<List<R>> resultsOf(Caller caller) {

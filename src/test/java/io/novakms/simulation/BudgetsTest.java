@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +27,10 @@ class BudgetsTest {
   private static final Map<String, String> JOURNALS = Map.of("KMS_DATA_DIR", "/data");
   private static final Payments DAILY = new Payments("agent", 100, 86_400);
   private static final Payments SHORT = new Payments("agent", 100, 60);
+  private static final Payments LARGE = new Payments("agent", 1_000_000, 86_400);
 
   private ChangingCluster cluster;
+  private long nonce;
 
   @AfterEach
   void stop() {
@@ -56,35 +59,42 @@ class BudgetsTest {
   @ValueSource(booleans = {false, true})
   void contentionFailsNoCallerAndChargesEachPaymentOnce(boolean hasJournals) {
     start(hasJournals ? JOURNALS : Map.of());
-    Payments large = new Payments("agent", 1_000_000, 86_400);
-    List<CompletableFuture<Boolean>> callers = new ArrayList<>();
-    for (int i = 0; i < 32; i++) {
-      int caller = i;
-      callers.add(
-          cluster
-              .nodes()
-              .begin(
-                  cluster.app().process(),
-                  Duration.ZERO,
-                  () -> {
-                    for (int n = 0; n < 12; n++) {
-                      Reply reply =
-                          cluster
-                              .app()
-                              .call(
-                                  node(caller % 3),
-                                  "POST",
-                                  "/kms/sign",
-                                  large.pay(100L * caller + n, 1));
-                      assertThat(Payments.charged(ok(reply))).isEqualTo(1);
-                    }
-                    return true;
-                  }));
+
+    pay(32, 12);
+
+    assertThat(used(node(0), LARGE)).isEqualTo(32 * 12);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void nodesThatShareABudgetTakeTurnsInsteadOfOvertakingEachOther(int size) {
+    cluster = new ChangingCluster(58, size, Map.of());
+    int payments = 10;
+    long before = rounds();
+
+    pay(32, payments);
+
+    // At best, one claim and one proposal serve all callers of a node.
+    long fewest = 2L * size * payments;
+    assertThat(rounds() - before).isLessThan(fewest * 3 / 2);
+  }
+
+  @Test
+  void nodeThatDiesDuringItsTurnFailsNoPaymentAtTheOthers() {
+    start(Map.of());
+    pay(6, 3);
+    long before = rounds();
+    begin(node(2), "/kms/sign", LARGE.pay(++nonce, 1));
+    while (rounds() == before) {
+      cluster.pass(Duration.ofMillis(1));
     }
+    // The claim has reached the others, and the proposal is not sent yet.
+    cluster.pass(Duration.ofMillis(5));
+    node(2).kill();
 
-    callers.forEach(this::await);
+    pay(2, 10);
 
-    assertThat(used(node(0), large)).isEqualTo(32 * 12);
+    assertThat(used(node(0), LARGE)).isBetween(38L, 39L);
   }
 
   @Test
@@ -116,6 +126,20 @@ class BudgetsTest {
     cluster.awaitSettled();
 
     assertThat(used(node(1), DAILY)).isEqualTo(60);
+  }
+
+  @Test
+  void nodeWithAFullDiskStillRefusesAndReadsButReleasesNoSignature() {
+    start(JOURNALS);
+    node(0).disk().setFull(true);
+    ok(sign(node(1), DAILY.pay(1, 30)));
+    cluster.pass(Duration.ofSeconds(1));
+    ok(sign(node(1), DAILY.pay(2, 30)));
+
+    assertThat(used(node(0), DAILY)).isEqualTo(60);
+    assertThat(sign(node(0), DAILY.pay(3, 60)).code()).isEqualTo("budget_exceeded");
+    assertThat(sign(node(0), DAILY.pay(3, 40)).code()).isEqualTo("undecided");
+    ok(sign(node(2), DAILY.pay(3, 40)));
   }
 
   @Test
@@ -239,6 +263,32 @@ class BudgetsTest {
 
   private void start(Map<String, String> settings) {
     cluster = new ChangingCluster(58, 3, settings);
+  }
+
+  /** Lets {@code callers}, spread over the nodes, each make {@code count} payments of 1. */
+  private void pay(int callers, int count) {
+    List<CompletableFuture<Boolean>> all = new ArrayList<>();
+    AppClient app = cluster.app();
+    for (int i = 0; i < callers; i++) {
+      Machine node = node(i % cluster.machines().size());
+      Supplier<Boolean> caller =
+          () -> {
+            for (int n = 0; n < count; n++) {
+              Reply reply = app.call(node, "POST", "/kms/sign", LARGE.pay(++nonce, 1));
+              assertThat(Payments.charged(ok(reply))).isEqualTo(1);
+            }
+            return true;
+          };
+      all.add(cluster.nodes().begin(app.process(), Duration.ZERO, caller));
+    }
+    all.forEach(this::await);
+  }
+
+  /** Returns how many claims and proposals the nodes have sent. */
+  private long rounds() {
+    return cluster.machines().stream()
+        .mapToLong(node -> node.node().claims().counts().rounds())
+        .sum();
   }
 
   private void downgrade(Machine node) {

@@ -45,6 +45,9 @@ final class ClaimNetwork implements Operation.Network {
   private static final DoublingDelay WAIT =
       new DoublingDelay(Duration.ofMillis(20), Duration.ofMillis(320));
 
+  /** Shared with the registers of ledgers. */
+  final LedgerTurns turns;
+
   private final SyncContext context;
   private final ClaimMember member;
   private final ClaimMemory memory;
@@ -82,6 +85,21 @@ final class ClaimNetwork implements Operation.Network {
     this.timeout = timeout;
     this.clock = clock;
     this.random = random;
+    this.turns = new LedgerTurns(context, timeout.dividedBy(2));
+  }
+
+  /** Returns this member's response to a claim or proposal of any node, this one included. */
+  ClaimResponse answer(VerifiedSecret secret, ClaimRequest request) {
+    ClaimResponse response = member.answer(secret, request);
+    if (request.recordKey().isLedger()) {
+      boolean isDone = response.verdict() == Verdict.DONE;
+      if (request.ballot().isPresent()) {
+        turns.claimed(request.recordKey(), request.view().member(), isDone);
+      } else if (request.proposal().isPresent() && isDone) {
+        turns.accepted(request.recordKey(), request.view().member());
+      }
+    }
+    return response;
   }
 
   /** How many questions were put to the members. */
@@ -129,9 +147,14 @@ final class ClaimNetwork implements Operation.Network {
   }
 
   @Override
-  public void later(int attempts, Runnable next) {
+  public void later(RecordKey recordKey, int attempts, Runnable next) {
     int most = (int) (WAIT.after(attempts).toNanos() / 1000);
-    context.scheduler().after(Duration.ofNanos(1000L * random.nextInt(most)), next);
+    Duration backOff = Duration.ofNanos(1000L * random.nextInt(most));
+    if (recordKey.isLedger()) {
+      turns.turnAfter(recordKey, backOff).thenRunAsync(next, context.scheduler());
+    } else {
+      context.scheduler().after(backOff, next);
+    }
   }
 
   @Override
@@ -164,7 +187,7 @@ final class ClaimNetwork implements Operation.Network {
       return;
     }
     try {
-      take(operation, round, self, member.answer(operation.secret(), request));
+      take(operation, round, self, answer(operation.secret(), request));
     } catch (KmsException e) {
       operation.failed(round, self);
     }

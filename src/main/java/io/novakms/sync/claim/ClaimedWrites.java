@@ -306,11 +306,11 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     if (record.isEmpty()) {
       return decided.replicas();
     }
-    Runnable commit = () -> claims.commit(secret, recordKey, record.get());
     if (awaited.isPresent()) {
+      Runnable commit = () -> claims.commitForAcknowledgement(secret, recordKey, record.get());
       return writes.hold(recordKey.app(), record.get(), awaited.get(), commit).replicas();
     }
-    commit.run();
+    claims.commit(secret, recordKey, record.get());
     return decided.replicas();
   }
 

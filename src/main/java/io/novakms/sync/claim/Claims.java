@@ -136,7 +136,7 @@ public final class Claims {
   public Map<String, SyncHandler> handlers() {
     SyncHandler claims =
         request ->
-            member
+            network
                 .answer(request.secret(), ClaimRequest.of(request.inner(), request.caller()))
                 .toJson();
     return Map.of(
@@ -198,6 +198,7 @@ public final class Claims {
       RecordsUnderSecret stored = member.current(secret);
       fetch.begin(secret, members);
       member.sweepIds();
+      network.turns.sweep();
       memory
           .sweep(recordKey -> stored.record(recordKey.app(), recordKey.key()), STALE.toNanos())
           .stream()
@@ -259,6 +260,14 @@ public final class Claims {
     }
     memory.settle(recordKey, stored.record(recordKey.app(), recordKey.key()));
     return isNew;
+  }
+
+  /** As {@link #commit}, for a caller that then waits until peers acknowledge the record. */
+  void commitForAcknowledgement(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+    if (!commit(secret, recordKey, record)) {
+      // A successor came first. It includes this write, so its acknowledgements count.
+      store.under(secret.hash()).passOnAgain(recordKey.app(), recordKey.key());
+    }
   }
 
   /** Whether the latest tick found that all members take part. */

@@ -56,6 +56,17 @@ public final class LedgerRegisters {
     return timeout.multipliedBy(MAX_TIMEOUTS + 1L);
   }
 
+  /**
+   * Waits, for half a write time-out at most, until an {@link #update} is unlikely to collide with
+   * that of another node. It returns at once if no other node has just used the ledger.
+   */
+  public void awaitTurn(String key) {
+    LedgerTurns turns = claims.network.turns;
+    waiting.await(
+        turns.turn(new RecordKey(LedgerKeys.NAMESPACE, key)).handle((due, failure) -> true),
+        turns.maxWait());
+  }
+
   /** Returns this node's copy of all records, which may lack the latest changes. */
   public RecordsUnderSecret local(VerifiedSecret secret) {
     return claims.member.current(secret);
@@ -89,7 +100,7 @@ public final class LedgerRegisters {
     if (isJournalled && decided.result() instanceof ChangeFunction.Written) {
       hold(secret, recordKey, decided.record().orElseThrow());
     } else {
-      decided.record().ifPresent(record -> claims.commit(secret, recordKey, record));
+      decided.record().ifPresent(record -> commitIfThereIsRoom(secret, recordKey, record));
     }
     return change.result();
   }
@@ -117,17 +128,22 @@ public final class LedgerRegisters {
 
   /** Waits for the journals, because members keep what they accepted in memory only. */
   private void hold(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
-    Runnable store =
-        () -> {
-          if (!claims.commit(secret, recordKey, record)) {
-            // A successor came first. It includes this change, so its acknowledgements count.
-            local(secret).passOnAgain(recordKey.app(), recordKey.key());
-          }
-        };
+    Runnable store = () -> claims.commitForAcknowledgement(secret, recordKey, record);
     try {
       writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store);
     } catch (KmsException e) {
       throw undecided(e.getMessage());
+    }
+  }
+
+  /** A refusal or a read is valid without a local copy, which a full disk would prevent. */
+  private void commitIfThereIsRoom(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+    try {
+      claims.commit(secret, recordKey, record);
+    } catch (KmsException e) {
+      if (e.kind() != KmsException.Kind.STORAGE_FULL) {
+        throw e;
+      }
     }
   }
 

@@ -95,7 +95,7 @@ final class Operation {
         Optional<Proposal> proposal);
 
     /** Runs {@code next} a little later, by chance, and the later the more {@code attempts}. */
-    void later(int attempts, Runnable next);
+    void later(RecordKey recordKey, int attempts, Runnable next);
   }
 
   /** One question to all members, and what they said so far. */
@@ -333,8 +333,9 @@ final class Operation {
     against = asked.missing();
     int now = attempts++;
     // Whoever came first may have decided it, and a look gets in nobody's way.
-    Runnable next = asked.isOvertaken ? this::look : this::claim;
-    return () -> network.later(now, next);
+    // A ledger's operation waits for its turn instead, and another's write never decides it.
+    Runnable next = asked.isOvertaken && !recordKey.isLedger() ? this::look : this::claim;
+    return () -> network.later(recordKey, now, next);
   }
 
   private void decide(Found answered, Optional<Ballot> ballot, long sent) {

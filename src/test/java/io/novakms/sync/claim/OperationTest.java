@@ -132,7 +132,7 @@ class OperationTest {
     }
 
     @Override
-    public void later(int attempts, Runnable next) {
+    public void later(RecordKey recordKey, int attempts, Runnable next) {
       // Its time is over before.
     }
   }

@@ -1,0 +1,160 @@
+package io.novakms.sync.claim;
+
+import io.novakms.message.RecordKey;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.sync.SyncContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Lets the nodes that write one ledger take turns, so that they do not undo each other's claims.
+ *
+ * <p>Every member sees all claims and proposals, so no further message is needed: a node waits
+ * while another one is between its claim and its proposal, and the node that wrote least recently
+ * goes next. This only saves work. Ballots keep the ledger correct if nodes disagree about the
+ * order. Safe for use by many threads.
+ */
+final class LedgerTurns {
+  /** A claim without a proposal is taken as abandoned after this many round trips. */
+  private static final int TRIPS_PER_TURN = 4;
+
+  /** A node is skipped if its claim does not arrive within this many round trips of its turn. */
+  private static final int TRIPS_TO_START = 2;
+
+  private static final long MIN_TRIP_NANOS = Duration.ofMillis(5).toNanos();
+
+  private final Supplier<Wallet> self;
+  private final Scheduler scheduler;
+  private final Ticker ticker;
+  private final long maxWaitNanos;
+
+  // Guarded by the lock of this object.
+  private final Map<RecordKey, Queue> queues = new HashMap<>();
+
+  /** The nodes that use one ledger. Times are those of the ticker. */
+  private final class Queue {
+    /** The node that is next comes first. */
+    final List<Wallet> nodes = new ArrayList<>();
+
+    final List<CompletableFuture<Void>> waiters = new ArrayList<>();
+
+    /** The node whose claim has no proposal yet; null if there is none. */
+    Wallet claimant;
+
+    /** When the latest claim or proposal was seen. */
+    long changedAt;
+
+    /** The usual time from a claim to its proposal. */
+    long tripNanos = MIN_TRIP_NANOS;
+
+    long dueAt(Wallet node) {
+      int trips = claimant == null || claimant.equals(node) ? 0 : TRIPS_PER_TURN;
+      return changedAt + tripNanos * (trips + (long) TRIPS_TO_START * place(node));
+    }
+
+    int place(Wallet node) {
+      return Math.max(0, nodes.indexOf(node));
+    }
+  }
+
+  /** Creates turns for which nobody waits longer than {@code maxWait}. */
+  LedgerTurns(SyncContext context, Duration maxWait) {
+    this.self = context.self();
+    this.scheduler = context.scheduler();
+    this.ticker = context.ticker();
+    this.maxWaitNanos = maxWait.toNanos();
+  }
+
+  /** Returns the longest time until the future of {@link #turn} completes. */
+  Duration maxWait() {
+    return Duration.ofNanos(maxWaitNanos);
+  }
+
+  /** Notes that {@code node} claimed the ledger, and whether this member gave its promise. */
+  synchronized void claimed(RecordKey ledger, Wallet node, boolean isPromised) {
+    Queue queue =
+        isPromised ? queues.computeIfAbsent(ledger, none -> new Queue()) : queues.get(ledger);
+    if (queue == null) {
+      return;
+    }
+    if (!queue.nodes.contains(node)) {
+      queue.nodes.add(node);
+    }
+    if (isPromised) {
+      queue.claimant = node;
+      queue.changedAt = ticker.nanos();
+    }
+  }
+
+  /** Notes that this member accepted a proposal of {@code node}, which ends that node's turn. */
+  void accepted(RecordKey ledger, Wallet node) {
+    endTurn(ledger, node).forEach(waiter -> waiter.complete(null));
+  }
+
+  /** Returns a future that completes when this node should claim the ledger. It never fails. */
+  CompletableFuture<Void> turn(RecordKey ledger) {
+    return turn(ledger, ticker.nanos() + maxWaitNanos);
+  }
+
+  /** As {@link #turn}, but not before {@code backOff} is over or another turn has ended. */
+  CompletableFuture<Void> turnAfter(RecordKey ledger, Duration backOff) {
+    return endOfTurn(ledger, backOff.toNanos()).thenComposeAsync(ended -> turn(ledger), scheduler);
+  }
+
+  /** Forgets the ledgers that nobody has used for the longest wait. */
+  synchronized void sweep() {
+    long now = ticker.nanos();
+    queues.values().removeIf(queue -> now - queue.changedAt > maxWaitNanos);
+  }
+
+  private synchronized CompletableFuture<Void> turn(RecordKey ledger, long deadline) {
+    Queue queue = queues.get(ledger);
+    if (queue != null) {
+      long now = ticker.nanos();
+      long wait = Math.min(queue.dueAt(self.get()) - now, deadline - now);
+      if (wait > 0) {
+        return endOfTurn(ledger, wait).thenComposeAsync(ended -> turn(ledger, deadline), scheduler);
+      }
+      // The nodes before this one have let their turns pass.
+      queue.nodes.subList(0, queue.place(self.get())).clear();
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns a future that completes when a turn ends, or after {@code maxNanos}. */
+  private synchronized CompletableFuture<Void> endOfTurn(RecordKey ledger, long maxNanos) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    Queue queue = queues.get(ledger);
+    if (queue != null) {
+      queue.waiters.removeIf(CompletableFuture::isDone);
+      queue.waiters.add(ended);
+    }
+    scheduler.after(Duration.ofNanos(maxNanos), () -> ended.complete(null));
+    return ended;
+  }
+
+  /** Moves {@code node} to the end of the queue, and returns the waiters to wake. */
+  private synchronized List<CompletableFuture<Void>> endTurn(RecordKey ledger, Wallet node) {
+    Queue queue = queues.get(ledger);
+    if (queue == null || !node.equals(queue.claimant)) {
+      return List.of();
+    }
+    long now = ticker.nanos();
+    long trip = Math.min(now - queue.changedAt, maxWaitNanos / TRIPS_PER_TURN);
+    queue.tripNanos = Math.max(MIN_TRIP_NANOS, (queue.tripNanos + trip) / 2);
+    queue.claimant = null;
+    queue.changedAt = now;
+    queue.nodes.remove(node);
+    queue.nodes.add(node);
+    List<CompletableFuture<Void>> woken = List.copyOf(queue.waiters);
+    queue.waiters.clear();
+    return woken;
+  }
+}
