@@ -44,6 +44,7 @@ public class KeyOperations {
   private final NodeMetrics metrics;
   private final CallerImages images;
   private final KeyBudgets budgets;
+  private final RecentPolicies policies = new RecentPolicies();
 
   /** Creates the operations of a node that reads {@code chain} and counts in {@code metrics}. */
   @Inject
@@ -69,7 +70,7 @@ public class KeyOperations {
     DeriveRequest asked = DeriveRequest.of(request.body());
     Target target = Target.path(asked.path());
     request.audit().target(target);
-    KeyScope scope = KeyScope.ofDerivedKey(request, target);
+    KeyScope scope = KeyScope.ofDerivedKey(request, target, policies);
     images.accept(request);
     scope.policy().ifPresent(policy -> enforce(policy, request.caller()));
     request.reserveTexts(asked.length());
@@ -87,7 +88,7 @@ public class KeyOperations {
     PublicKeyRequest asked = PublicKeyRequest.of(fields);
     Target target = Target.key(asked.key());
     request.audit().target(target);
-    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm());
+    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
     PublicKeyResponse publicKey;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       publicKey = PublicKeyResponse.of(app, asked, key);
@@ -133,7 +134,7 @@ public class KeyOperations {
     request.audit().target(target);
     SignRequest asked = SignRequest.of(request.body());
     request.audit().action("sign." + asked.kind().word());
-    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm());
+    KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
     images.accept(request);
     Signable signable = asked.signable();
     byte[] signature;
@@ -171,7 +172,6 @@ public class KeyOperations {
 
   /** Checks that the caller may sign {@code signable} with {@code key}, and returns the charges. */
   private List<Charge> enforce(Policy policy, AppCaller caller, Signable signable, SigningKey key) {
-
     enforce(policy, caller);
     try {
       return policy.checkSignable(

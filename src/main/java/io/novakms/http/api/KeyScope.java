@@ -31,18 +31,23 @@ record KeyScope(AppId app, Optional<Policy> policy, VerifiedSecret secret, int g
    * @throws KmsException BAD_REQUEST if the policy is malformed or has rules, or if the generation
    *     does not exist
    */
-  static KeyScope ofDerivedKey(AuthenticatedRequest<AppCaller> request, Target key) {
-    return of(request, key).withoutRules();
+  static KeyScope ofDerivedKey(
+      AuthenticatedRequest<AppCaller> request, Target key, RecentPolicies policies) {
+    return of(request, key, policies).withoutRules();
   }
 
   /** As {@link #ofDerivedKey}, for a signing key. Only secp256k1 keys can have rules. */
   static KeyScope ofSigningKey(
-      AuthenticatedRequest<AppCaller> request, Target key, SigningAlgorithm algorithm) {
-    KeyScope scope = of(request, key);
+      AuthenticatedRequest<AppCaller> request,
+      Target key,
+      SigningAlgorithm algorithm,
+      RecentPolicies policies) {
+    KeyScope scope = of(request, key, policies);
     return algorithm == SigningAlgorithm.SECP256K1 ? scope : scope.withoutRules();
   }
 
-  private static KeyScope of(AuthenticatedRequest<AppCaller> request, Target key) {
+  private static KeyScope of(
+      AuthenticatedRequest<AppCaller> request, Target key, RecentPolicies policies) {
     JsonNode body = request.body();
     body.fieldNames().forEachRemaining(KeyScope::refuseOtherCase);
     VerifiedSecret secret = request.secret();
@@ -60,8 +65,10 @@ record KeyScope(AppId app, Optional<Policy> policy, VerifiedSecret secret, int g
           null);
     }
     // A null policy is refused, because ignoring it would select an unrestricted key.
-    Optional<Policy> policy = Optional.ofNullable(body.get("policy")).map(Policy::parse);
-    return new KeyScope(request.caller().appId(), policy, secret, generation);
+    AppId app = request.caller().appId();
+    Optional<Policy> policy =
+        Optional.ofNullable(body.get("policy")).map(json -> policies.parse(app, json));
+    return new KeyScope(app, policy, secret, generation);
   }
 
   /** Unknown members are ignored, so {@code "Policy"} would silently select another key. */
