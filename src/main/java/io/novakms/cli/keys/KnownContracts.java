@@ -36,7 +36,8 @@ final class KnownContracts {
           "PermitWitnessTransferFrom", Set.of("facilitator"),
           "transferFrom", Set.of("from"),
           "safeTransferFrom", Set.of("from"),
-          "execTransaction", Set.of("signatures"));
+          "execTransaction", Set.of("signatures"),
+          "SafeOp", Set.of("safe"));
 
   private static final Set<String> TOKEN_MOVES =
       Set.of(
@@ -48,6 +49,8 @@ final class KnownContracts {
           "setApprovalForAll");
 
   private static final String V2_SWAP = "(uint256,uint256,address[],address,uint256)";
+  private static final String MODULE_CALL = "(address,uint256,bytes,uint8)";
+  private static final String MODULE_NAMES = "to value data operation";
   private static final String V2_INPUT = "amountIn amountOutMinimum path to deadline";
 
   private static final Map<String, String> PARAMETERS =
@@ -60,6 +63,13 @@ final class KnownContracts {
           entry("setApprovalForAll(address,bool)", "spender approved"),
           entry("approve(address,address,uint160,uint48)", "token spender amount expiration"),
           entry("swapExactTokensForTokens" + V2_SWAP, V2_INPUT),
+          entry(
+              "swapExactTokensForTokens(uint256,uint256,address[],address)",
+              "amountIn amountOutMinimum path to"),
+          entry(
+              "swapTokensForExactTokens(uint256,uint256,address[],address)",
+              "amountOut amountInMaximum path to"),
+          entry("exchange(int128,int128,uint256,uint256)", "i j amountIn amountOutMinimum"),
           entry("swapExactTokensForETH" + V2_SWAP, V2_INPUT),
           entry("swapTokensForExactTokens" + V2_SWAP, "amountOut amountInMaximum path to deadline"),
           entry(
@@ -75,12 +85,19 @@ final class KnownContracts {
               "exactOutputSingle((address,address,uint24,address,uint256,uint256,uint160))",
               "tokenIn tokenOut fee recipient amountOut amountInMaximum priceLimit"),
           entry(
+              "exactOutputSingle((address,address,uint24,address,uint256,uint256,uint256,uint160))",
+              "tokenIn tokenOut fee recipient deadline amountOut amountInMaximum priceLimit"),
+          entry(
               "exactInput((bytes,address,uint256,uint256))",
               "path recipient amountIn amountOutMinimum"),
           entry(
               "exactInput((bytes,address,uint256,uint256,uint256))",
               "path recipient deadline amountIn amountOutMinimum"),
           entry("execute(address,uint256,bytes)", "to value data"),
+          entry("executeUserOp" + MODULE_CALL, MODULE_NAMES),
+          entry("executeUserOpWithErrorString" + MODULE_CALL, MODULE_NAMES),
+          entry("execTransactionFromModule" + MODULE_CALL, MODULE_NAMES),
+          entry("execTransactionFromModuleReturnData" + MODULE_CALL, MODULE_NAMES),
           entry("executeBatch((address,uint256,bytes)[])", "to value data"),
           entry(
               "execTransaction(address,uint256,bytes,uint8,uint256,uint256,uint256,address,"
@@ -109,6 +126,11 @@ final class KnownContracts {
         || name.startsWith("Permit")
         || name.endsWith("WithAuthorization")
         || name.matches("HyperliquidTransaction:(Withdraw|UsdSend|SpotSend|SendAsset)");
+  }
+
+  /** Returns whether the action sends tokens of the contract that it is addressed to. */
+  static boolean transfersTokens(Action action) {
+    return action.name().matches("transfer|(t|safeT)ransferFrom|.*WithAuthorization");
   }
 
   /** Returns whether the action is an approval, whose amount of 0 revokes an earlier one. */

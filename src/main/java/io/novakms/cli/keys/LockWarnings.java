@@ -5,7 +5,6 @@ import io.novakms.policy.Constraint;
 import io.novakms.policy.Policy;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
-import io.novakms.policy.TypedDataRule;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +17,10 @@ import java.util.stream.Stream;
 final class LockWarnings {
   /** The cheapest transaction, 21,000 gas, at 0.01 gwei. A smaller amount of wei is dust. */
   private static final BigInteger LOWEST_FEE = BigInteger.valueOf(21_000 * 10_000_000L);
+
+  /** Ethereum's own gas price is often above 1 gwei, a hundred times that of a rollup. */
+  private static final BigInteger LOWEST_FEE_ON_ETHEREUM =
+      BigInteger.valueOf(21_000 * 1_000_000_000L);
 
   private final Policy policy;
   private final List<String> warnings = new ArrayList<>();
@@ -47,10 +50,16 @@ final class LockWarnings {
   /** Returns why {@code rule} can never do its job. */
   private Optional<String> defect(Rule rule) {
     if (rule instanceof TransactionRule transaction) {
-      if (transaction.maxFee().compareTo(LOWEST_FEE) < 0) {
+      boolean isEthereum = transaction.chainId().equals(BigInteger.ONE);
+      // A call takes at least twice the gas of a plain payment.
+      BigInteger lowest =
+          (isEthereum ? LOWEST_FEE_ON_ETHEREUM : LOWEST_FEE)
+              .shiftLeft(transaction.call().isPresent() ? 1 : 0);
+      if (transaction.maxFee().compareTo(lowest) < 0) {
         return Optional.of(
-            "has a 'max_fee' that is too small for any transaction at 0.01 gwei per gas. It is the"
-                + " gas limit times the price per gas, in wei.");
+            "has a 'max_fee' that is too small for any transaction at "
+                + (isEthereum ? "1" : "0.01")
+                + " gwei per gas. It is the gas limit times the price per gas, in wei.");
       }
       if (exceedsBudget(LOWEST_FEE, transaction.charge())) {
         return Optional.of("charges its fee, in wei, to a budget that is too small for any fee.");
@@ -103,9 +112,10 @@ final class LockWarnings {
       warnings.add(
           "Every way to move funds out has a nonce limit that never rises. Funds that are left when"
               + " it is reached are locked forever.");
+    } else {
+      checkTokens();
     }
     checkGasMoney();
-    checkBoughtTokens(exits);
   }
 
   /** A key that sends transactions holds the chain's currency for gas. */
@@ -121,24 +131,17 @@ final class LockWarnings {
     }
   }
 
-  private void checkBoughtTokens(List<Rule> exits) {
-    Set<String> bought = new TreeSet<>();
-    actions()
-        .filter(
-            swap -> swap.named("recipient").filter(s -> s.listed().contains("self")).isPresent())
-        .forEach(swap -> swap.named("tokenOut").ifPresent(token -> bought.addAll(token.listed())));
-    transactions(exits).forEach(rule -> rule.to().forEach(to -> bought.remove(to.address())));
-    for (Rule exit : exits) {
-      if (exit instanceof TypedDataRule typed) {
-        bought.remove(typed.verifyingContract().address());
-      }
-    }
-    bought.forEach(
+  private void checkTokens() {
+    Set<String> locked = HeldTokens.of(usable);
+    usable.stream()
+        .filter(rule -> !hasFixedNonceLimit(rule))
+        .forEach(rule -> HeldTokens.transferredBy(rule).forEach(locked::remove));
+    locked.forEach(
         token ->
             warnings.add(
-                "There is no way out for the token %s, which a swap buys. Add a rule that transfers"
-                        .formatted(token)
-                    + " it to a recovery address."));
+                ("There is no way out for the token %s, which the key holds. Add a rule without a"
+                        + " nonce limit that transfers it to a recovery address.")
+                    .formatted(token)));
   }
 
   private Stream<Action> actions() {
@@ -170,7 +173,8 @@ final class LockWarnings {
   }
 
   private static boolean sendsValue(TransactionRule rule) {
-    return rule.maxValue().compareTo(LOWEST_FEE) >= 0;
+    // A contract that is called with ether may keep it.
+    return rule.call().isEmpty() && rule.maxValue().compareTo(LOWEST_FEE) >= 0;
   }
 
   private static boolean hasFixedNonceLimit(Rule rule) {

@@ -4,6 +4,8 @@ import static io.novakms.cli.keys.KnownContracts.AMOUNTS;
 import static io.novakms.cli.keys.KnownContracts.COUNTERPARTIES;
 import static io.novakms.cli.keys.KnownContracts.SWAP_OUTPUTS;
 
+import io.novakms.policy.Rule;
+import io.novakms.policy.TransactionRule;
 import io.novakms.policy.ValueType;
 import io.novakms.policy.ValueType.Atom;
 import java.math.BigInteger;
@@ -22,6 +24,10 @@ final class LossWarnings {
   private static final BigInteger MEANINGFUL_OUTPUT = BigInteger.valueOf(1000);
 
   private static final Set<String> PACKED_GAS = Set.of("accountGasLimits", "gasFees");
+  private static final Set<String> PLAIN_GAS =
+      Set.of("verificationGasLimit", "callGasLimit", "preVerificationGas", "maxFeePerGas");
+  private static final String FREE_GAS =
+      "with free gas fields, so a bundler can collect the account's balance as a fee. ";
   private static final int HASH_BYTES = 32;
 
   private final Action action;
@@ -37,12 +43,12 @@ final class LossWarnings {
   }
 
   /** Returns clauses that continue "the rule allows the action ...". */
-  static List<String> of(Action action) {
+  static List<String> of(Rule rule, Action action) {
     LossWarnings found = new LossWarnings(action);
     found.checkSafe();
     found.checkUserOperation();
     found.checkHyperliquid();
-    found.checkSwap();
+    found.checkSwap(rule);
     action.slots().forEach(found::checkFreeValues);
     return found.warnings;
   }
@@ -57,15 +63,15 @@ final class LossWarnings {
   }
 
   private void checkSafe() {
-    if (action.named("refundReceiver").isEmpty()) {
-      return;
-    }
-    judged.addAll(List.of("gasToken", "refundReceiver"));
-    if (canBeAboveZero("operation")) {
+    if (action.named("data").isPresent() && canBeAboveZero("operation")) {
       warnings.add(
           "with an 'operation' other than 0. A delegatecall can take over the Safe. Give it"
               + " {\"max\": 0}.");
     }
+    if (action.named("refundReceiver").isEmpty()) {
+      return;
+    }
+    judged.addAll(List.of("gasToken", "refundReceiver"));
     if (canBeAboveZero("gasPrice")) {
       warnings.add(
           "with a refund, which can pay any amount of any token to anyone. Give 'gasPrice'"
@@ -75,6 +81,12 @@ final class LossWarnings {
 
   private void checkUserOperation() {
     if (!action.name().equals("PackedUserOperation")) {
+      List<Slot> gas = action.named(PLAIN_GAS);
+      if (gas.size() == PLAIN_GAS.size()
+          && gas.stream().anyMatch(LossWarnings::isUnlimited)
+          && canBeAboveZero("maxFeePerGas")) {
+        warnings.add(FREE_GAS + "Give the three gas limits and 'maxFeePerGas' a 'max'.");
+      }
       return;
     }
     judged.addAll(PACKED_GAS);
@@ -83,8 +95,8 @@ final class LossWarnings {
             || action.named("preVerificationGas").filter(LossWarnings::isUnlimited).isPresent();
     if (isFree && canBeAboveZero("gasFees")) {
       warnings.add(
-          "with free gas fields, so a bundler can collect the account's ether as a fee. List"
-              + " 'accountGasLimits' and 'gasFees' in 'one_of', and give 'preVerificationGas' a"
+          FREE_GAS
+              + "List 'accountGasLimits' and 'gasFees' in 'one_of', and give 'preVerificationGas' a"
               + " 'max'.");
     }
   }
@@ -97,9 +109,13 @@ final class LossWarnings {
           "with an opaque hash. On Hyperliquid it signs vault transfers as well as orders, and no"
               + " policy can tell them apart.");
     }
+    if (action.name().equals("HyperliquidTransaction:ConvertToMultiSigUser")
+        && action.named("signers").filter(Slot::isFree).isPresent()) {
+      warnings.add("with any 'signers', who then control the account. List them in 'one_of'.");
+    }
   }
 
-  private void checkSwap() {
+  private void checkSwap(Rule rule) {
     List<Slot> outputs = action.named(SWAP_OUTPUTS);
     String name = action.name().toLowerCase(Locale.ROOT);
     boolean hasMinimum;
@@ -107,10 +123,17 @@ final class LossWarnings {
       // A fixed minimum says nothing about the price of an unlimited input.
       hasMinimum =
           outputs.stream().allMatch(LossWarnings::isMeaningful)
-              && action.named(AMOUNTS).stream().noneMatch(LossWarnings::isUnlimited);
+              && action.named(AMOUNTS).stream().noneMatch(LossWarnings::isUnlimited)
+              && !(action.named(AMOUNTS).isEmpty() && sendsUnlimitedValue(rule));
     } else {
-      boolean isSwap = name.matches(".*swap(?!owner).*|exact(in|out)put.*");
-      hasMinimum = !isSwap || action.all().anyMatch(LossWarnings::isMeaningful);
+      boolean isSwap = name.matches(".*swap(?!owner).*|exact(in|out)put.*|exchange(_.*)?");
+      // Among unknown parameters, only one with nothing but a lower bound looks like an output.
+      hasMinimum =
+          !isSwap
+              || action
+                  .all()
+                  .anyMatch(
+                      one -> isMeaningful(one) && one.highest().isEmpty() && !one.isCharged());
     }
     if (!hasMinimum) {
       warnings.add(
@@ -170,7 +193,17 @@ final class LossWarnings {
   }
 
   private static boolean isUnlimited(Slot slot) {
-    return slot.highest().isEmpty() && !slot.isCharged();
+    return slot.highest().filter(max -> !isHuge(max)).isEmpty() && !slot.isCharged();
+  }
+
+  private static boolean sendsUnlimitedValue(Rule rule) {
+    return rule instanceof TransactionRule transaction
+        && transaction.charge().isEmpty()
+        && isHuge(transaction.maxValue());
+  }
+
+  private static boolean isHuge(BigInteger max) {
+    return max.bitLength() >= PolicySentences.UNLIMITED_BITS;
   }
 
   private static boolean isMeaningful(Slot output) {

@@ -5,10 +5,8 @@ import static io.novakms.cli.keys.PolicyDraft.oneOf;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** The policy of an agent that pays invoices. The types and addresses are those of x402 2.25. */
 @Command(
@@ -18,7 +16,7 @@ import picocli.CommandLine.Option;
       "  nova-kms policy new pay --chain 8453 --token $USDC --decimals 6 \\",
       "    --per-payment 1 --per-day 20 --recovery $MULTISIG > agent.json"
     })
-final class PayRecipe extends Recipe {
+final class PayRecipe extends PaymentRecipe {
   private static final Wallet PERMIT2 = Wallet.parse("0x000000000022D473030F116dDEE9F6B43aC78BA3");
 
   // x402's contracts for its schemes "exact" and "upto", which pay only the witness's address.
@@ -34,26 +32,14 @@ final class PayRecipe extends Recipe {
       "PermitWitnessTransferFrom(TokenPermissions permitted,address spender,uint256 nonce,"
           + "uint256 deadline,Witness witness)TokenPermissions(address token,uint256 amount)";
 
-  @Option(
-      names = "--per-payment",
-      paramLabel = "TOKENS",
-      description = "The most that one payment sends. Default: the daily budget.")
-  private String perPayment;
-
-  @Option(
-      names = "--payee",
-      paramLabel = "ADDRESS",
-      description = "Pay only this address. Repeat it for several. Default: anyone.")
-  private List<Wallet> payees = new ArrayList<>();
-
   @Override
   void addRules(PolicyDraft draft) {
-    ObjectNode amount = chargedAmount("--per-payment", perPayment);
-    draft.transaction(token(), calling(PolicyDraft.TRANSFER, payee(payees), amount));
-    draft
-        .typedData(token(), AUTHORIZATION)
-        .<ObjectNode>set("to", payee(payees))
-        .set("value", amount);
+    require(
+        !List.of(PERMIT2, EXACT, UPTO).contains(recovery()),
+        "--recovery must be an address that you control, not a contract of Permit2 or x402");
+    ObjectNode amount = payment();
+    draft.transaction(token(), calling(PolicyDraft.TRANSFER, payee(), amount));
+    draft.typedData(token(), AUTHORIZATION).<ObjectNode>set("to", payee()).set("value", amount);
     permit2(draft, EXACT, "Witness(address to,uint256 validAfter)", amount);
     permit2(draft, UPTO, "Witness(address to,address facilitator,uint256 validAfter)", amount);
     // Permit2 moves approved tokens only with a signature of the two rules above.
@@ -69,6 +55,6 @@ final class PayRecipe extends Recipe {
     permitted.set("token", oneOf(token()));
     permitted.set("amount", amount);
     fields.set("spender", oneOf(spender));
-    fields.putObject("witness").putObject("fields").set("to", payee(payees));
+    fields.putObject("witness").putObject("fields").set("to", payee());
   }
 }

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 /** Explains a policy in plain sentences. */
 final class PolicySentences {
   /** No chain has this much of its currency. */
-  private static final int UNLIMITED_BITS = 128;
+  static final int UNLIMITED_BITS = 128;
 
   private static final int MAX_DATE_BITS = 37;
 

@@ -7,8 +7,12 @@ import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds hazards in a policy. It can't know what a contract really does, so a policy without
@@ -28,7 +32,7 @@ final class PolicyWarnings {
     for (Rule rule : policy.rules()) {
       for (Action action : Action.allOf(rule)) {
         String start = rule.path() + " allows " + action.name() + " ";
-        LossWarnings.of(action).forEach(clause -> warnings.add(start + clause));
+        LossWarnings.of(rule, action).forEach(clause -> warnings.add(start + clause));
       }
       if (rule instanceof TransactionRule transaction) {
         transaction
@@ -38,8 +42,30 @@ final class PolicyWarnings {
             .ifPresent(clause -> warnings.add(rule.path() + " has a 'since' " + clause));
       }
     }
+    policy.budgets().stream()
+        .filter(budget -> mixesTokens(policy, budget.name()))
+        .forEach(
+            budget ->
+                warnings.add(
+                    "policy.budgets."
+                        + budget.name()
+                        + " adds up amounts of different tokens, whose units can differ"
+                        + " greatly. Give each token its own budget."));
     policy.attested().flatMap(PolicyWarnings::signers).ifPresent(warnings::add);
     return warnings;
+  }
+
+  /** The same token on several chains may share a budget, so only those of one chain count. */
+  private static boolean mixesTokens(Policy policy, String budget) {
+    Map<BigInteger, Set<String>> byChain = new HashMap<>();
+    for (Rule rule : policy.rules()) {
+      Set<String> tokens = byChain.computeIfAbsent(HeldTokens.chain(rule), none -> new HashSet<>());
+      tokens.addAll(HeldTokens.chargedBy(rule, budget));
+      if (rule instanceof TransactionRule transaction && transaction.charge().contains(budget)) {
+        tokens.add(Currency.name(transaction.chainId()));
+      }
+    }
+    return byChain.values().stream().anyMatch(tokens -> tokens.size() > 1);
   }
 
   private static Optional<String> since(BigInteger since) {

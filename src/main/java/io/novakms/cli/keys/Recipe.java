@@ -11,7 +11,6 @@ import io.novakms.tool.ToolException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options and the output that all recipes of {@code policy new} share. */
@@ -94,11 +93,6 @@ abstract class Recipe extends Subcommand {
     BigInteger max = tokens == null ? daily : units(option, tokens, decimals);
     require(max.compareTo(daily) <= 0, option + " must not exceed --per-day");
     return PolicyDraft.charged(max);
-  }
-
-  /** Returns the constraint on a recipient, who can be anyone if {@code payees} is empty. */
-  static ObjectNode payee(List<Wallet> payees) {
-    return payees.isEmpty() ? PolicyDraft.any() : PolicyDraft.oneOf(payees.toArray());
   }
 
   /** Converts an amount as people write it, such as 0.5, into the token's smallest unit. */

@@ -9,8 +9,6 @@ import static io.novakms.cli.keys.PolicyDraft.zero;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
-import java.util.ArrayList;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -28,7 +26,7 @@ import picocli.CommandLine.Option;
       "  nova-kms policy new safe --chain 8453 --safe $SAFE --token $USDC --decimals 6 \\",
       "    --per-payment 100 --per-day 500 --recovery $MULTISIG > owner.json"
     })
-final class SafeRecipe extends Recipe {
+final class SafeRecipe extends PaymentRecipe {
   private static final String SAFE_TX =
       "SafeTx(address to,uint256 value,bytes data,uint8 operation,uint256 safeTxGas,"
           + "uint256 baseGas,uint256 gasPrice,address gasToken,address refundReceiver,"
@@ -37,24 +35,12 @@ final class SafeRecipe extends Recipe {
   @Option(names = "--safe", required = true, paramLabel = "ADDRESS", description = "The Safe.")
   private Wallet safe;
 
-  @Option(
-      names = "--per-payment",
-      paramLabel = "TOKENS",
-      description = "The most that one payment sends. Default: the daily budget.")
-  private String perPayment;
-
-  @Option(
-      names = "--payee",
-      paramLabel = "ADDRESS",
-      description = "Pay only this address. Repeat it for several. Default: anyone.")
-  private List<Wallet> payees = new ArrayList<>();
-
   @Override
   void addRules(PolicyDraft draft) {
     require(
         !recovery().equals(safe), "--recovery must not be the Safe that the funds should leave");
-    ObjectNode amount = chargedAmount("--per-payment", perPayment);
-    allow(draft, token(), zero(), nested("call", calling(TRANSFER, payee(payees), amount)));
+    ObjectNode amount = payment();
+    allow(draft, token(), zero(), nested("call", calling(TRANSFER, payee(), amount)));
     allow(draft, token(), zero(), nested("call", calling(TRANSFER, oneOf(recovery()), any())));
     allow(draft, recovery(), any(), oneOf("0x"));
   }

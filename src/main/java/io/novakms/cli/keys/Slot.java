@@ -35,7 +35,12 @@ record Slot(
   }
 
   boolean isCharged() {
-    return constraint instanceof Constraint.Range range && !range.charge().isEmpty();
+    return !charges().isEmpty();
+  }
+
+  /** Returns the budgets to which the value is charged. */
+  List<String> charges() {
+    return constraint instanceof Constraint.Range range ? range.charge() : List.of();
   }
 
   /** Returns whether 0 is the only allowed value. */

@@ -24,6 +24,9 @@ final class SwapRecipe extends Recipe {
   private static final String SWAP =
       "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))";
 
+  /** The router reads this recipient as its caller. Uniswap's SDK sends it by default. */
+  private static final String CALLER = "0x0000000000000000000000000000000000000001";
+
   @Option(
       names = "--router",
       required = true,
@@ -71,7 +74,7 @@ final class SwapRecipe extends Recipe {
         .add(oneOf(token()))
         .add(oneOf(buy))
         .add(any())
-        .add(oneOf("self"))
+        .add(oneOf("self", CALLER))
         .add(chargedAmount("--per-swap", perSwap))
         .add(Output.object().put("min", units("--min-output", minOutput, buyDecimals).toString()))
         .add(any());

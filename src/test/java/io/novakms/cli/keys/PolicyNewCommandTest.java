@@ -7,6 +7,7 @@ import com.esaulpaugh.headlong.abi.Address;
 import com.esaulpaugh.headlong.abi.Function;
 import com.esaulpaugh.headlong.abi.Tuple;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
 import io.novakms.cli.TestShell;
@@ -22,6 +23,7 @@ import io.novakms.signing.TypedData;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +86,26 @@ class PolicyNewCommandTest {
   }
 
   @Test
+  void payPermitsOnlyPermit2ToSpend() {
+    Policy policy = policy("pay");
+
+    assertThat(outcome(policy, permit(PERMIT2))).isEqualTo(FREE);
+    assertThat(outcome(policy, permit(STRANGER))).isEqualTo(DENIED);
+  }
+
+  @Test
+  void safeWithAPayeePaysNobodyElse() {
+    Policy policy = policy("safe", "--payee=" + ROUTER);
+    ObjectNode toPayee =
+        Output.object().put("data", Hex.encodePrefixed(transfer(ROUTER, ONE_TOKEN)));
+    ObjectNode toStranger =
+        Output.object().put("data", Hex.encodePrefixed(transfer(STRANGER, ONE_TOKEN)));
+
+    assertThat(outcome(policy, safeTx(toPayee))).isEqualTo(CHARGED);
+    assertThat(outcome(policy, safeTx(toStranger))).isEqualTo(DENIED);
+  }
+
+  @Test
   void payWithAPayeePaysNobodyElse() {
     Policy policy = policy("pay", "--payee=" + ROUTER);
 
@@ -99,6 +121,8 @@ class PolicyNewCommandTest {
     byte[] twice = encode("multicall(uint256,bytes[])", BigInteger.ONE, new byte[][] {swap, swap});
 
     assertThat(outcome(policy, call(ROUTER, swap))).isEqualTo(CHARGED);
+    assertThat(outcome(policy, call(ROUTER, swap("0x" + "0".repeat(39) + "1", least))))
+        .isEqualTo(CHARGED);
     assertThat(outcome(policy, call(ROUTER, twice))).isEqualTo("charges 2000000");
     assertThat(outcome(policy, call(ROUTER, swap(STRANGER, least)))).isEqualTo(DENIED);
     assertThat(outcome(policy, call(ROUTER, swap(SELF, least.subtract(BigInteger.ONE)))))
@@ -137,6 +161,7 @@ class PolicyNewCommandTest {
           pay  | --chain=137 | Pass --max-fee
           pay  | --chain=0 | --chain must be at least 1
           pay  | --recovery=0x0000000000000000000000000000000000000000 | an address that you control
+          pay  | --recovery=0x000000000022d473030f116ddee9f6b43ac78ba3 | an address that you control
           pay  | --token=0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02914 | checksum is wrong
           swap | --buy=0x88912cde5285b95c27a521f89373dc9448f7c4e7 | must differ from --token
           safe | --recovery=0xd3d95676654eeca8273031461dec42f662853151 | must not be the Safe
@@ -169,6 +194,26 @@ class PolicyNewCommandTest {
   private static Signable authorization(String to, BigInteger amount) {
     ObjectNode data = AGENTS.at("/policies/0/requests/0/request/typed_data").deepCopy();
     data.withObject("/message").put("to", to).put("value", amount.toString());
+    return TypedData.parse(data);
+  }
+
+  private static Signable permit(String spender) {
+    ObjectNode data = AGENTS.at("/policies/0/requests/0/request/typed_data").deepCopy();
+    data.withObject("/types").remove("TransferWithAuthorization");
+    ArrayNode members = data.withObject("/types").putArray("Permit");
+    for (String name : List.of("owner", "spender", "value", "nonce", "deadline")) {
+      members
+          .addObject()
+          .put("name", name)
+          .put("type", members.size() <= 2 ? "address" : "uint256");
+    }
+    data.put("primaryType", "Permit")
+        .putObject("message")
+        .put("owner", SELF)
+        .put("spender", spender)
+        .put("value", EVERYTHING.toString())
+        .put("nonce", 0)
+        .put("deadline", 0);
     return TypedData.parse(data);
   }
 

@@ -12,8 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Each hazard causes exactly its own warning, and its remedy causes none. In the tables, FIXED
- * stands for a list of one address, and CHARGED for an amount that is charged to a budget.
+ * Each hazard causes exactly its own warning, and its remedy causes none. In the tables, FIXED and
+ * OTHER stand for lists of the addresses ONE and TWO, CHARGED for an amount that is charged to a
+ * budget, and HUGE for the largest number.
  */
 class PolicyWarningsTest {
   private static final String ADDRESS = "'0x" + "11".repeat(20) + "'";
@@ -21,6 +22,12 @@ class PolicyWarningsTest {
   private static final String SAFE_TX =
       "SafeTx(address to,uint256 value,bytes data,uint8 operation,uint256 safeTxGas,uint256"
           + " baseGas,uint256 gasPrice,address gasToken,address refundReceiver,uint256 nonce)";
+  private static final String SAFE_OP =
+      "SafeOp(address safe,uint128 verificationGasLimit,uint128 callGasLimit,uint256"
+          + " preVerificationGas,uint128 maxFeePerGas)";
+  private static final String GAS_LIMITS =
+      "'verificationGasLimit': {'max': 9}, 'callGasLimit': {'max': 9}, 'preVerificationGas':"
+          + " {'max': 9}";
   private static final String PERMIT2 =
       "PermitWitnessTransferFrom(TokenPermissions permitted,address spender,uint256 nonce,uint256"
           + " deadline,Witness witness)TokenPermissions(address token,uint256 amount)"
@@ -54,6 +61,15 @@ class PolicyWarningsTest {
           execute(address,uint256,bytes) | {}, CHARGED, {'call': {'function': 'f()'}} | recipient
           swap(uint256,uint256) | CHARGED, {} | without a meaningful minimum
           swap(uint256,uint256) | CHARGED, {'min': 5000} |
+          swap(uint256,uint256) | {'one_of': [5000]}, {} | without a meaningful minimum
+          exchange(int128,int128,uint256,uint256) | {}, {}, CHARGED, {} | a meaningful minimum
+          exchange(int128,int128,uint256,uint256) | {}, {}, CHARGED, {'min': 5000} |
+          swapExactTokensForTokens(uint256,uint256,address[],address) | {'one_of': [5000]}, {}, \
+          {'each': FIXED}, FIXED | without a meaningful minimum
+          swapExactTokensForTokens(uint256,uint256,address[],address) | CHARGED, {'min': 5000}, \
+          {'items': [FIXED, OTHER]}, {'one_of': ['self']} | no way out for the token 0x2222
+          executeUserOp(address,uint256,bytes,uint8) | FIXED, {}, {'one_of': ['0x']}, {} | delegatecall
+          executeUserOp(address,uint256,bytes,uint8) | FIXED, {}, {'one_of': ['0x']}, {'max': 0} |
           """)
   void judgesTheArgumentsOfACall(String function, String arguments, String warning) {
     assertOnly(warning, call(function, arguments), ETHER_EXIT);
@@ -71,8 +87,8 @@ class PolicyWarningsTest {
           FIXED, FIXED, {}, FIXED, CHARGED, {}, {} | without a meaningful minimum
           FIXED, FIXED, {}, FIXED, CHARGED, {'min': 1}, {} | without a meaningful minimum
           FIXED, FIXED, {}, FIXED, {}, {'min': 5000}, {} | without a meaningful minimum
-          FIXED, {'one_of': ['0x2222222222222222222222222222222222222222']}, {}, \
-          {'one_of': ['self']}, CHARGED, {'min': 5000}, {} | no way out for the token 0x2222
+          FIXED, FIXED, {}, FIXED, {'max': HUGE}, {'min': 5000}, {} | without a meaningful minimum
+          FIXED, OTHER, {}, {'one_of': ['self']}, CHARGED, {'min': 5000}, {} | no way out for the token 0x2222
           """)
   void judgesASwap(String items, String warning) {
     String swap = "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))";
@@ -92,6 +108,11 @@ class PolicyWarningsTest {
           Agent(string source,bytes32 connectionId) | 'source': {} | vault transfers
           SafeMessage(bytes message) | 'message': {} | any bytes in 'message'
           HyperliquidTransaction:UsdSend(string destination) | 'destination': {} | fixed recipient
+          HyperliquidTransaction:ConvertToMultiSigUser(string signers) | 'signers': {} | control the
+          SAFE_OP | GAS_LIMITS | free gas fields
+          SAFE_OP | GAS_LIMITS, 'maxFeePerGas': {'max': 9} |
+          SAFE_OP | 'maxFeePerGas': {'max': 9} | free gas fields
+          SAFE_OP | 'maxFeePerGas': {'max': 0} |
           Node(uint8 a,Node next) | 'next': {} | any content in 'next'
           PERMIT2 | 'spender': FIXED, 'witness': {'fields': {'to': FIXED}} | content in 'permitted'
           PERMIT2 | 'permitted': {'fields': {'token': FIXED, 'amount': CHARGED}} |
@@ -107,8 +128,12 @@ class PolicyWarningsTest {
         "{'typed_data': {'chain_id': 1, 'verifying_contract': %s, 'type': '%s', 'fields': {%s}}}"
             .formatted(
                 ADDRESS,
-                type.replace("PERMIT2", PERMIT2).replace("SAFE_TX", SAFE_TX),
-                fields.replace("PAYMENT", "'to': FIXED, 'data': {'one_of': ['0x']}"));
+                type.replace("PERMIT2", PERMIT2)
+                    .replace("SAFE_TX", SAFE_TX)
+                    .replace("SAFE_OP", SAFE_OP),
+                fields
+                    .replace("PAYMENT", "'to': FIXED, 'data': {'one_of': ['0x']}")
+                    .replace("GAS_LIMITS", GAS_LIMITS));
 
     assertOnly(warning, rule, ETHER_EXIT);
   }
@@ -139,6 +164,13 @@ class PolicyWarningsTest {
           """
           {} | 'max_value' of 0
           {'function': 'f()', 'max_fee': 1000000} | too small for any transaction
+          {'function': 'f()', 'max_fee': 300000000000} | any transaction at 1 gwei
+          {'function': 'swapExactETHForTokens(uint256,address[],address,uint256)', 'max_value': HUGE, \
+          'arguments': [{'min': 5000}, {'each': FIXED}, FIXED, {}]} | without a meaningful minimum
+          {'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}], \
+          'nonce_limit': {'base': 0}} | no way out for the token 0x1111
+          {'function': 'transfer(address,uint256)', 'arguments': [{}, CHARGED], \
+          'to': [ONE, TWO]} | adds up amounts of different tokens
           {'function': 'f()', 'charge': ['b']} | a budget that is too small for any fee
           {'function': 'f()', 'chain_id': 137} | On chain 137, there is no way out for native currency
           {'function': 'f()', 'nonce_limit': {'base': 0, 'since': 0, 'every_seconds': 60}} | no effect
@@ -161,9 +193,33 @@ class PolicyWarningsTest {
           {'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]} | no way out for ether
           {'max_value': 1000000000000000, 'nonce_limit': {'base': 5}} | limit that never rises
           {'max_value': 1000000000000000} |
+          {'function': 'deposit()', 'max_value': 1000000000000000} | no evident way to move funds
           """)
   void judgesTheOnlyRuleAsAWayOut(String members, String warning) {
     assertOnly(warning, transaction(members));
+  }
+
+  @Test
+  void approvalOfAContractThatTheKeyCallsIsNoWayOutForTheToken() {
+    String approval =
+        transaction(
+            "{'to': [TWO], 'function': 'approve(address,uint256)', 'arguments': [FIXED, {}]}");
+    String exit = approval.replace("approve", "transfer");
+    String deposit = call("deposit(uint256)", "{}");
+
+    assertOnly("no way out for the token 0x2222", approval, deposit, ETHER_EXIT);
+    assertOnly(null, approval, deposit, ETHER_EXIT, exit);
+  }
+
+  @Test
+  void budgetThatASafeChargesForAnotherTokenMixesTokens() {
+    String transfer = "{'function': 'transfer(address,uint256)', 'arguments': [{}, CHARGED]}";
+    String nested = ", {'max': 0}, {'call': " + transfer + "}";
+    String execute = "execute(address,uint256,bytes)";
+
+    assertOnly(null, transaction(transfer), call(execute, "FIXED" + nested), ETHER_EXIT);
+    assertOnly(
+        "different tokens", transaction(transfer), call(execute, "OTHER" + nested), ETHER_EXIT);
   }
 
   @ParameterizedTest
@@ -206,7 +262,11 @@ class PolicyWarningsTest {
 
   private static ObjectNode json(String text) {
     return StrictJson.object(
-        text.replace("FIXED", "{'one_of': [" + ADDRESS + "]}")
+        text.replace("FIXED", "{'one_of': [ONE]}")
+            .replace("OTHER", "{'one_of': [TWO]}")
+            .replace("ONE", ADDRESS)
+            .replace("TWO", "'0x" + "22".repeat(20) + "'")
+            .replace("HUGE", "'0x" + "ff".repeat(32) + "'")
             .replace("CHARGED", "{'charge': ['b']}")
             .replace('\'', '"'));
   }
