@@ -140,11 +140,6 @@ record Mutant(String name, List<Edit> edits) {
             "if (concern == WriteConcern.LOCAL) {",
             "if (concern != null) {"),
         new Mutant(
-            "a write is answered before it is on the disk",
-            "sync/push/ReplicatedWrites.java",
-            "      log.await(durable);\n",
-            ""),
-        new Mutant(
             "the journal does not sync",
             "journal/BatchWriter.java",
             "    segment.file().sync();\n" + "",

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -37,6 +38,7 @@ public final class MutantMain {
     Files.createDirectories(MUTANTS);
     missed += missed(Mutant.all(), only, Search.class);
     missed += missed(BudgetMutants.all(), only, Search.class);
+    missed += missed(DurabilityMutants.all(), only, DurabilityMutants.class);
     missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
     missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);
     missed += missed(MembershipMutants.all(), only, MembershipMutants.class);
@@ -184,11 +186,17 @@ public final class MutantMain {
     @Override
     public String call() {
       Duration time = Duration.ofSeconds((long) (3600 * number("sim.hours", 0.5)));
-      for (long seed = 1; seed <= (long) number("sim.seeds", 200); seed++) {
+      return among(
+          LongStream.iterate(1, seed -> seed + 1).mapToObj(seed -> Plan.of(seed, time, 0)));
+    }
+
+    /** Runs the first {@code -Dsim.seeds} of {@code plans}, and returns the first violation. */
+    static String among(Stream<Plan> plans) {
+      for (Plan plan : plans.limit((long) number("sim.seeds", 200)).toList()) {
         List<Violation> violations =
-            new Cluster(Plan.of(seed, time, 0), Promises.TODAY, new Trace(null)).run().violations();
+            new Cluster(plan, Promises.TODAY, new Trace(null)).run().violations();
         if (!violations.isEmpty()) {
-          return "by seed " + seed + ", " + violations.get(0);
+          return "by seed " + plan.seed() + ", " + violations.get(0);
         }
       }
       return "";
