@@ -56,8 +56,6 @@ ARG KMS_PEER_REFUSED
 ARG KMS_PEER_LEGACY_HANDOVER
 # The hash of the cluster's first master secret, once it has one. Nodes then serve no other.
 ARG KMS_SECRET_ORIGIN
-# The hash of generation 0 of the only master secret that the image serves; unset at first.
-ARG KMS_SECRET_ORIGIN
 # /mnt/journal where capsule.yaml has that mount; without it, data is in memory only.
 ARG KMS_DATA_DIR
 # Unset: the front on the host. 192.0.2.0, which is nobody, where there is none.
@@ -78,7 +76,6 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_PEER_PREDECESSORS=${KMS_PEER_PREDECESSORS} \
   KMS_PEER_REFUSED=${KMS_PEER_REFUSED} \
   KMS_PEER_LEGACY_HANDOVER=${KMS_PEER_LEGACY_HANDOVER} \
-  KMS_SECRET_ORIGIN=${KMS_SECRET_ORIGIN} \
   KMS_SECRET_ORIGIN=${KMS_SECRET_ORIGIN} \
   KMS_DATA_DIR=${KMS_DATA_DIR} \
   KMS_TRUSTED_PROXIES=${KMS_TRUSTED_PROXIES} \

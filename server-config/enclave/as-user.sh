@@ -6,16 +6,19 @@ set -eu
 
 [ "$(id -u)" = 0 ] || exec "$@"
 user=10001
-set -- setpriv --reuid=$user --regid=$user --clear-groups --no-new-privs --inh-caps=-all "$@"
-chown $user:$user .
+
+become_user() {
+  exec setpriv --reuid=$user --regid=$user --clear-groups --no-new-privs --inh-caps=-all "$@"
+}
 
 if [ -n "${KMS_DATA_DIR:-}" ]; then
   mkdir -p "$KMS_DATA_DIR"
   # shellcheck disable=SC2016 # The inner shell expands its own argument.
   if ! chown -R $user:$user "$KMS_DATA_DIR" ||
-    ! setpriv --reuid=$user --regid=$user --clear-groups sh -c 'probe=$(mktemp -p "$1") && rm "$probe"' sh "$KMS_DATA_DIR"; then
+    ! (become_user sh -c 'probe=$(mktemp -p "$1") && rm "$probe"' sh "$KMS_DATA_DIR"); then
     echo "as-user.sh: only root can write to $KMS_DATA_DIR, so the node runs as root to keep its journal" >&2
-    shift 6
+    exec "$@"
   fi
 fi
-exec "$@"
+chown $user:$user .
+become_user "$@"

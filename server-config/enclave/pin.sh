@@ -21,7 +21,8 @@ set_argument() {
 
 # pin_image NAME IMAGE
 pin_image() {
-  digest=$(docker buildx imagetools inspect --format '{{.Manifest.Digest}}' "$2")
+  # Without json, buildx prints a table for every format that starts with .Manifest.
+  digest=$(docker buildx imagetools inspect --format '{{json .Manifest.Digest}}' "$2" | tr -d '"')
   echo "$digest" | grep -qx 'sha256:[0-9a-f]\{64\}' || {
     echo "pin.sh: Docker gave no digest for $2" >&2
     exit 1

@@ -19,8 +19,6 @@ spec:
   # 96218), which costs the majority. So Kubernetes replaces no pod by itself: run ../update.sh.
   updateStrategy:
     type: OnDelete
-    # Removes the default that an earlier RollingUpdate has left in the StatefulSet.
-    rollingUpdate: null
   minReadySeconds: 30
   template:
     metadata:

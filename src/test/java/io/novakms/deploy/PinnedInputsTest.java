@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,6 +29,28 @@ class PinnedInputsTest {
         .hasSize(2)
         .allMatch(argument -> argument.matches("\\w+=(\\S+@sha256:\\p{XDigit}{64})?"));
     assertThat(file.all("RUN")).noneMatch(command -> command.contains("apt-get"));
+  }
+
+  @Test
+  void scriptWritesBothDigestsOrNothing(@TempDir Path clone) throws Exception {
+    Path enclave = Files.createDirectories(clone.resolve("server-config/enclave"));
+    for (String file : List.of("pin.sh", "Dockerfile")) {
+      Files.writeString(enclave.resolve(file), ServerConfig.read("enclave/" + file));
+    }
+    Path docker = clone.resolve("bin/docker");
+    ProcessBuilder pin = new ProcessBuilder("sh", enclave.resolve("pin.sh").toString(), "images");
+    pin.environment().merge("PATH", "", (path, none) -> docker.getParent() + ":" + path);
+    String digest = "sha256:" + "ab".repeat(32);
+
+    Tool.install(docker, "echo 'Name: debian'");
+    assertThat(Tool.run(pin).printed()).contains("no digest");
+    assertThat(enclave.resolve("Dockerfile")).hasContent(ServerConfig.read("enclave/Dockerfile"));
+
+    Tool.install(docker, "echo '\"" + digest + "\"'");
+    assertThat(Tool.run(pin).status()).isZero();
+    assertThat(Files.readAllLines(enclave.resolve("Dockerfile")))
+        .filteredOn(line -> line.matches("ARG \\w+_IMAGE=\\S+@" + digest))
+        .hasSize(2);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.testing.BuiltWar;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.jar.JarEntry;
@@ -14,6 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** The WAR as it was built. Servers read all classes of a library that isn't marked for them. */
 class WarIT {
   private static final List<String> LIBRARIES = BuiltWar.entries("WEB-INF/lib/.+\\.jar");
+
+  @Test
+  void enclaveImagePinsEveryLibrary() throws IOException {
+    assertThat(Files.readAllLines(Path.of("server-config/enclave/libraries.sha256")))
+        .as("run server-config/enclave/pin.sh jars")
+        .map(pin -> "WEB-INF/lib/" + pin.substring(pin.lastIndexOf(' ') + 1))
+        .containsExactlyInAnyOrderElementsOf(LIBRARIES);
+  }
 
   @Test
   void everyLibraryIsMarkedForPayara() {
