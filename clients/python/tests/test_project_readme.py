@@ -6,8 +6,7 @@ import re
 import subprocess
 import sys
 
-from eth_account import Account
-from eth_account.messages import encode_defunct
+from eth_utils import is_checksum_address
 from programs import REPOSITORY, nova_kms
 
 (EXAMPLE,) = re.findall(
@@ -17,16 +16,19 @@ from programs import REPOSITORY, nova_kms
 
 def run_example(*prefix: str) -> subprocess.CompletedProcess[str]:
     command = [*nova_kms(), "dev", "--port", "0", "--", *prefix, sys.executable, "-c", EXAMPLE]
-    return subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)
+    return subprocess.run(
+        command, cwd=REPOSITORY, capture_output=True, text=True, timeout=300, check=False
+    )
 
 
-def test_example_prints_an_address_and_its_signature() -> None:
+def test_example_prints_an_address_and_its_remaining_budget() -> None:
     done = run_example()
 
     assert done.returncode == 0, done.stderr
-    address, signature = done.stdout.split()
+    address, remaining = done.stdout.split()
     assert len(EXAMPLE.splitlines()) <= 10
-    assert Account.recover_message(encode_defunct(text="hello"), signature=signature) == address
+    assert is_checksum_address(address)
+    assert remaining == "20000000"
 
 
 def test_example_names_the_missing_setting_in_capsule_mode() -> None:
