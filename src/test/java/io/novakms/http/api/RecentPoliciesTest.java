@@ -60,8 +60,7 @@ class RecentPoliciesTest {
   }
 
   private static ObjectNode policy(String prefix) {
-    return (ObjectNode)
-        StrictJson.object(
-            "{\"policy\": 1, \"allow\": [{\"message\": {\"prefix\": \"" + prefix + "\"}}]}");
+    return StrictJson.object(
+        "{\"policy\": 1, \"allow\": [{\"message\": {\"prefix\": \"" + prefix + "\"}}]}");
   }
 }
