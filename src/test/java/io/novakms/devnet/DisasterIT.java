@@ -1,6 +1,7 @@
 package io.novakms.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
@@ -155,7 +156,11 @@ class DisasterIT {
               LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
               stage.kill(0);
             });
-    stage.put(APP, 0, "kill", new byte[] {1});
+    // The node must first learn that it is the only member, and settle that change.
+    await()
+        .atMost(PATIENCE)
+        .ignoreException(AppCallException.class)
+        .untilAsserted(() -> stage.put(APP, 0, "kill", new byte[] {1}));
     killer.start();
     try {
       for (int i = 0; ; i++) {

@@ -16,18 +16,24 @@ import io.novakms.model.Wallet;
 import io.novakms.node.ScriptedHeart;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.FailingTee;
+import io.novakms.testing.FakeChainFacts;
+import io.novakms.testing.FakeTee;
 import io.novakms.testing.ForwardingTee;
 import io.novakms.testing.JvmProcess;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
+import io.novakms.testing.OfflineWorld;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestApp;
 import io.novakms.testing.TestCaller;
 import io.novakms.testing.TestControl;
+import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestNode;
 import io.novakms.testing.TestServerProducers;
+import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestWorld;
+import io.novakms.testing.UtcClock;
 import io.novakms.wiring.server.ServerProducers;
 import java.io.File;
 import java.net.URI;
@@ -70,9 +76,16 @@ class PayaraMicroIT
         .importFrom(new File(System.getProperty("kms.war")))
         .as(WebArchive.class)
         .deleteClass(ServerProducers.class)
+        .addClass("io.novakms.node.ReportedTicks")
         .addClasses(
             TestServerProducers.class,
             TestWorld.class,
+            OfflineWorld.class,
+            FakeChainFacts.class,
+            FakeTee.class,
+            TestHandovers.class,
+            TestSettings.class,
+            UtcClock.class,
             ScriptedPeers.class,
             ScriptedPeers.Answers.class,
             TestControl.class,
