@@ -151,6 +151,8 @@ case " $* $inherited" in
   *)
     if rm -rf "$unpacked" && [ -n "$jar" ] && [ -z "$root" ] && mkdir -m 700 "$unpacked" 2> /dev/null; then
       set -- "-Djava.io.tmpdir=$unpacked" "$@"
+      # Payara deletes a root of its own choice as soon as a signal arrives, while the node still needs its classes.
+      case " $* " in *" --root"[dD]"ir "*) ;; *) set -- "$@" --rootdir "$unpacked" ;; esac
     fi
     ;;
 esac

@@ -52,7 +52,7 @@ class MicroStartTest {
   @Test
   void unpreparedServerGetsItsArgumentsAsTheyAre() throws Exception {
     assertThat(started("-Xmx2g", "-Da=b c", "-jar", "micro.jar", "--deploy", "a b.war", "-jar"))
-        .endsWith("-Xmx2g", "-Da=b c", "-jar", "micro.jar", "--deploy", "a b.war", "-jar");
+        .containsSequence("-Xmx2g", "-Da=b c", "-jar", "micro.jar", "--deploy", "a b.war", "-jar");
   }
 
   @Test
@@ -158,8 +158,11 @@ class MicroStartTest {
     Path unpacked = directory.toRealPath().resolve("payara-micro.tmp");
     Files.createDirectories(unpacked.resolve("left-by-a-killed-node"));
 
-    assertThat(started("-jar", "micro.jar")).contains("-Djava.io.tmpdir=" + unpacked);
+    assertThat(started("-jar", "micro.jar"))
+        .contains("-Djava.io.tmpdir=" + unpacked)
+        .endsWith("--rootdir", unpacked.toString());
     assertThat(unpacked).isEmptyDirectory();
+    assertThat(started("-jar", "micro.jar", "--rootDir", "own")).endsWith("--rootDir", "own");
 
     environment.put("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=elsewhere");
     assertThat(started("-jar", "micro.jar")).noneMatch(line -> line.contains("tmpdir"));
@@ -175,7 +178,7 @@ class MicroStartTest {
     Files.createFile(directory.resolve("copy.jar"));
 
     assertThat(started("-jar", "copy.jar"))
-        .endsWith("-jar", "copy.jar")
+        .containsSequence("-jar", "copy.jar")
         .anyMatch(line -> line.contains("run prepare-micro.sh again"));
   }
 
@@ -186,7 +189,7 @@ class MicroStartTest {
       environment.put("HEALTH_PORT", Integer.toString(other.getLocalPort()));
       assertThat(started("-jar", "micro.jar"))
           .anyMatch(line -> line.contains("another node on this machine needs another HEALTH_PORT"))
-          .endsWith("-jar", "micro.jar");
+          .containsSequence("-jar", "micro.jar");
     }
     assertThat(started("-jar", "micro.jar")).noneMatch(line -> line.contains("HEALTH_PORT"));
   }
@@ -276,7 +279,7 @@ class MicroStartTest {
     assertThat(process.waitFor()).isEqualTo(1);
 
     Files.createFile(store);
-    assertThat(started(arguments)).endsWith("--systemproperties", "tls.properties");
+    assertThat(started(arguments)).containsSequence("--systemproperties", "tls.properties");
   }
 
   /** An interrupted preparation leaves a part of what is begun with its options. */
@@ -315,7 +318,7 @@ class MicroStartTest {
     Files.writeString(directory.resolve("micro.jar"), "version 7, which is larger");
 
     assertThat(started("-jar", "micro.jar"))
-        .endsWith("-jar", "micro.jar")
+        .containsSequence("-jar", "micro.jar")
         .anyMatch(line -> line.contains("run prepare-micro.sh again"));
   }
 
@@ -363,7 +366,7 @@ class MicroStartTest {
 
   private static void assertStartedWithoutJmx(List<String> arguments) {
     assertThat(arguments)
-        .endsWith("-jar", "micro.jar")
+        .containsSequence("-jar", "micro.jar")
         .noneMatch(argument -> argument.contains("com.sun.management"));
   }
 
