@@ -11,6 +11,7 @@ import io.novakms.journal.DurableLog;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.model.WriteConcern;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.registry.AppAuthorizer;
@@ -86,7 +87,9 @@ public record ScratchParts(
         new ReplicatedWrites(
             pushToNobody(node, world, secret, store),
             log,
-            config.writes(),
+            // A stronger concern would wait for a majority of the real members.
+            new KmsConfig.Writes(
+                WriteConcern.LOCAL, config.writes().timeout(), config.writes().createOnly()),
             metrics.writes(),
             world.scheduler(),
             ticker));

@@ -3,11 +3,18 @@ package io.novakms.http;
 import static io.novakms.testing.TestApp.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.Wallet;
+import io.novakms.quorum.ChainPosition;
+import io.novakms.quorum.MembershipLog;
+import io.novakms.quorum.Memberships;
+import io.novakms.quorum.Roster;
 import io.novakms.testing.AuditLines;
+import io.novakms.testing.Members;
 import io.novakms.testing.TestApp;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,6 +55,27 @@ class OwnRequestsTest extends ServedApp {
         .doesNotContainPattern("(?m)^\\w*signatures\\S* [1-9]")
         .doesNotContain("/kms/derive")
         .doesNotContain("/kms/data");
+  }
+
+  @Test
+  void areAnsweredWhileTheNodeJoinsOtherMembers() throws Exception {
+    restart(Map.of("KMS_WRITE_CONCERN", "majority"));
+    Set<Wallet> former = Set.of(Members.wallet(1), Members.wallet(2));
+    Set<Wallet> joined = Set.of(Members.wallet(1), Members.wallet(2), node.tee.wallet());
+    Memberships memberships = node.catchUp.memberships();
+    memberships.coordinateWhile(() -> true);
+    memberships.merge(
+        MembershipLog.EMPTY
+            .with(new Roster(former, new ChainPosition(100, 100)))
+            .with(new Roster(joined, new ChainPosition(101, 101))));
+    node.heart.gate().drain();
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    AtomicInteger left = new AtomicInteger(MANY);
+
+    server.own().start(answered -> left.getAndDecrement() > 0, () -> over.complete(null));
+    over.get(30, TimeUnit.SECONDS);
+
+    assertThat(left.get()).isNegative();
   }
 
   @Test
