@@ -188,7 +188,12 @@ record Mutant(String name, List<Edit> edits) {
             "requests under way are not counted down",
             "node/Gate.java",
             "open.isInGrace(), requests::leave);",
-            "open.isInGrace(), () -> {});"));
+            "open.isInGrace(), () -> {});"),
+        new Mutant(
+            "what is unknown is taken for absent",
+            "quorum/CrashConsistentQuorum.java",
+            "return catchUp >= askable.size() && catchUp + merged >= all.size();",
+            "return askable.size() > 0;"));
   }
 
   /** Those that {@link RegisterRun} finds: each breaks a rule of conditional writes. */

@@ -38,8 +38,7 @@ public final class MutantMain {
     Files.createDirectories(MUTANTS);
     missed += missed(Mutant.all(), only, Search.class);
     missed += missed(BudgetMutants.all(), only, Search.class);
-    missed += missed(RareMutants.ofDurability(), only, RareMutants.PowerCuts.class);
-    missed += missed(RareMutants.ofAbsence(), only, RareMutants.LostPushes.class);
+    missed += missed(DurabilityMutants.all(), only, DurabilityMutants.class);
     missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
     missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);
     missed += missed(MembershipMutants.all(), only, MembershipMutants.class);
