@@ -2,6 +2,7 @@ package io.novakms.simulation;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.EnclaveKey;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.RepeatableCrypto;
@@ -118,8 +119,19 @@ final class SecretThief implements Network.Host {
 
   private ObjectNode request(String proof, TeePublicKey key, EnclaveImage image, Forgery forgery) {
     Terms terms = new Terms(HandoverRole.REQUEST, tee.wallet(), proof, key);
-    Optional<HandoverProof> offer = forgery.offer(terms, SimulatedEnclaves.AUTHORITY, image);
+    Optional<HandoverProof> offer =
+        forgery
+            .offer(terms, SimulatedEnclaves.AUTHORITY, image)
+            .map(forged -> forgery == Forgery.CHOSEN_KEY ? forged : signed(forged, terms));
     return new MasterSecretRequest(Optional.empty(), key, offer, Optional.empty()).toJson();
+  }
+
+  /** Signs the key, because a missing signature would hide whether the other checks work. */
+  private HandoverProof signed(HandoverProof proof, Terms terms) {
+    String statement =
+        EnclaveKey.ofHandover(terms.side().nonce(terms.signature()), terms.key()).text();
+    return new HandoverProof(
+        proof.document(), proof.keySignature().or(() -> Optional.of(tee.sign(statement))));
   }
 
   @Override
