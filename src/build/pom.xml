@@ -465,7 +465,7 @@
                   <executable>java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>-XX:MaxGCPauseMillis=10 -Dkms.npm=${npm.directory} -Dkms.solidity=${solidity.directory} -Dkms.war=${project.build.directory}/${project.build.finalName}.war -Dpayara.micro.jar=${payara.micro.jar} -Dwildfly.home=${wildfly.home} -Dbench.parts=${bench.parts} -Dbench.only=${bench.only} "-Dbench.servers=${bench.servers}" "-Dbench.former=${bench.former}" -Dbench.seconds=${bench.seconds} -Dbench.measurements=${bench.measurements} -Dbench.load.seconds=${bench.load.seconds} -Dbench.load.tee=${bench.load.tee} -Dbench.load.tls=${bench.load.tls} -Dbench.load.warmup=${bench.load.warmup} "-Dbench.load.java=${bench.load.java}" -classpath %classpath io.novakms.bench.BenchMain</commandlineArgs>
+                  <commandlineArgs>-XX:MaxGCPauseMillis=10 -Dkms.npm=${npm.directory} -Dkms.solidity=${solidity.directory} -Dkms.war=${project.build.directory}/${project.build.finalName}.war -Dpayara.micro.jar=${payara.micro.jar} -Dwildfly.home=${wildfly.home} -Dbench.parts=${bench.parts} "-Dbench.only=${bench.only}" "-Dbench.servers=${bench.servers}" "-Dbench.former=${bench.former}" -Dbench.seconds=${bench.seconds} -Dbench.measurements=${bench.measurements} -Dbench.load.seconds=${bench.load.seconds} -Dbench.load.tee=${bench.load.tee} -Dbench.load.tls=${bench.load.tls} -Dbench.load.warmup=${bench.load.warmup} "-Dbench.load.java=${bench.load.java}" -classpath %classpath io.novakms.bench.BenchMain</commandlineArgs>
                 </configuration>
               </execution>
             </executions>
