@@ -20,8 +20,8 @@ final class HeldTokens {
   static SortedSet<String> of(List<Rule> rules) {
     List<String> called =
         rules.stream()
-            .filter(rule -> Action.of(rule).filter(KnownContracts::movesTokens).isEmpty())
-            .filter(rule -> Action.of(rule).isPresent())
+            .filter(
+                rule -> Action.of(rule).filter(one -> !KnownContracts.movesTokens(one)).isPresent())
             .flatMap(rule -> contracts(rule).stream())
             .toList();
     SortedSet<String> tokens = new TreeSet<>();

@@ -130,7 +130,7 @@ final class KnownContracts {
 
   /** Returns whether the action sends tokens of the contract that it is addressed to. */
   static boolean transfersTokens(Action action) {
-    return action.name().matches("transfer|(t|safeT)ransferFrom|.*WithAuthorization");
+    return action.name().matches("transfer|transferFrom|safeTransferFrom|.*WithAuthorization");
   }
 
   /** Returns whether the action is an approval, whose amount of 0 revokes an earlier one. */

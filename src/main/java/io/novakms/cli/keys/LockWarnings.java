@@ -18,7 +18,7 @@ final class LockWarnings {
   /** The cheapest transaction, 21,000 gas, at 0.01 gwei. A smaller amount of wei is dust. */
   private static final BigInteger LOWEST_FEE = BigInteger.valueOf(21_000 * 10_000_000L);
 
-  /** Ethereum's own gas price is often above 1 gwei, a hundred times that of a rollup. */
+  /** The same transaction at 1 gwei, because gas costs more on Ethereum than on rollups. */
   private static final BigInteger LOWEST_FEE_ON_ETHEREUM =
       BigInteger.valueOf(21_000 * 1_000_000_000L);
 
@@ -51,7 +51,7 @@ final class LockWarnings {
   private Optional<String> defect(Rule rule) {
     if (rule instanceof TransactionRule transaction) {
       boolean isEthereum = transaction.chainId().equals(BigInteger.ONE);
-      // A call takes at least twice the gas of a plain payment.
+      // A token transfer takes about twice the gas of a plain payment.
       BigInteger lowest =
           (isEthereum ? LOWEST_FEE_ON_ETHEREUM : LOWEST_FEE)
               .shiftLeft(transaction.call().isPresent() ? 1 : 0);
@@ -108,14 +108,14 @@ final class LockWarnings {
               + " Funds at this address may be locked forever.");
       return;
     }
-    if (exits.stream().allMatch(LockWarnings::hasFixedNonceLimit)) {
+    List<Rule> lasting = exits.stream().filter(rule -> !hasFixedNonceLimit(rule)).toList();
+    if (lasting.isEmpty()) {
       warnings.add(
           "Every way to move funds out has a nonce limit that never rises. Funds that are left when"
               + " it is reached are locked forever.");
-    } else {
-      checkTokens();
     }
     checkGasMoney();
+    checkTokens(lasting.isEmpty() ? exits : lasting);
   }
 
   /** A key that sends transactions holds the chain's currency for gas. */
@@ -131,11 +131,9 @@ final class LockWarnings {
     }
   }
 
-  private void checkTokens() {
+  private void checkTokens(List<Rule> exits) {
     Set<String> locked = HeldTokens.of(usable);
-    usable.stream()
-        .filter(rule -> !hasFixedNonceLimit(rule))
-        .forEach(rule -> HeldTokens.transferredBy(rule).forEach(locked::remove));
+    exits.forEach(rule -> HeldTokens.transferredBy(rule).forEach(locked::remove));
     locked.forEach(
         token ->
             warnings.add(

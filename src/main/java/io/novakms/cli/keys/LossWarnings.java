@@ -47,6 +47,7 @@ final class LossWarnings {
     LossWarnings found = new LossWarnings(action);
     found.checkSafe();
     found.checkUserOperation();
+    found.checkPackedUserOperation();
     found.checkHyperliquid();
     found.checkSwap(rule);
     action.slots().forEach(found::checkFreeValues);
@@ -63,7 +64,7 @@ final class LossWarnings {
   }
 
   private void checkSafe() {
-    if (action.named("data").isPresent() && canBeAboveZero("operation")) {
+    if (!action.named(Set.of("data", "refundReceiver")).isEmpty() && canBeAboveZero("operation")) {
       warnings.add(
           "with an 'operation' other than 0. A delegatecall can take over the Safe. Give it"
               + " {\"max\": 0}.");
@@ -80,13 +81,16 @@ final class LossWarnings {
   }
 
   private void checkUserOperation() {
+    List<Slot> gas = action.named(PLAIN_GAS);
+    if (gas.size() == PLAIN_GAS.size()
+        && gas.stream().anyMatch(LossWarnings::isUnlimited)
+        && canBeAboveZero("maxFeePerGas")) {
+      warnings.add(FREE_GAS + "Give the three gas limits and 'maxFeePerGas' a 'max'.");
+    }
+  }
+
+  private void checkPackedUserOperation() {
     if (!action.name().equals("PackedUserOperation")) {
-      List<Slot> gas = action.named(PLAIN_GAS);
-      if (gas.size() == PLAIN_GAS.size()
-          && gas.stream().anyMatch(LossWarnings::isUnlimited)
-          && canBeAboveZero("maxFeePerGas")) {
-        warnings.add(FREE_GAS + "Give the three gas limits and 'maxFeePerGas' a 'max'.");
-      }
       return;
     }
     judged.addAll(PACKED_GAS);
@@ -202,6 +206,7 @@ final class LossWarnings {
         && isHuge(transaction.maxValue());
   }
 
+  /** Includes the largest uint128, which is the type of most gas fields. */
   private static boolean isHuge(BigInteger max) {
     return max.bitLength() >= PolicySentences.UNLIMITED_BITS;
   }

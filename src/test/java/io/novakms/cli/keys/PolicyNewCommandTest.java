@@ -39,7 +39,7 @@ class PolicyNewCommandTest {
   private static final String PERMIT2 = "0x000000000022d473030f116ddee9f6b43ac78ba3";
   private static final String X402_PROXY = "0x402085c248eea27d92e8b30b2c58ed07f9e20001";
   private static final String RECOVERY = "0x" + "33".repeat(20);
-  private static final String STRANGER = "0x" + "66".repeat(20);
+  private static final String THIRD_PARTY = "0x" + "66".repeat(20);
   private static final String ROUTER = "0x" + "44".repeat(20);
   private static final String BOUGHT = "0x" + "55".repeat(20);
   private static final String SELF = "0x" + "77".repeat(20);
@@ -70,16 +70,17 @@ class PolicyNewCommandTest {
     assertThat(Policy.parse(run(recipe, "--json").json()).hash()).isEqualTo(policy.hash());
     assertThat(outcome(policy, call(TOKEN, transfer(RECOVERY, EVERYTHING)))).isEqualTo(FREE);
     assertThat(outcome(policy, transaction(RECOVERY, EVERYTHING, new byte[0]))).isEqualTo(FREE);
-    assertThat(outcome(policy, transaction(STRANGER, ONE_TOKEN, new byte[0]))).isEqualTo(DENIED);
-    assertThat(outcome(policy, call(TOKEN, approve(STRANGER)))).isEqualTo(DENIED);
+    assertThat(outcome(policy, transaction(THIRD_PARTY, ONE_TOKEN, new byte[0]))).isEqualTo(DENIED);
+    assertThat(outcome(policy, call(TOKEN, approve(THIRD_PARTY)))).isEqualTo(DENIED);
   }
 
   @Test
   void payChargesEveryWayToPayAndLimitsEachPayment() {
     Policy policy = policy("pay");
 
-    assertThat(payments(STRANGER, ONE_TOKEN)).allMatch(one -> outcome(policy, one).equals(CHARGED));
-    assertThat(payments(STRANGER, ONE_TOKEN.add(BigInteger.ONE)))
+    assertThat(payments(THIRD_PARTY, ONE_TOKEN))
+        .allMatch(one -> outcome(policy, one).equals(CHARGED));
+    assertThat(payments(THIRD_PARTY, ONE_TOKEN.add(BigInteger.ONE)))
         .allMatch(one -> outcome(policy, one).equals(DENIED));
     assertThat(outcome(policy, call(TOKEN, approve(PERMIT2)))).isEqualTo(FREE);
     assertThat(outcome(policy, authorization(RECOVERY, EVERYTHING))).isEqualTo(FREE);
@@ -90,7 +91,7 @@ class PolicyNewCommandTest {
     Policy policy = policy("pay");
 
     assertThat(outcome(policy, permit(PERMIT2))).isEqualTo(FREE);
-    assertThat(outcome(policy, permit(STRANGER))).isEqualTo(DENIED);
+    assertThat(outcome(policy, permit(THIRD_PARTY))).isEqualTo(DENIED);
   }
 
   @Test
@@ -98,11 +99,11 @@ class PolicyNewCommandTest {
     Policy policy = policy("safe", "--payee=" + ROUTER);
     ObjectNode toPayee =
         Output.object().put("data", Hex.encodePrefixed(transfer(ROUTER, ONE_TOKEN)));
-    ObjectNode toStranger =
-        Output.object().put("data", Hex.encodePrefixed(transfer(STRANGER, ONE_TOKEN)));
+    ObjectNode toThirdParty =
+        Output.object().put("data", Hex.encodePrefixed(transfer(THIRD_PARTY, ONE_TOKEN)));
 
     assertThat(outcome(policy, safeTx(toPayee))).isEqualTo(CHARGED);
-    assertThat(outcome(policy, safeTx(toStranger))).isEqualTo(DENIED);
+    assertThat(outcome(policy, safeTx(toThirdParty))).isEqualTo(DENIED);
   }
 
   @Test
@@ -110,7 +111,8 @@ class PolicyNewCommandTest {
     Policy policy = policy("pay", "--payee=" + ROUTER);
 
     assertThat(payments(ROUTER, ONE_TOKEN)).allMatch(one -> outcome(policy, one).equals(CHARGED));
-    assertThat(payments(STRANGER, ONE_TOKEN)).allMatch(one -> outcome(policy, one).equals(DENIED));
+    assertThat(payments(THIRD_PARTY, ONE_TOKEN))
+        .allMatch(one -> outcome(policy, one).equals(DENIED));
   }
 
   @Test
@@ -124,7 +126,7 @@ class PolicyNewCommandTest {
     assertThat(outcome(policy, call(ROUTER, swap("0x" + "0".repeat(39) + "1", least))))
         .isEqualTo(CHARGED);
     assertThat(outcome(policy, call(ROUTER, twice))).isEqualTo("charges 2000000");
-    assertThat(outcome(policy, call(ROUTER, swap(STRANGER, least)))).isEqualTo(DENIED);
+    assertThat(outcome(policy, call(ROUTER, swap(THIRD_PARTY, least)))).isEqualTo(DENIED);
     assertThat(outcome(policy, call(ROUTER, swap(SELF, least.subtract(BigInteger.ONE)))))
         .isEqualTo(DENIED);
     assertThat(outcome(policy, call(TOKEN, approve(ROUTER)))).isEqualTo(FREE);
@@ -135,7 +137,7 @@ class PolicyNewCommandTest {
   void safePaysWithinTheBudgetWithoutDelegatecallOrRefund() {
     Policy policy = policy("safe");
     ObjectNode payment =
-        Output.object().put("data", Hex.encodePrefixed(transfer(STRANGER, ONE_TOKEN)));
+        Output.object().put("data", Hex.encodePrefixed(transfer(THIRD_PARTY, ONE_TOKEN)));
     ObjectNode exit =
         Output.object().put("data", Hex.encodePrefixed(transfer(RECOVERY, EVERYTHING)));
     ObjectNode ether = Output.object().put("to", RECOVERY).put("value", 5).put("data", "0x");

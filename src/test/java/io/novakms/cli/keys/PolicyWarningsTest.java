@@ -62,6 +62,7 @@ class PolicyWarningsTest {
           swap(uint256,uint256) | CHARGED, {} | without a meaningful minimum
           swap(uint256,uint256) | CHARGED, {'min': 5000} |
           swap(uint256,uint256) | {'one_of': [5000]}, {} | without a meaningful minimum
+          exchange_underlying(uint256,uint256) | CHARGED, {} | a meaningful minimum
           exchange(int128,int128,uint256,uint256) | {}, {}, CHARGED, {} | a meaningful minimum
           exchange(int128,int128,uint256,uint256) | {}, {}, CHARGED, {'min': 5000} |
           swapExactTokensForTokens(uint256,uint256,address[],address) | {'one_of': [5000]}, {}, \
@@ -113,6 +114,7 @@ class PolicyWarningsTest {
           SAFE_OP | GAS_LIMITS, 'maxFeePerGas': {'max': 9} |
           SAFE_OP | 'maxFeePerGas': {'max': 9} | free gas fields
           SAFE_OP | 'maxFeePerGas': {'max': 0} |
+          Tx(uint8 operation,address refundReceiver) | 'operation': {} | delegatecall
           Node(uint8 a,Node next) | 'next': {} | any content in 'next'
           PERMIT2 | 'spender': FIXED, 'witness': {'fields': {'to': FIXED}} | content in 'permitted'
           PERMIT2 | 'permitted': {'fields': {'token': FIXED, 'amount': CHARGED}} |
@@ -209,6 +211,21 @@ class PolicyWarningsTest {
 
     assertOnly("no way out for the token 0x2222", approval, deposit, ETHER_EXIT);
     assertOnly(null, approval, deposit, ETHER_EXIT, exit);
+  }
+
+  @Test
+  void boughtTokenWithoutAWayOutIsNamedEvenIfEveryWayOutHasANonceLimit() {
+    String swap =
+        call(
+            "swapExactTokensForTokens(uint256,uint256,address[],address)",
+            "{'max': 9}, {'min': 5000}, {'items': [FIXED, OTHER]}, {'one_of': ['self']}");
+    String exit = transaction("{'max_value': 1000000000000000, 'nonce_limit': {'base': 5}}");
+    Policy policy = Policy.parse(json("{'policy': 1, 'allow': [" + swap + "," + exit + "]}"));
+
+    assertThat(PolicyWarnings.of(policy))
+        .satisfiesExactly(
+            first -> assertThat(first).contains("limit that never rises"),
+            second -> assertThat(second).contains("no way out for the token 0x2222"));
   }
 
   @Test
