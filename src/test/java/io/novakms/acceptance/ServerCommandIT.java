@@ -53,7 +53,7 @@ class ServerCommandIT {
         ProcessHandle node = command.children().findFirst().orElseThrow();
 
         assertThat(launcher.run("ls -l /proc/" + node.pid() + "/fd").ok().lines())
-            .filteredOn(file -> file.contains("/runtime/") || file.contains("/WEB-INF/"))
+            .filteredOn(file -> file.matches(".*(payaramicro|/runtime/|/WEB-INF/).*"))
             .isNotEmpty()
             .allMatch(file -> file.contains("ud 1/payara-micro.tmp/"));
 

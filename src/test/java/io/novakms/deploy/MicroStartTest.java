@@ -52,7 +52,16 @@ class MicroStartTest {
   @Test
   void unpreparedServerGetsItsArgumentsAsTheyAre() throws Exception {
     assertThat(started("-Xmx2g", "-Da=b c", "-jar", "micro.jar", "--deploy", "a b.war", "-jar"))
-        .containsSequence("-Xmx2g", "-Da=b c", "-jar", "micro.jar", "--deploy", "a b.war", "-jar");
+        .endsWith(
+            "-Xmx2g",
+            "-Da=b c",
+            "-jar",
+            "micro.jar",
+            "--deploy",
+            "a b.war",
+            "-jar",
+            "--rootdir",
+            unpacked());
   }
 
   @Test
@@ -155,7 +164,7 @@ class MicroStartTest {
 
   @Test
   void unpreparedServerUnpacksIntoItsOwnDirectoryUnlessTheOperatorChoseOne() throws Exception {
-    Path unpacked = directory.toRealPath().resolve("payara-micro.tmp");
+    Path unpacked = Path.of(unpacked());
     Files.createDirectories(unpacked.resolve("left-by-a-killed-node"));
 
     assertThat(started("-jar", "micro.jar"))
@@ -178,7 +187,7 @@ class MicroStartTest {
     Files.createFile(directory.resolve("copy.jar"));
 
     assertThat(started("-jar", "copy.jar"))
-        .containsSequence("-jar", "copy.jar")
+        .endsWith("-jar", "copy.jar", "--rootdir", unpacked())
         .anyMatch(line -> line.contains("run prepare-micro.sh again"));
   }
 
@@ -189,7 +198,7 @@ class MicroStartTest {
       environment.put("HEALTH_PORT", Integer.toString(other.getLocalPort()));
       assertThat(started("-jar", "micro.jar"))
           .anyMatch(line -> line.contains("another node on this machine needs another HEALTH_PORT"))
-          .containsSequence("-jar", "micro.jar");
+          .endsWith("-jar", "micro.jar", "--rootdir", unpacked());
     }
     assertThat(started("-jar", "micro.jar")).noneMatch(line -> line.contains("HEALTH_PORT"));
   }
@@ -279,7 +288,8 @@ class MicroStartTest {
     assertThat(process.waitFor()).isEqualTo(1);
 
     Files.createFile(store);
-    assertThat(started(arguments)).containsSequence("--systemproperties", "tls.properties");
+    assertThat(started(arguments))
+        .endsWith("--systemproperties", "tls.properties", "--rootdir", unpacked());
   }
 
   /** An interrupted preparation leaves a part of what is begun with its options. */
@@ -318,7 +328,7 @@ class MicroStartTest {
     Files.writeString(directory.resolve("micro.jar"), "version 7, which is larger");
 
     assertThat(started("-jar", "micro.jar"))
-        .containsSequence("-jar", "micro.jar")
+        .endsWith("-jar", "micro.jar", "--rootdir", unpacked())
         .anyMatch(line -> line.contains("run prepare-micro.sh again"));
   }
 
@@ -364,10 +374,14 @@ class MicroStartTest {
         .noneMatch(argument -> argument.contains("SharedArchiveFile"));
   }
 
-  private static void assertStartedWithoutJmx(List<String> arguments) {
+  private void assertStartedWithoutJmx(List<String> arguments) throws IOException {
     assertThat(arguments)
-        .containsSequence("-jar", "micro.jar")
+        .endsWith("-jar", "micro.jar", "--rootdir", unpacked())
         .noneMatch(argument -> argument.contains("com.sun.management"));
+  }
+
+  private String unpacked() throws IOException {
+    return directory.toRealPath().resolve("payara-micro.tmp").toString();
   }
 
   private static int freePort() throws IOException {

@@ -32,7 +32,7 @@ class PinnedInputsTest {
   }
 
   @Test
-  void scriptWritesBothDigestsOrNothing(@TempDir Path clone) throws Exception {
+  void scriptPinsTheDigestsThatDockerGivesAndNoOtherText(@TempDir Path clone) throws Exception {
     Path enclave = Files.createDirectories(clone.resolve("server-config/enclave"));
     for (String file : List.of("pin.sh", "Dockerfile")) {
       Files.writeString(enclave.resolve(file), ServerConfig.read("enclave/" + file));
@@ -46,7 +46,16 @@ class PinnedInputsTest {
     assertThat(Tool.run(pin).printed()).contains("no digest");
     assertThat(enclave.resolve("Dockerfile")).hasContent(ServerConfig.read("enclave/Dockerfile"));
 
-    Tool.install(docker, "echo '\"" + digest + "\"'");
+    // Like buildx, it prints a table unless the format asks for JSON.
+    Tool.install(
+        docker,
+        """
+        case "$*" in
+          *'{{json .Manifest.Digest}}'*) echo '"%s"' ;;
+          *) echo 'Name: debian' ;;
+        esac
+        """
+            .formatted(digest));
     assertThat(Tool.run(pin).status()).isZero();
     assertThat(Files.readAllLines(enclave.resolve("Dockerfile")))
         .filteredOn(line -> line.matches("ARG \\w+_IMAGE=\\S+@" + digest))
@@ -78,6 +87,8 @@ class PinnedInputsTest {
           """
           CHANGELOG.md                                                        | '## %s'
           README.md                                                           | nova_kms-%s-py3
+          clients/java/README.md                                              | nova-kms-client-%s.pom
+          clients/python/README.md                                            | nova_kms-%s-py3
           clients/java/pom.xml                                                | <version>%s</version>
           clients/python/pyproject.toml                                       | version = "%s"
           clients/typescript/package.json                                     | "version": "%s"

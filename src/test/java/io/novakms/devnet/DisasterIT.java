@@ -159,7 +159,8 @@ class DisasterIT {
     // The node must first learn that it is the only member, and settle that change.
     await()
         .atMost(PATIENCE)
-        .ignoreException(AppCallException.class)
+        .ignoreExceptionsMatching(
+            e -> e instanceof AppCallException refusal && refusal.code().equals("not_replicated"))
         .untilAsserted(() -> stage.put(APP, 0, "kill", new byte[] {1}));
     killer.start();
     try {

@@ -84,12 +84,12 @@ class BudgetsTest {
     start(Map.of());
     pay(6, 3);
     long before = rounds();
-    begin(node(2), "/kms/sign", LARGE.pay(++nonce, 1));
-    while (rounds() == before) {
+    CompletableFuture<Reply> interrupted = begin(node(2), "/kms/sign", LARGE.pay(++nonce, 1));
+    while (rounds() == before && !interrupted.isDone()) {
       cluster.pass(Duration.ofMillis(1));
     }
-    // The claim has reached the others, and the proposal is not sent yet.
     cluster.pass(Duration.ofMillis(5));
+    assertThat(rounds()).as("a claim without its proposal").isEqualTo(before + 1);
     node(2).kill();
 
     pay(2, 10);
