@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * Remembers a few parsed policies, because an app sends the same one with every request, and
- * parsing costs more than applying it. An app never gets another app's entry, so response times do
- * not reveal which policies others use. Safe for use by many threads.
+ * parsing costs more than applying it. An app never gets another app's entry, so it cannot test
+ * whether another app uses a certain policy. Apps can displace each other's entries. Safe for use
+ * by many threads.
  */
 final class RecentPolicies {
   /** A prime, so that all bits of a hash choose the slot. */

@@ -62,6 +62,7 @@ public final class LedgerRegisters {
    */
   public void awaitTurn(String key) {
     LedgerTurns turns = claims.network.turns;
+    // Turns only save work, so the update goes ahead however the wait ends.
     waiting.await(
         turns.turn(new RecordKey(LedgerKeys.NAMESPACE, key)).handle((due, failure) -> true),
         turns.maxWait());

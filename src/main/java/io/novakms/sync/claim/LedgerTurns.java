@@ -98,7 +98,10 @@ final class LedgerTurns {
     endTurn(ledger, node).forEach(waiter -> waiter.complete(null));
   }
 
-  /** Returns a future that completes when this node should claim the ledger. It never fails. */
+  /**
+   * Returns a future that completes when this node should claim the ledger. It fails only if the
+   * scheduler takes no more tasks.
+   */
   CompletableFuture<Void> turn(RecordKey ledger) {
     return turn(ledger, ticker.nanos() + maxWaitNanos);
   }

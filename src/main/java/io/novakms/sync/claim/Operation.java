@@ -333,7 +333,7 @@ final class Operation {
     against = asked.missing();
     int now = attempts++;
     // Whoever came first may have decided it, and a look gets in nobody's way.
-    // A ledger's operation waits for its turn instead, and another's write never decides it.
+    // Another node's write never decides a charge, so a ledger is claimed again, in its turn.
     Runnable next = asked.isOvertaken && !recordKey.isLedger() ? this::look : this::claim;
     return () -> network.later(recordKey, now, next);
   }
