@@ -61,7 +61,7 @@ final class LockWarnings {
                 + (isEthereum ? "1" : "0.01")
                 + " gwei per gas. It is the gas limit times the price per gas, in wei.");
       }
-      if (exceedsBudget(LOWEST_FEE, transaction.charge())) {
+      if (exceedsBudget(lowest, transaction.charge())) {
         return Optional.of("charges its fee, in wei, to a budget that is too small for any fee.");
       }
       if (transaction.call().isEmpty() && transaction.maxValue().signum() == 0) {

@@ -228,6 +228,16 @@ class PolicyWarningsTest {
             second -> assertThat(second).contains("no way out for the token 0x2222"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, too small for any fee", "8453,"})
+  void budgetForFeesIsJudgedByTheChainsPriceOfGas(int chain, String warning) {
+    String charged = transaction("{'function': 'f()', 'charge': ['b']}");
+    String rules = (charged + "," + ETHER_EXIT).replaceAll("(chain_id.: ?)1", "$1" + chain);
+    String budgets = "'budgets': {'b': {'max': 1000000000000, 'seconds': 60}}";
+
+    assertWarns(warning, "{'policy': 1, " + budgets + ", 'allow': [" + rules + "]}");
+  }
+
   @Test
   void budgetThatASafeChargesForAnotherTokenMixesTokens() {
     String transfer = "{'function': 'transfer(address,uint256)', 'arguments': [{}, CHARGED]}";
