@@ -105,7 +105,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
           "the members no longer know whether this request took effect. Read the key with"
               + " consistent=true");
     }
-    store(secret, recordKey, decided, Optional.empty());
+    decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
     return refusal(decided.result());
   }
 
@@ -132,7 +132,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     requireAble();
     RecordKey recordKey = new RecordKey(app, key);
     Decided decided = decide(secret, recordKey, new ChangeFunction.Read());
-    store(secret, recordKey, decided, Optional.empty());
+    decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
     return ((Seen) decided.result()).live();
   }
 
@@ -162,9 +162,13 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
           return all.size() >= new Majority(claims.network.members().size()).recovery()
               && claims.network.quorum().isMetBy(all);
         };
-    return claims
-        .secret()
-        .flatMap(secret -> claims.member.restamp(secret, app, write, timeMs, isHiddenEnough));
+    try {
+      return claims
+          .secret()
+          .flatMap(secret -> claims.member.restamp(secret, app, write, timeMs, isHiddenEnough));
+    } catch (KmsException e) {
+      throw undecidedIfFull(e);
+    }
   }
 
   @Override
@@ -306,12 +310,21 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     if (record.isEmpty()) {
       return decided.replicas();
     }
-    if (awaited.isPresent()) {
-      Runnable commit = () -> claims.commitForAcknowledgement(secret, recordKey, record.get());
-      return writes.hold(recordKey.app(), record.get(), awaited.get(), commit).replicas();
+    try {
+      if (awaited.isPresent()) {
+        Runnable commit = () -> claims.commitForAcknowledgement(secret, recordKey, record.get());
+        return writes.hold(recordKey.app(), record.get(), awaited.get(), commit).replicas();
+      }
+      claims.commit(secret, recordKey, record.get());
+      return decided.replicas();
+    } catch (KmsException e) {
+      throw undecidedIfFull(e);
     }
-    claims.commit(secret, recordKey, record.get());
-    return decided.replicas();
+  }
+
+  /** A 507 would say that nothing was stored, but other members already have the write. */
+  private KmsException undecidedIfFull(KmsException failure) {
+    return failure.kind() == KmsException.Kind.STORAGE_FULL ? lost(failure.getMessage()) : failure;
   }
 
   /** The name of a write; none that a client gives is another write's. */

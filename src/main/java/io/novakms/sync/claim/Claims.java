@@ -262,6 +262,17 @@ public final class Claims {
     return isNew;
   }
 
+  /** As {@link #commit}, for a read or a refusal, which is valid without a local copy. */
+  void commitIfThereIsRoom(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+    try {
+      commit(secret, recordKey, record);
+    } catch (KmsException e) {
+      if (e.kind() != KmsException.Kind.STORAGE_FULL) {
+        throw e;
+      }
+    }
+  }
+
   /** As {@link #commit}, for a caller that then waits until peers acknowledge the record. */
   void commitForAcknowledgement(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
     if (!commit(secret, recordKey, record)) {

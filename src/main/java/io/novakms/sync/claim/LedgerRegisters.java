@@ -101,7 +101,7 @@ public final class LedgerRegisters {
     if (isJournalled && decided.result() instanceof ChangeFunction.Written) {
       hold(secret, recordKey, decided.record().orElseThrow());
     } else {
-      decided.record().ifPresent(record -> commitIfThereIsRoom(secret, recordKey, record));
+      decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
     }
     return change.result();
   }
@@ -134,17 +134,6 @@ public final class LedgerRegisters {
       writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store);
     } catch (KmsException e) {
       throw undecided(e.getMessage());
-    }
-  }
-
-  /** A refusal or a read is valid without a local copy, which a full disk would prevent. */
-  private void commitIfThereIsRoom(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
-    try {
-      claims.commit(secret, recordKey, record);
-    } catch (KmsException e) {
-      if (e.kind() != KmsException.Kind.STORAGE_FULL) {
-        throw e;
-      }
     }
   }
 
