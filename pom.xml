@@ -392,6 +392,21 @@
         <directory>src/main/filtered</directory>
       </resource>
     </resources>
+    <!-- Maven's own defaults differ between its versions, and the enclave image pins every plugin. -->
+    <pluginManagement>
+      <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-resources-plugin</artifactId>
+          <version>3.3.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-surefire-plugin</artifactId>
+          <version>3.5.4</version>
+        </plugin>
+      </plugins>
+    </pluginManagement>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -808,7 +823,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
-            <version>3.5.4</version>
             <configuration>
               <forkCount>${kms.forks}</forkCount>
               <!-- What nodes log in tests: tens of thousands of lines. -->
@@ -1138,7 +1152,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
-            <version>3.5.4</version>
             <executions>
               <execution>
                 <id>default-test</id>

@@ -1,4 +1,4 @@
-# After an update of a library in the WAR or of Payara Micro, run server-config/enclave/pin.sh jars.
+# After an update of a Maven plugin, a library or Payara Micro, run server-config/enclave/pin.sh jars.
 version: 2
 updates:
   - package-ecosystem: github-actions

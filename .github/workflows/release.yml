@@ -27,11 +27,23 @@ jobs:
       - name: Build twice, and compare
         run: .ci/release "$GITHUB_REF_NAME"
       - name: Record the images for the enclave
+        env:
+          GH_TOKEN: ${{ github.token }}
+          CAPSULE_REPOSITORY: sparsity-xyz/nova-enclave-capsule
+          CAPSULE_TAG: v1.8.1
         run: |
           if grep -qx 'ARG BASE_IMAGE=' server-config/enclave/Dockerfile; then
             server-config/enclave/pin.sh images
           fi
-          sed -n 's/^ARG \(B[A-Z]*_IMAGE=\)/\1/p' server-config/enclave/Dockerfile > target/release/enclave-images.env
+          if grep -qx 'CAPSULE_CLI_SHA256=' server-config/enclave/capsule.env; then
+            name=capsule-cli-linux-x86_64-$CAPSULE_TAG
+            gh release download "$CAPSULE_TAG" --repo "$CAPSULE_REPOSITORY" --pattern "$name.tar.gz" --dir "$RUNNER_TEMP"
+            tar -xzf "$RUNNER_TEMP/$name.tar.gz" -C "$RUNNER_TEMP"
+            gh attestation verify "$RUNNER_TEMP/$name/capsule-cli" --repo "$CAPSULE_REPOSITORY"
+            PATH=$RUNNER_TEMP/$name:$PATH server-config/enclave/pin.sh capsule
+          fi
+          sed -n 's/^ARG \(B[A-Z]*_IMAGE=\)/\1/p' server-config/enclave/Dockerfile |
+            cat - server-config/enclave/capsule.env > target/release/enclave-images.env
       - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3
         id: provenance
         with:

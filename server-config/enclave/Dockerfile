@@ -23,16 +23,14 @@ COPY pom.xml ./
 COPY .mvn .mvn
 COPY src src
 COPY server-config/tools server-config/tools
-# Maven leaves out what seems to be of 1970, as all files are where they get the time 0.
-RUN find . -exec touch {} + \
-  && mvn --batch-mode --no-transfer-progress -Dmaven.test.skip=true -Dsolidity.skip=true -Dspotless.check.skip=true package
-
-# All that this image adds to its base, made so that others can make the same: docs/deploy-enclave.md.
 COPY server-config/enclave server-config/enclave
 COPY server-config/payara server-config/payara
+# Maven leaves out what seems to be of 1970, as all files are where they get the time 0.
+RUN find . -exec touch {} + && sh server-config/enclave/package.sh
+
+# All that this image adds to its base, made so that others can make the same: docs/deploy-enclave.md.
 ARG PAYARA_MICRO_SHA256=3ad4bf8e17f9e1871aecefd6e84b104f5a08b3242020af995077910f4f914481
 RUN echo "${PAYARA_MICRO_SHA256}  target/server/payara-micro.jar" | sha256sum -c - \
-  && env -C target/lib sha256sum --check --quiet ../../server-config/enclave/libraries.sha256 \
   && sh server-config/enclave/assemble.sh /opt target/server/payara-micro.jar target/nova-kms.war
 
 FROM ${BASE_IMAGE}

@@ -21,7 +21,7 @@ config=$(cd "$(dirname "$0")/.." && pwd)
 jdk=${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v jlink)")")")}
 java=$1/java
 node=$1/nova-kms
-mkdir -p "$node/server-config"
+mkdir -p "$node/server-config/enclave"
 
 "$jdk/bin/jlink" --output "$java" --strip-java-debug-attributes --no-header-files --no-man-pages \
   --add-modules java.se,jdk.charsets,jdk.crypto.ec,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.xml.dom,jdk.zipfs
@@ -29,7 +29,9 @@ mkdir -p "$node/server-config"
 find "$java" -name '*.debuginfo' -delete
 "$jdk/bin/java" "$config/enclave/AuthorityList.java" "$jdk/lib/security/cacerts" "$java/lib/security/cacerts"
 
-cp -R "$config/enclave" "$config/payara" "$node/server-config"
+# Not the files with pins, so that the image is the same whether a digest is committed or passed as an argument.
+cp "$config/enclave/as-user.sh" "$config/enclave/inputs.sh" "$config/enclave/start.sh" "$node/server-config/enclave"
+cp -R "$config/payara" "$node/server-config"
 cp "$2" "$node/payara-micro.jar"
 cp "$3" "$node/nova-kms.war"
 

@@ -2,6 +2,7 @@ package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.crypto.Sha256;
 import io.novakms.testing.BuiltWar;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,10 +19,17 @@ class WarIT {
 
   @Test
   void enclaveImagePinsEveryLibrary() throws IOException {
-    assertThat(Files.readAllLines(Path.of("server-config/enclave/libraries.sha256")))
-        .as("run server-config/enclave/pin.sh jars")
-        .map(pin -> "WEB-INF/lib/" + pin.substring(pin.lastIndexOf(' ') + 1))
-        .containsExactlyInAnyOrderElementsOf(LIBRARIES);
+    List<String> pins = Files.readAllLines(Path.of("server-config/enclave/checksums.sha256"));
+
+    assertThat(LIBRARIES).isNotEmpty();
+    for (String library : LIBRARIES) {
+      // The WAR's own copies have an added index. Those in target/lib are the published files.
+      Path jar = Path.of("target/lib").resolve(Path.of(library).getFileName());
+      String checksum = Sha256.hexOf(Files.readAllBytes(jar));
+      assertThat(pins)
+          .as("%s is not pinned: run server-config/enclave/pin.sh jars", jar)
+          .anyMatch(pin -> pin.startsWith(checksum) && pin.endsWith("/" + jar.getFileName()));
+    }
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.novakms.devnet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -84,6 +85,16 @@ class EnclaveImageIT {
     assertThat(inputs("second"))
         .contains("/opt/java/release", "/opt/nova-kms/nova-kms.war", "e KMS_APP_ID=")
         .isEqualTo(inputs("first"));
+  }
+
+  @Test
+  void buildRefusesAPluginWithAnotherChecksumOrWithNone() throws Exception {
+    String pin = "(?m)^\\w+(  \\S+/maven-enforcer-plugin-\\S+\\.jar\n)";
+
+    assertThatThrownBy(() -> buildWithChecksums(pin, "0".repeat(64) + "$1"))
+        .hasMessageContainingAll("maven-enforcer-plugin", "checksum mismatch");
+    assertThatThrownBy(() -> buildWithChecksums(pin, ""))
+        .hasMessageContainingAll("maven-enforcer-plugin", "Missing from summaryFile");
   }
 
   @Test
@@ -177,6 +188,14 @@ class EnclaveImageIT {
     }
     Files.copy(Path.of("pom.xml"), clone.resolve("pom.xml"));
     return clone;
+  }
+
+  private static void buildWithChecksums(String pattern, String replacement) throws Exception {
+    Directories.delete(DIRECTORY.resolve("changed"));
+    Path clone = clone("changed");
+    Path pins = clone.resolve("server-config/enclave/checksums.sha256");
+    Files.writeString(pins, Files.readString(pins).replaceAll(pattern, replacement));
+    build("changed", clone);
   }
 
   private static void build(String name, Path clone) throws IOException, InterruptedException {
