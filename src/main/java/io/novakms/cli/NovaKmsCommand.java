@@ -3,6 +3,7 @@ package io.novakms.cli;
 import io.novakms.cli.app.DeriveCommand;
 import io.novakms.cli.app.KvCommand;
 import io.novakms.cli.app.SignCommand;
+import io.novakms.cli.enclave.CompareEnclavesCommand;
 import io.novakms.cli.keys.KeyCommand;
 import io.novakms.cli.keys.PolicyCommand;
 import io.novakms.cli.node.ClusterCommand;
@@ -41,6 +42,7 @@ import picocli.CommandLine.ScopeType;
       NodeCommand.class,
       ClusterCommand.class,
       RotateCommand.class,
+      CompareEnclavesCommand.class,
       CompletionCommand.class,
     },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})

@@ -5,9 +5,8 @@ import static io.novakms.config.InvalidValueException.require;
 import io.novakms.model.Measurement;
 import io.novakms.model.Pcr;
 import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
@@ -112,14 +111,9 @@ public final class ImageMeasurements {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(der))
               .getEncoded();
-      MessageDigest sha384 = MessageDigest.getInstance("SHA-384");
-      byte[] hash = sha384.digest(certificate);
-      sha384.update(new byte[Pcr.BYTES]);
-      return Pcr.of(sha384.digest(hash));
+      return Pcr.measuring(ByteBuffer.wrap(certificate));
     } catch (CertificateException | IllegalArgumentException e) {
       throw new InvalidValueException("the certificate can't be read");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-384", e);
     }
   }
 }
