@@ -18,6 +18,7 @@ public final class CallException extends RuntimeException {
   private final int status;
   private final String code;
   private final transient JsonNode sealed;
+  private boolean isUnsent;
 
   private CallException(int status, String code, String message, JsonNode sealed, Throwable cause) {
     super(printable(message), cause);
@@ -56,6 +57,19 @@ public final class CallException extends RuntimeException {
   /** Returns the same failure with another message. */
   CallException withMessage(String message) {
     return new CallException(status, code, message, sealed, this);
+  }
+
+  /** Records that the failure came before the request was sent, and returns this exception. */
+  CallException beforeSending() {
+    isUnsent = true;
+    return this;
+  }
+
+  /** Returns whether the node may have carried out the request in spite of this failure. */
+  boolean mayHaveActed() {
+    // A closed node answers 503 before it knows the caller, and so without a seal.
+    boolean isClosed = status == 503 && sealed.isMissingNode();
+    return !isUnsent && (status == 0 || code.equals(NOT_BELIEVED) || status >= 500 && !isClosed);
   }
 
   /** Returns the HTTP status, or 0 if there was no response. */

@@ -86,6 +86,7 @@ public final class ClusterCaller {
    */
   public <T> T attempt(Function<NodeCaller, T> request) {
     Map<NodeAddress, CallException> failures = new LinkedHashMap<>();
+    Optional<CallException> doubtful = Optional.empty();
     for (int round = 1; ; round++) {
       for (NodeCaller node : nodes) {
         try {
@@ -93,8 +94,9 @@ public final class ClusterCaller {
           return request.apply(node);
         } catch (CallException e) {
           if (isFinal(e)) {
-            throw e;
+            throw e.status() == 507 && doubtful.isPresent() ? inDoubt(doubtful.get(), e) : e;
           }
+          doubtful = doubtful.or(() -> Optional.of(e).filter(CallException::mayHaveActed));
           failures.put(node.node(), e);
         }
       }
@@ -110,6 +112,13 @@ public final class ClusterCaller {
     return !failure.sealed().isMissingNode()
         && !failure.code().equals("unknown_generation")
         && (failure.status() < 500 && failure.status() != 429 || failure.status() == 507);
+  }
+
+  /** A node that is full can't tell whether another node had room for an earlier attempt. */
+  private static CallException inDoubt(CallException earlier, CallException full) {
+    return earlier.withMessage(
+        "%s; an earlier attempt may have taken effect, and ended with: %s"
+            .formatted(full.getMessage(), earlier.getMessage()));
   }
 
   private static boolean mayPass(CallException failure) {

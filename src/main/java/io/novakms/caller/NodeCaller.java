@@ -79,7 +79,13 @@ public final class NodeCaller {
         }
       }
     }
-    return send(method, route, body, nonce(timeLeft(deadline)), deadline);
+    String fresh;
+    try {
+      fresh = nonce(timeLeft(deadline));
+    } catch (CallException e) {
+      throw e.beforeSending();
+    }
+    return send(method, route, body, fresh, deadline);
   }
 
   /** Fetches a nonce. {@link #call} does this by itself. */

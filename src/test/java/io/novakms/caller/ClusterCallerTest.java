@@ -2,14 +2,18 @@ package io.novakms.caller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
+import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.peer.PeerHttp;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +29,10 @@ class ClusterCallerTest {
   private static final String SIGNATURE = CallerKind.APP.responseHeader();
 
   @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  private static final String LIST = "/apps/" + CLUSTER.apps().get(0).id() + "/secrets/list";
+  private static final Optional<ObjectNode> EMPTY_BODY =
+      Optional.of(JsonNodeFactory.instance.objectNode());
+
   @AutoClose private final HttpTransport http = new HttpTransport(Optional.empty());
 
   @Test
@@ -74,6 +82,48 @@ class ClusterCallerTest {
     assertThat(page.path("secrets").isArray()).isTrue();
   }
 
+  @Test
+  void fullStoreIsNoRefusalIfTheResponseToAnEarlierAttemptWasLost() {
+    NodeCaller lost =
+        altering(
+            response -> {
+              throw CallException.noResponse("connection reset", null);
+            });
+
+    CallException failure = failureIfTheNextNodeIsFull(lost);
+
+    assertThat(failure.code()).isEqualTo(CallException.NO_ANSWER);
+    assertThat(failure).hasMessageContainingAll("connection reset", "no room", "taken effect");
+  }
+
+  @Test
+  void fullStoreIsARefusalIfNoEarlierAttemptWasSent() {
+    NodeCaller down =
+        NodeCaller.asPerson(
+            CLUSTER.node(),
+            CLUSTER.owner(),
+            (request, limit) -> {
+              throw CallException.noResponse("connection refused", null);
+            });
+
+    assertThat(failureIfTheNextNodeIsFull(down).status()).isEqualTo(507);
+  }
+
+  private CallException failureIfTheNextNodeIsFull(NodeCaller first) {
+    JsonNode full = StrictJson.object("{\"code\": \"storage_full\", \"message\": \"no room\"}");
+    ClusterCaller caller = new ClusterCaller(List.of(first, altering(UnaryOperator.identity())));
+    return catchThrowableOfType(
+        CallException.class,
+        () ->
+            caller.attempt(
+                node -> {
+                  if (node != first) {
+                    throw CallException.refused(507, full, true);
+                  }
+                  return node.call("POST", LIST, EMPTY_BODY, Duration.ofSeconds(30));
+                }));
+  }
+
   private PeerHttp.Answer earlierResponse() {
     List<PeerHttp.Answer> seen = new ArrayList<>();
     list(
@@ -103,8 +153,6 @@ class ClusterCallerTest {
   }
 
   private static JsonNode list(NodeCaller... nodes) {
-    String route = "/apps/" + CLUSTER.apps().get(0).id() + "/secrets/list";
-    return new ClusterCaller(Stream.of(nodes).toList())
-        .call("POST", route, Optional.of(JsonNodeFactory.instance.objectNode()));
+    return new ClusterCaller(Stream.of(nodes).toList()).call("POST", LIST, EMPTY_BODY);
   }
 }
