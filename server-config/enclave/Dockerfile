@@ -25,8 +25,9 @@ COPY src src
 COPY server-config/tools server-config/tools
 COPY server-config/enclave server-config/enclave
 COPY server-config/payara server-config/payara
-# Maven leaves out what seems to be of 1970, as all files are where they get the time 0.
-RUN find . -exec touch {} + && sh server-config/enclave/package.sh
+# Maven leaves out what seems to be of 1970, as all files are where they get the time 0. The WAR keeps the
+# modes of files, which depend on the umask of the checkout.
+RUN find . -exec touch {} + && chmod -R u=rwX,go=rX . && sh server-config/enclave/package.sh
 
 # All that this image adds to its base, made so that others can make the same: docs/deploy-enclave.md.
 ARG PAYARA_MICRO_SHA256=3ad4bf8e17f9e1871aecefd6e84b104f5a08b3242020af995077910f4f914481

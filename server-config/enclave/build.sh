@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs capsule-cli build on capsule.yaml with a pinned capsule-cli, runtime and kernel, and prints its
-# output, which has the measurement.
+# Turns the local image nova-kms:enclave into an enclave. It runs capsule-cli build with a pinned
+# capsule-cli, runtime and kernel, and prints its output, which has the measurement.
 #
 #   build.sh [PINS]
 #
@@ -39,7 +39,7 @@ use_image() {
 # Checks that the output names the id $2 for the source $1.
 require_source() {
   echo "$output" | sed -n "/\"$1\": {/,/}/p" | grep -qF "${2#sha256:}" ||
-    fail "capsule-cli did not use the pinned image as $1, so do not use its result; check 'sources' in capsule.yaml"
+    fail "capsule-cli did not use the expected image as $1, so do not use its result; check 'sources' in capsule.yaml"
 }
 
 [ -f "$pins" ] || fail "$pins does not exist"
@@ -53,11 +53,14 @@ cli=$(command -v capsule-cli) || fail "capsule-cli is not on the PATH; install v
 [ "$(sha256sum < "$cli")" = "$checksum  -" ] ||
   fail "$cli is not the pinned program; install version $version, with the SHA-256 $checksum"
 
+app_id=$(docker image inspect --format '{{.Id}}' nova-kms:enclave) ||
+  fail "there is no image nova-kms:enclave; build it first, as docs/deploy-enclave.md describes"
 runtime_id=$(use_image "$runtime")
 kernel_id=$(use_image "$kernel")
 # The manifest's mode is measured, and would otherwise depend on the umask of the checkout.
 chmod 644 "$enclave/capsule.yaml"
 output=$(capsule-cli build -f "$enclave/capsule.yaml")
+require_source App "$app_id"
 require_source CapsuleRuntime "$runtime_id"
 require_source NitroCLI "$kernel_id"
 printf '%s\n' "$output"

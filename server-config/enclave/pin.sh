@@ -14,7 +14,7 @@ set -eu
 base_image=debian:trixie-slim
 build_image=maven:3.9-eclipse-temurin-25
 cd "$(dirname "$0")/../.."
-enclave=server-config/enclave
+enclave='server-config/enclave'
 
 fail() {
   echo "pin.sh: $1" >&2

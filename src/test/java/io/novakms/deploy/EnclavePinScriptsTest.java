@@ -22,7 +22,8 @@ class EnclavePinScriptsTest {
 
   /**
    * The file "published" has the digest of every image in the registry, and "tags" has the local
-   * tags. An image's id is its digest. Like buildx, it prints a table unless it is asked for JSON.
+   * tags. An image's id is its digest, or else its name. Like buildx, it prints a table unless it
+   * is asked for JSON.
    */
   private static final String DOCKER =
       """
@@ -53,7 +54,7 @@ class EnclavePinScriptsTest {
       {
         "Sources": {
           "App": {
-            "ID": "sha256:of-the-app"
+            "ID": "$(sed -n 's/^  app: \\([^ ]*\\).*/\\1/p' "$manifest")"
           },
       $(image CapsuleRuntime capsule-runtime),
       $(image NitroCLI nitro-cli),
@@ -155,11 +156,13 @@ class EnclavePinScriptsTest {
   }
 
   @Test
-  void buildPrintsNoMeasurementIfTheManifestReplacesThePinnedRuntime() throws Exception {
+  void buildPrintsNoMeasurementIfTheManifestNamesAnotherRuntimeOrApp() throws Exception {
     succeed("pin.sh", "capsule");
-    replaceIn("capsule.yaml", "sources:\n", "sources:\n  capsule-runtime: other\n");
 
-    assertFails(run("build.sh"), "did not use the pinned image as CapsuleRuntime");
+    replaceIn("capsule.yaml", "sources:\n", "sources:\n  capsule-runtime: other\n");
+    assertFails(run("build.sh"), "did not use the expected image as CapsuleRuntime");
+    replaceIn("capsule.yaml", "app: nova-kms:enclave", "app: other");
+    assertFails(run("build.sh"), "did not use the expected image as App");
   }
 
   @Test

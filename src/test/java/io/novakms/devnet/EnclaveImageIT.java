@@ -80,6 +80,8 @@ class EnclaveImageIT {
   void whoeverBuildsItAgainGetsTheSameBytes() throws Exception {
     Path clone = clone("second");
     run("find", clone.toString(), "-exec", "touch", "-d", "@0", "{}", "+");
+    // As in a checkout with the umask 077.
+    run("chmod", "-R", "go=", clone.toString());
     build("second", clone);
 
     assertThat(inputs("second"))

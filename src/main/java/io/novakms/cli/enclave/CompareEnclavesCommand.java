@@ -1,9 +1,11 @@
 package io.novakms.cli.enclave;
 
+import io.novakms.attestation.Attestation;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
+import io.novakms.model.Hex;
 import io.novakms.model.Measurement;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -43,13 +45,25 @@ public final class CompareEnclavesCommand extends Subcommand {
     }
 
     Measurement measurement = published.measurement();
-    output().progress("The enclaves have the same content. The published one's measurement is:");
+    if (measurement.equals(rebuilt.measurement())) {
+      output()
+          .progress(
+              "Warning: even the file times are equal. Check that "
+                  + rebuiltFile
+                  + " is your own build.");
+    }
+    String hash = "0x" + Hex.encode(Attestation.codeMeasurement(measurement));
+    output().progress("The enclaves have the same content.");
+    output()
+        .progress(
+            "Policies and the registry know the published one as " + hash + ". Its PCRs are:");
     output()
         .result(
             Output.object()
                 .put("pcr0", measurement.pcr0().hex())
                 .put("pcr1", measurement.pcr1().hex())
-                .put("pcr2", measurement.pcr2().hex()),
+                .put("pcr2", measurement.pcr2().hex())
+                .put("code_measurement", hash),
             () -> output().line(measurement.toString()));
     return ExitCode.OK;
   }

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -40,6 +41,24 @@ class CompareEnclavesCommandTest {
     assertThat(Measurements.image(compare(REBUILT, PUBLISHED).ok().out())).isEqualTo(expected);
     Result json = new TestShell().run("compare-enclaves", REBUILT, PUBLISHED, "--json");
     assertThat(Measurements.image(json.ok().out())).isEqualTo(expected);
+  }
+
+  @Test
+  void printsTheHashThatPoliciesAndTheRegistryUse() {
+    byte[] hash = Measurements.codeMeasurement(SAMPLES.resolve("published.json").toString());
+    String expected = "0x" + HexFormat.of().formatHex(hash);
+
+    Result result = new TestShell().run("compare-enclaves", REBUILT, PUBLISHED, "--json");
+
+    assertThat(result.json().path("code_measurement").asText()).isEqualTo(expected);
+    assertThat(result.err()).contains(expected).doesNotContain("Warning");
+  }
+
+  @Test
+  void warnsIfThePublishedEnclaveIsComparedWithACopyOfItself() throws IOException {
+    Path copy = write(Files.readAllBytes(PUBLISHED));
+
+    assertThat(compare(copy, PUBLISHED).ok().err()).contains("Warning", "your own build");
   }
 
   @ParameterizedTest
