@@ -21,7 +21,8 @@ public record ProxyExceptions(List<String> entries) {
   /** No host but this machine, which never needs a proxy. */
   public static final ProxyExceptions NONE = new ProxyExceptions(List.of());
 
-  private static final Pattern SEPARATOR = Pattern.compile("[,;\\s\\p{Z}]+");
+  /** No entry contains a quote, so quotes are dropped however they are nested. */
+  private static final Pattern SEPARATOR = Pattern.compile("[,;\\s\\p{Z}\"'\\x{201c}\\x{201d}]+");
 
   private static final Pattern FORM =
       Pattern.compile(

@@ -16,6 +16,7 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
+import net.jqwik.api.GenerationMode;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.Size;
@@ -71,7 +72,7 @@ class SavedSettingsTest {
     }
   }
 
-  @Property
+  @Property(generation = GenerationMode.EXHAUSTIVE)
   void valueIsReadAlikeOrRefusedByName(
       @ForAll("names") String name, @ForAll @Size(max = 3) Set<Change> changes) {
     Assume.that(!changes.contains(Change.CAPITALS) || !CASE_COUNTS.contains(name));
