@@ -844,6 +844,7 @@
                 <kms.nginx>${kms.nginx}</kms.nginx>
                 <kms.nginx.program>${kms.nginx.program}</kms.nginx.program>
                 <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
+                <kms.seed>${kms.seed}</kms.seed>
                 <jqwik.tries.default>${kms.tries}</jqwik.tries.default>
                 <jazzer.hooks>${kms.fuzz.hooks}</jazzer.hooks>
                 <!-- Without it each answer of a server in a test waits 40 ms for the acknowledgement

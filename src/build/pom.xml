@@ -25,6 +25,8 @@
     <kms.excluded>ci | long | soak</kms.excluded>
     <!-- How often a property is tried that says no number of its own. -->
     <kms.tries>1000</kms.tries>
+    <!-- The seed of every property, or "random". -->
+    <kms.seed>1</kms.seed>
     <!-- How many JVMs run classes of tests side by side. -->
     <kms.forks>3</kms.forks>
     <!-- Most of a test's code runs a few times: only what runs often enough is compiled for speed, and in small pieces. -->
@@ -123,6 +125,7 @@
         <kms.server.order>reversealphabetical</kms.server.order>
         <kms.unit.jvm />
         <kms.tries>20000</kms.tries>
+        <kms.seed>random</kms.seed>
       </properties>
     </profile>
     <profile>
