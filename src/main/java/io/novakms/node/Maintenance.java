@@ -88,7 +88,7 @@ public final class Maintenance {
   public DrainResult pushNow(Duration time) {
     Map<Wallet, PeerProgress> before = progress();
     long last = push.head();
-    push.flush(WriteConcern.LOCAL, time);
+    push.flush(WriteConcern.LOCAL, last, time);
     return result(true, before, last);
   }
 
@@ -118,7 +118,8 @@ public final class Maintenance {
    * drained any more.
    *
    * <p>A request that does not end takes no more than three quarters of the time, so that there is
-   * time to push to peers.
+   * time to push to peers. Once all requests have ended, later changes come from other nodes, and
+   * the drain neither waits for them nor counts them.
    *
    * @param time how long all of that may take; the gate is closed in any case
    */
@@ -127,8 +128,9 @@ public final class Maintenance {
     Map<Wallet, PeerProgress> before = progress();
     gate.drain();
     boolean quiet = awaitQuiet(Duration.ofNanos((long) (time.toNanos() * QUIET_PART)));
-    push.flush(concern, left(end));
-    return result(quiet, before, Long.MAX_VALUE);
+    long last = quiet ? push.head() : Long.MAX_VALUE;
+    push.flush(concern, last, left(end));
+    return result(quiet, before, last);
   }
 
   /**

@@ -24,8 +24,9 @@ import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an operator has a node of a cluster do. */
 class MaintenanceTest {
@@ -195,23 +196,73 @@ class MaintenanceTest {
 
   @Test
   void pushDoesNotCountWritesThatBeganAfterIt() {
-    network.setTo(Weather.DELAY, b, c);
-    a.put("restored", "1");
-    int before = network.sent.size();
-    CompletableFuture<DrainResult> pushing =
-        CompletableFuture.supplyAsync(() -> maintenance.pushNow(TIME), OwnThread.EXECUTOR);
-    cluster.finish(
-        CompletableFuture.runAsync(
-            () -> Awaitility.await().until(() -> network.sent.size() >= before + 2),
-            OwnThread.EXECUTOR));
+    CompletableFuture<DrainResult> pushing = withFirstPushDelayed(() -> maintenance.pushNow(TIME));
 
-    network.setTo(Weather.HANG, b, c);
     a.put("in flight", "2");
     cluster.deliver();
 
     DrainResult delivered = cluster.finish(pushing);
     assertThat(delivered.notReplicated()).isZero();
     assertThat(delivered.complete()).isTrue();
+  }
+
+  /** A node passes the records of one peer on to another only if that one has just restarted. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void drainNeitherCountsNorAwaitsWhatPeersSendMeanwhile(boolean isPassedOn) {
+    if (isPassedOn) {
+      c.restart();
+      a.put("shows the restart", "0");
+      a.push.pushSoon();
+      cluster.tasks.runAll();
+    }
+    CompletableFuture<DrainResult> draining =
+        withFirstPushDelayed(() -> maintenance.drain(Duration.ofMinutes(10)));
+
+    b.put("of another node", "2");
+    network.set(b, c, Weather.FINE);
+    b.push.pushSoon();
+    cluster.tasks.runAll();
+    assertThat(a.get("of another node")).isEqualTo("2");
+    if (isPassedOn) {
+      a.push.pushSoon();
+    }
+    cluster.deliver();
+
+    DrainResult drained = cluster.finish(draining);
+    assertThat(drained.notReplicated()).isZero();
+    assertThat(drained.complete()).isTrue();
+    assertThat(c.get("pending")).isEqualTo("1");
+  }
+
+  @Test
+  void drainCountsWritesOfRequestsThatHaveNotEnded() {
+    Maintenance inRealTime = maintenance(System::nanoTime);
+    GatePermit request = heart.gate().enter();
+    CompletableFuture<DrainResult> draining =
+        withFirstPushDelayed(() -> inRealTime.drain(Duration.ofSeconds(3)));
+
+    a.put("written late", "2");
+    cluster.deliver();
+
+    assertThat(cluster.finish(draining).notReplicated()).isPositive();
+    request.close();
+  }
+
+  /**
+   * Starts {@code work} with one pending record, and returns while its push to both peers is
+   * delayed. Later pushes get no answer.
+   */
+  private CompletableFuture<DrainResult> withFirstPushDelayed(Supplier<DrainResult> work) {
+    network.setTo(Weather.DELAY, b, c);
+    a.put("pending", "1");
+    int before = network.sent.size();
+    CompletableFuture<DrainResult> result = CompletableFuture.supplyAsync(work, OwnThread.EXECUTOR);
+    cluster.finish(
+        CompletableFuture.runAsync(
+            () -> await().until(() -> network.sent.size() >= before + 2), OwnThread.EXECUTOR));
+    network.setTo(Weather.HANG, b, c);
+    return result;
   }
 
   @Test

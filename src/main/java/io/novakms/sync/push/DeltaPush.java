@@ -70,8 +70,11 @@ public final class DeltaPush {
 
   private record Started(PeerReplicator replicator, BatchPush batch) {}
 
-  /** A caller waits until enough members hold everything up to {@code head}. */
-  private record Flush(CompletableFuture<Void> over, WriteConcern concern, long head) {}
+  /**
+   * A caller waits until enough members hold everything up to {@code head}, but not for pushes of
+   * changes after {@code last}.
+   */
+  private record Flush(CompletableFuture<Void> over, WriteConcern concern, long head, long last) {}
 
   /** A caller waits until {@code peer} has everything up to {@code head}, or is given up. */
   private record Delivery(Wallet peer, long head, CompletableFuture<OptionalLong> over) {}
@@ -136,11 +139,20 @@ public final class DeltaPush {
    * @return whether every peer has acknowledged everything
    */
   public boolean flush(WriteConcern concern, Duration time) {
+    return flush(concern, Long.MAX_VALUE, time);
+  }
+
+  /**
+   * Does what {@link #flush(WriteConcern, Duration)} does, but returns as soon as every peer has
+   * the changes up to the position {@code last}. A node that still receives changes may never stop
+   * pushing.
+   */
+  public boolean flush(WriteConcern concern, long last, Duration time) {
     Flush flush =
         locked(
             () -> {
               replicators.all().forEach(PeerReplicator::retryNow);
-              Flush begun = new Flush(new CompletableFuture<>(), concern, feed.head());
+              Flush begun = new Flush(new CompletableFuture<>(), concern, feed.head(), last);
               flushes.add(begun);
               pushNow();
               return begun;
@@ -357,12 +369,11 @@ public final class DeltaPush {
     endFlushes();
   }
 
-  /** Ends the flushes that enough members hold, where nothing is being pushed any more. */
+  /** Ends the flushes that enough members hold, and that wait for no further push. */
   private void endFlushes() {
-    // A node that goes on serving may never stop pushing.
     flushes.stream()
-        .filter(flush -> flush.concern() == WriteConcern.LOCAL)
-        .filter(flush -> replicators.all().stream().allMatch(one -> one.isPast(flush.head())))
+        .filter(flush -> replicators.all().stream().allMatch(one -> one.isPast(flush.last())))
+        .filter(flush -> replicators.heldTo(flush.concern()) >= flush.last())
         .forEach(flush -> flush.over().complete(null));
     if (queue.isOver()) {
       flushes.stream()
