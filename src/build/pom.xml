@@ -57,6 +57,8 @@
     <sim.nodes />
     <sim.trace />
     <sim.shrink>false</sim.shrink>
+    <sim.releases>false</sim.releases>
+    <sim.native>false</sim.native>
     <sim.mutant />
     <sim.main>SimulationMain</sim.main>
     <!-- The command of the adapter that mvn -Pconformance asks; and a part of the title of the scenes to play. -->
@@ -180,7 +182,7 @@
                   <executable>java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
-                  <commandlineArgs>-Xmx1g -XX:+UseSerialGC -Dsim.seeds=${sim.seeds} -Dsim.seed=${sim.seed} -Dsim.first=${sim.first} -Dsim.hours=${sim.hours} -Dsim.nodes=${sim.nodes} "-Dsim.trace=${sim.trace}" -Dsim.shrink=${sim.shrink} "-Dsim.mutant=${sim.mutant}" -classpath %classpath io.novakms.simulation.${sim.main}</commandlineArgs>
+                  <commandlineArgs>-Xmx1g -XX:+UseSerialGC -Dsim.seeds=${sim.seeds} -Dsim.seed=${sim.seed} -Dsim.first=${sim.first} -Dsim.hours=${sim.hours} -Dsim.nodes=${sim.nodes} "-Dsim.trace=${sim.trace}" -Dsim.shrink=${sim.shrink} -Dsim.releases=${sim.releases} -Dsim.native=${sim.native} "-Dsim.mutant=${sim.mutant}" -classpath %classpath io.novakms.simulation.${sim.main}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

@@ -381,11 +381,12 @@ final class Cluster {
     legacy.stream().filter(member -> !member.isListening()).forEach(this::begin);
   }
 
-  /** Its operator gives {@code member} the secret as soon as a node serves it. */
+  /** Its operator gives {@code member} the secret as soon as a node offers it. */
   private void begin(LegacyMember member) {
     for (Machine machine : machines) {
-      if (machine.isRunning() && machine.node().gate().state() instanceof GateState.Serving open) {
-        byte[] bytes = InsecureSecretAccess.bytes(open.secret().secret());
+      Optional<VerifiedSecret> offered = machine.offeredSecret();
+      if (offered.isPresent()) {
+        byte[] bytes = InsecureSecretAccess.bytes(offered.get().secret());
         VerifiedSecret known = TestSecrets.verified(MasterSecret.of(bytes, member.crypto()));
         Chance own = chance.of(member.url());
         if (member.url().contains("-92:")) {

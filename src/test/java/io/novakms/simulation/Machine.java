@@ -2,11 +2,14 @@ package io.novakms.simulation;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.RepeatableCrypto;
+import io.novakms.model.KmsException;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
+import io.novakms.node.GatePermit;
 import io.novakms.node.GateState;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerSet;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.Change;
 import io.novakms.store.ChangeFeed;
@@ -215,6 +218,24 @@ final class Machine implements Network.Host {
   /** Whether apps are served. */
   boolean isOpen() {
     return isRunning() && node.gate().state() instanceof GateState.Serving;
+  }
+
+  /** The secret of a node that serves, or that waits for another member to fetch it. */
+  Optional<VerifiedSecret> offeredSecret() {
+    if (!isRunning()) {
+      return Optional.empty();
+    }
+    if (node.gate().state() instanceof GateState.Serving open) {
+      return Optional.of(open.secret());
+    }
+    if (!isClosedFor(Reason.AWAITING_COPY)) {
+      return Optional.empty();
+    }
+    try (GatePermit permit = node.gate().enterAsPeer()) {
+      return Optional.of(permit.secret());
+    } catch (KmsException leaseEnded) {
+      return Optional.empty();
+    }
   }
 
   /** Whether the process began after {@code nanos} of the timeline. */

@@ -63,6 +63,13 @@ class SimulationTest {
         .contains("violating seeds    []");
   }
 
+  /** In this run, the only node of this release waits until an older member has the secret. */
+  @Test
+  void olderMembersFetchTheSecretFromANodeThatAwaitsACopy() throws Exception {
+    assertThat(simulated(MIXED, "-Dsim.first=1100249393", "-Dsim.seeds=1", "-Dsim.hours=0.02"))
+        .contains("violating seeds    []");
+  }
+
   @Tag("soak")
   @Test
   void noPromiseIsBrokenInTwoHundredClustersOfMixedReleases() throws Exception {

@@ -1,0 +1,35 @@
+package io.novakms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The simulation and the benchmarks run in their own JVM, which gets only what Maven passes on. */
+class ProfileOptionsTest {
+  /** Maven uses this option itself, to choose the class. */
+  private static final String MAIN_CLASS = "sim.main";
+
+  @ParameterizedTest
+  @CsvSource({"docs/simulation.md, sim", "docs/benchmarks.md, bench"})
+  void mavenPassesOnEveryDocumentedOption(Path page, String prefix) throws IOException {
+    String pom = Files.readString(Path.of("src/build/pom.xml"));
+    List<String> documented =
+        Pattern.compile("-D(" + prefix + "(?:\\.[a-z]+)+)")
+            .matcher(Files.readString(page))
+            .results()
+            .map(match -> match.group(1))
+            .filter(name -> !MAIN_CLASS.equals(name))
+            .toList();
+
+    assertThat(documented).isNotEmpty();
+    assertThat(documented)
+        .filteredOn(name -> !pom.contains("-D" + name + "=${" + name + "}"))
+        .isEmpty();
+  }
+}
