@@ -141,7 +141,7 @@ final class Cluster {
     if (plan.forgetsDeletions()) {
       settings.put("TOMBSTONE_RETENTION_MS", "120000");
     }
-    if (plan.hasSmallQuota()) {
+    if (plan.hasSmallStore()) {
       settings.put("KMS_MAX_STORE_BYTES", Integer.toString(8 * plan.appBytes()));
     }
     settings.put("SYNC_BATCH_SIZE", Integer.toString(batch));
@@ -252,7 +252,9 @@ final class Cluster {
       machines.stream().filter(machine -> !machine.isOpen()).forEach(this::notOpen);
       return;
     }
-    if (!becomes(() -> differences().isEmpty(), promises.convergence(plan))) {
+    // A late reset of the hash can close nodes again, and a closed node's values can't be read.
+    if (!becomes(() -> allOpen() && differences().isEmpty(), promises.convergence(plan))) {
+      machines.stream().filter(machine -> !machine.isOpen()).forEach(this::notOpen);
       differences().forEach(difference -> broken("converge", difference));
       return;
     }

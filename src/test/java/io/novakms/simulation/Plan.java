@@ -149,6 +149,15 @@ record Plan(
     return appBytes == SMALL_QUOTA;
   }
 
+  /**
+   * Whether the whole store is small, too, so that nodes take only twice an app's quota from each
+   * other. That holds all of an app's keys only with up to three writers, because each further one
+   * makes the vector clock of a record larger.
+   */
+  boolean hasSmallStore() {
+    return hasSmallQuota() && nodes + (deployed ? 1 : 0) <= 3 && !changesMembers();
+  }
+
   /** Whether any clock is set, or runs at another speed, while apps work. */
   boolean movesClocks() {
     return rates.containsKey(Faults.Kind.CLOCK_STEP)

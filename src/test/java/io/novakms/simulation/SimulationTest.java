@@ -13,6 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the simulation in a JVM of its own, as {@code mvn -Psimulate} does. */
 @Tag("ci")
@@ -24,12 +26,14 @@ class SimulationTest {
 
   @TempDir private Path directory;
 
-  @Test
-  void sameSeedGivesTheSameTraceInTwoProcesses() throws Exception {
+  /** The second run has enough members that the order of a hash set can differ between JVMs. */
+  @ParameterizedTest
+  @CsvSource({"4, 0.03", "43, 0.02"})
+  void sameSeedGivesTheSameTraceInTwoProcesses(String seed, String hours) throws Exception {
     Path one = directory.resolve("one");
     Path other = directory.resolve("other");
-    simulated("-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + one);
-    simulated("-Dsim.seed=4", "-Dsim.hours=0.03", "-Dsim.trace=" + other);
+    simulated("-Dsim.seed=" + seed, "-Dsim.hours=" + hours, "-Dsim.trace=" + one);
+    simulated("-Dsim.seed=" + seed, "-Dsim.hours=" + hours, "-Dsim.trace=" + other);
     assertThat(other).hasSameBinaryContentAs(one);
     assertThat(Files.size(one)).isGreaterThan(10_000);
   }
@@ -46,6 +50,19 @@ class SimulationTest {
     assertThat(simulated(OPTIMIZED, "-Dsim.first=3", "-Dsim.seeds=14", "-Dsim.hours=0.25"))
         .contains("violating seeds    []");
     assertThat(simulated(MIXED, "-Dsim.first=2", "-Dsim.seeds=2", "-Dsim.hours=0.05"))
+        .contains("violating seeds    []");
+  }
+
+  @Tag("long")
+  @ParameterizedTest(name = "{1}")
+  @CsvSource({
+    "43, seven nodes with a small quota",
+    "163, a provider denies a transaction that it has mined",
+    "704, the owner resets the hash just before the faults end"
+  })
+  void noPromiseIsBrokenInRareCases(String seed, String situation) throws Exception {
+    assertThat(simulated("-Dsim.first=" + seed, "-Dsim.seeds=1", "-Dsim.hours=0.25"))
+        .as(situation)
         .contains("violating seeds    []");
   }
 

@@ -88,6 +88,12 @@ final class Watch {
         || cluster.plan().rates().keySet().stream().anyMatch(AGAINST_READING::contains);
   }
 
+  /** The contract then refuses a node that still reads no hash, even if the hash is its own. */
+  private boolean wasHashJustSet() {
+    Set<Optional<SecretHash>> shown = cluster.hashesShownLately();
+    return shown.contains(Optional.empty()) && shown.size() > 1;
+  }
+
   /** A closed gate has a reason that is true. */
   private void closed(Machine machine, GateState.Unavailable closed) {
     boolean isTrue =
@@ -98,7 +104,8 @@ final class Watch {
               cluster.plan().rates().containsKey(Faults.Kind.CLOCK_JUMP)
                   || cluster.plan().rates().containsKey(Faults.Kind.CLOCK_DRIFT);
           case TEE_KEY_MISMATCH, TEE_UNREACHABLE, INTERNAL_ERROR -> false;
-          case HASH_REFUSED -> cluster.plan().rates().containsKey(Faults.Kind.HASH_RESET);
+          case HASH_REFUSED ->
+              cluster.plan().rates().containsKey(Faults.Kind.HASH_RESET) || wasHashJustSet();
           case AWAITING_BOOTSTRAP -> cluster.hashesShownLately().contains(Optional.empty());
           case AWAITING_CHAIN ->
               cluster.hashesShownLately().contains(Optional.empty())

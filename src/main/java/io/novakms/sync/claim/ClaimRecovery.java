@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Whether this member forgot no promise and no proposal. It begins with nothing, also where the
@@ -133,7 +134,7 @@ final class ClaimRecovery {
   /** The members from which that is still to be taken over; none where this one has all. */
   synchronized Set<Wallet> missing() {
     settle();
-    Set<Wallet> missing = new HashSet<>(isCaughtUp ? Set.of() : others);
+    Set<Wallet> missing = new TreeSet<>(isCaughtUp ? Set.of() : others);
     missing.removeAll(merged);
     return missing;
   }
