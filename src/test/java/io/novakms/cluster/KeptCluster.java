@@ -1,7 +1,6 @@
 package io.novakms.cluster;
 
 import static io.novakms.cluster.Clusters.awaitServing;
-import static io.novakms.cluster.Clusters.status;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -129,9 +128,12 @@ final class KeptCluster implements AutoCloseable {
   /** Waits until all serve, and have caught up: the next one may restart then. */
   void awaitCatchUp() {
     awaitServing(nodes);
-    await()
-        .atMost(Clusters.DEADLINE)
-        .until(() -> nodes.stream().allMatch(node -> status(node).at("/node/vouches").asBoolean()));
+    await().atMost(Clusters.DEADLINE).until(() -> nodes.stream().allMatch(KeptCluster::isCaughtUp));
+  }
+
+  /** A busy node may miss one request for its status, and is then asked again. */
+  private static boolean isCaughtUp(DevnetNode node) {
+    return node.status().filter(status -> status.at("/node/vouches").asBoolean()).isPresent();
   }
 
   /** Lets a node hang, with all that it has in memory. */
