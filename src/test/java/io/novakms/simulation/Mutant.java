@@ -188,12 +188,7 @@ record Mutant(String name, List<Edit> edits) {
             "requests under way are not counted down",
             "node/Gate.java",
             "open.isInGrace(), requests::leave);",
-            "open.isInGrace(), () -> {});"),
-        new Mutant(
-            "what is unknown is taken for absent",
-            "quorum/CrashConsistentQuorum.java",
-            "return catchUp >= askable.size() && catchUp + merged >= all.size();",
-            "return askable.size() > 0;"));
+            "open.isInGrace(), () -> {});"));
   }
 
   /** Those that {@link RegisterRun} finds: each breaks a rule of conditional writes. */

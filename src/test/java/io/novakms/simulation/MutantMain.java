@@ -38,6 +38,7 @@ public final class MutantMain {
     Files.createDirectories(MUTANTS);
     missed += missed(Mutant.all(), only, Search.class);
     missed += missed(BudgetMutants.all(), only, Search.class);
+    missed += missed(AbsenceMutants.all(), only, AbsenceMutants.class);
     missed += missed(DurabilityMutants.all(), only, DurabilityMutants.class);
     missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
     missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);

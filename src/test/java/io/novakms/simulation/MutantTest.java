@@ -27,6 +27,7 @@ class MutantTest {
             Mutant.all(),
             Mutant.ofClaims(),
             BudgetMutants.all(),
+            AbsenceMutants.all(),
             DurabilityMutants.all(),
             Mutant.ofHandovers(),
             MembershipMutants.all(),
