@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.model.KmsException;
+import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.DrainResult;
@@ -18,6 +19,7 @@ import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.Maintenance;
 import io.novakms.node.ScriptedHeart;
 import io.novakms.sync.FakeNetwork.Weather;
+import io.novakms.testing.InstantTimeouts;
 import io.novakms.testing.Members;
 import io.novakms.testing.OwnThread;
 import io.novakms.wiring.server.ExecutorScheduler;
@@ -47,6 +49,10 @@ class MaintenanceTest {
   private final Maintenance maintenance = maintenance(cluster.time);
 
   private Maintenance maintenance(Ticker ticker) {
+    return maintenance(ticker, new ExecutorScheduler(Runnable::run));
+  }
+
+  private Maintenance maintenance(Ticker ticker, Scheduler scheduler) {
     cluster.peersOf(a);
     return new Maintenance(
         heart.gate(),
@@ -55,7 +61,7 @@ class MaintenanceTest {
         a.push,
         WriteConcern.MAJORITY,
         a.graph.replication().snapshots,
-        new ExecutorScheduler(Runnable::run),
+        scheduler,
         ticker);
   }
 
@@ -206,7 +212,7 @@ class MaintenanceTest {
     assertThat(delivered.complete()).isTrue();
   }
 
-  /** A node passes the records of one peer on to another only if that one has just restarted. */
+  /** In the second case, {@code c} has restarted, so {@code a} also forwards the record to it. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void drainNeitherCountsNorAwaitsWhatPeersSendMeanwhile(boolean isPassedOn) {
@@ -237,15 +243,19 @@ class MaintenanceTest {
 
   @Test
   void drainCountsWritesOfRequestsThatHaveNotEnded() {
-    Maintenance inRealTime = maintenance(System::nanoTime);
+    Maintenance impatient = maintenance(cluster.time, new InstantTimeouts(() -> {}));
     GatePermit request = heart.gate().enter();
     CompletableFuture<DrainResult> draining =
-        withFirstPushDelayed(() -> inRealTime.drain(Duration.ofSeconds(3)));
+        withFirstPushDelayed(() -> impatient.drain(Duration.ofMinutes(10)));
 
+    network.setTo(Weather.DROP, b, c);
     a.put("written late", "2");
     cluster.deliver();
 
-    assertThat(cluster.finish(draining).notReplicated()).isPositive();
+    DrainResult drained = cluster.finish(draining);
+    assertThat(b.get("pending")).isEqualTo("1");
+    assertThat(drained.requestsEnded()).isFalse();
+    assertThat(drained.notReplicated()).isEqualTo(1);
     request.close();
   }
 

@@ -13,11 +13,13 @@ import io.novakms.quorum.MemoryState;
 import io.novakms.testing.ManualTime;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** When a member that forgot its claims takes part again. */
@@ -45,6 +47,14 @@ class ClaimRecoveryTest {
     assertThat(recovery.missing()).containsExactly(C);
     merge(C, true);
     assertThat(isCaughtUp()).isTrue();
+  }
+
+  /** The simulation is repeatable only if this order is the same in every JVM. */
+  @Test
+  void missingMembersAreListedInTheOrderOfTheirWallets() {
+    Wallet[] others = IntStream.range(2, 40).mapToObj(i -> wallet(i * i)).toArray(Wallet[]::new);
+    know(others);
+    assertThat(List.copyOf(recovery.missing())).hasSameSizeAs(others).isSorted();
   }
 
   @Test

@@ -6,18 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.model.KmsException;
-import io.novakms.model.Scheduler;
 import io.novakms.secret.TestSecrets;
 import io.novakms.sync.FakeNetwork;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
 import io.novakms.sync.WaitingRequests;
+import io.novakms.testing.InstantTimeouts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,20 +28,15 @@ class LookupWaitTest {
   private final Replica c = cluster.get(2);
   private final List<String> ended = new ArrayList<>();
   private final List<Integer> asked = new ArrayList<>();
-  private Wait wait = () -> {};
+  private InstantTimeouts.Step wait = () -> {};
   private AbsentReads reads;
-
-  /** What happens while a question waits that is not decided yet. */
-  private interface Wait {
-    void pass() throws InterruptedException;
-  }
 
   @BeforeEach
   void membersCompareWithEachOther() {
     cluster.pass(Replica.INTERVAL);
     reads =
         new AbsentReads(
-            a.context(new Steps()),
+            a.context(new InstantTimeouts(() -> wait.run())),
             a.store,
             a.graph.peers()::current,
             a.graph.replication().legacy,
@@ -174,33 +166,5 @@ class LookupWaitTest {
         .filter(sent -> sent.type().equals("lookup"))
         .map(sent -> sent.body().findValuesAsText("key"))
         .toList();
-  }
-
-  /** Runs all at once, and takes the test's step where something is still to be waited for. */
-  private final class Steps implements Scheduler {
-    @Override
-    public <T> T await(CompletableFuture<T> future, Duration time)
-        throws InterruptedException, ExecutionException, TimeoutException {
-      if (!future.isDone()) {
-        wait.pass();
-        throw new TimeoutException();
-      }
-      return future.get();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      task.run();
-    }
-
-    @Override
-    public Task after(Duration delay, Runnable task) {
-      throw new UnsupportedOperationException("reads schedule nothing");
-    }
-
-    @Override
-    public Task start(Runnable task) {
-      throw new UnsupportedOperationException("reads start no threads");
-    }
   }
 }
