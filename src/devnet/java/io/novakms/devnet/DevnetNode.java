@@ -125,6 +125,11 @@ public final class DevnetNode implements AutoCloseable {
     return probe.json(url(), "/status");
   }
 
+  /** Returns whether the node reports that it has caught up; false if it does not answer. */
+  public boolean hasCaughtUp() {
+    return status().filter(status -> status.at("/node/vouches").asBoolean()).isPresent();
+  }
+
   /** How it looks now. */
   public NodeView look() {
     if (process.exitCode().isPresent()) {

@@ -128,12 +128,7 @@ final class KeptCluster implements AutoCloseable {
   /** Waits until all serve, and have caught up: the next one may restart then. */
   void awaitCatchUp() {
     awaitServing(nodes);
-    await().atMost(Clusters.DEADLINE).until(() -> nodes.stream().allMatch(KeptCluster::isCaughtUp));
-  }
-
-  /** A busy node may miss one request for its status, and is then asked again. */
-  private static boolean isCaughtUp(DevnetNode node) {
-    return node.status().filter(status -> status.at("/node/vouches").asBoolean()).isPresent();
+    await().atMost(Clusters.DEADLINE).until(() -> nodes.stream().allMatch(DevnetNode::hasCaughtUp));
   }
 
   /** Lets a node hang, with all that it has in memory. */

@@ -54,7 +54,7 @@ class BackupOverHttpIT {
       for (String custodian : stage.custodians().subList(0, 2)) {
         assertThat(stage.give(custodian, 0).taken()).isTrue();
       }
-      awaitAll(node -> hasCaughtUp(devnet.nodes().get(node)), "a node has not caught up");
+      awaitAll(node -> devnet.nodes().get(node).hasCaughtUp(), "a node has not caught up");
       assertThat(IntStream.range(0, NODES)).noneMatch(stage::serves);
       operate(devnet, 0, "restore", "--upload", backup).ok();
       for (int node = 0; node < NODES; node++) {
@@ -100,9 +100,5 @@ class BackupOverHttpIT {
         .with("NOVA_KMS_KEY_FILE", key)
         .with("KMS_CA_FILE", devnet.certificateAuthority().file())
         .run(words.toArray());
-  }
-
-  private static boolean hasCaughtUp(DevnetNode node) {
-    return node.status().filter(status -> status.at("/node/vouches").asBoolean()).isPresent();
   }
 }
