@@ -150,9 +150,9 @@ record Plan(
   }
 
   /**
-   * Whether the whole store is small, too, so that nodes take only twice an app's quota from each
-   * other. That holds all of an app's keys only with up to three writers, because each further one
-   * makes the vector clock of a record larger.
+   * Returns whether the store's total size is limited, too. A node then accepts at most twice an
+   * app's quota from its peers. Each writer enlarges a record's vector clock, and with more than
+   * three writers an app's keys exceed that limit, so those runs use a large store.
    */
   boolean hasSmallStore() {
     return hasSmallQuota() && nodes + (deployed ? 1 : 0) <= 3 && !changesMembers();

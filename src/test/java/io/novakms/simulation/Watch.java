@@ -88,7 +88,10 @@ final class Watch {
         || cluster.plan().rates().keySet().stream().anyMatch(AGAINST_READING::contains);
   }
 
-  /** The contract then refuses a node that still reads no hash, even if the hash is its own. */
+  /**
+   * Returns whether the hash was set so recently that a node may still read it as unset. Such a
+   * node tries to set the hash again, and the contract refuses that transaction.
+   */
   private boolean wasHashJustSet() {
     Set<Optional<SecretHash>> shown = cluster.hashesShownLately();
     return shown.contains(Optional.empty()) && shown.size() > 1;
