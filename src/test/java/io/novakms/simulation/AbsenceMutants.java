@@ -20,7 +20,7 @@ public final class AbsenceMutants implements Callable<String> {
     return List.of(
         new Mutant(
             "what is unknown is taken for absent",
-            // A lookup checks the majority twice, and either check alone prevents the fault.
+            // With a stable membership, either of a lookup's two majority checks hides the fault.
             List.of(
                 new Mutant.Edit(
                     "quorum/CrashConsistentQuorum.java",
