@@ -1,6 +1,7 @@
 package io.novakms.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpsConfigurator;
@@ -148,8 +149,10 @@ class RegistryToolTest extends ServedNode {
     assertThat(text).startsWith("The owner's key was not given, so nothing is sent.");
     String to = unsigned.path("to").asText();
     String data = unsigned.path("data").asText();
-    chain.call(
-        "eth_sendTransaction", Map.of("from", DevChain.OWNER.address(), "to", to, "data", data));
+    Map<String, String> transaction =
+        Map.of("from", DevChain.OWNER.address(), "to", to, "data", data);
+    JsonNode hash = chain.call("eth_sendTransaction", transaction);
+    await().until(() -> chain.call("eth_getTransactionReceipt", hash), JsonNode::isObject);
     assertThat(run(0, "list")).contains("app        1, version 1");
   }
 

@@ -32,9 +32,11 @@ import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,14 @@ class SubmissionAnvilTest {
   private static final String MASTER_SECRET_HASH_SLOT = "0x2";
 
   private static final Wallet OTHER_NODE = wallet(5);
+
+  private static final List<String> CHANGED_BY_MINING =
+      List.of(
+          "eth_call",
+          "eth_estimateGas",
+          "eth_getTransactionCount",
+          "eth_getBlockByNumber",
+          "eth_getTransactionReceipt");
 
   // One for each test: some of them stop it, or stop it mining.
   private final Anvil anvil = Anvil.start();
@@ -236,6 +246,7 @@ class SubmissionAnvilTest {
   @Test
   void hashThatAnotherNodeHasSetIsReported() {
     setAsAnotherNode();
+    await().until(() -> contracts.masterSecretHash().isPresent());
 
     Submission submission = assertSubmitted(State.REVERTED);
 
@@ -340,8 +351,49 @@ class SubmissionAnvilTest {
 
     assertThat(again.transactionHash()).isEqualTo(sent.transactionHash());
     assertThat(Set.copyOf(sentTransactions())).hasSize(1);
-    assertThat(assertSubmitted(State.MINED).transactionHash()).isEqualTo(sent.transactionHash());
+    assertThat(awaitMined().transactionHash()).isEqualTo(sent.transactionHash());
     assertThat(minedTransactions()).isEqualTo(1);
+  }
+
+  /** A provider answers the calls of a batch one by one, and not always from the same server. */
+  @Test
+  void ownTransactionIsNeitherRefusedNorRepeatedWhenSomeAnswersPrecedeItsBlock() {
+    for (long subset = 0; subset < 1 << CHANGED_BY_MINING.size(); subset++) {
+      List<String> outdated =
+          BitSet.valueOf(new long[] {subset}).stream().mapToObj(CHANGED_BY_MINING::get).toList();
+      stopMining();
+      Submission sent = assertSubmitted(State.PENDING);
+      mineWhileAnswersStayOutdated(outdated);
+
+      Submission torn = chain.submit(HASH);
+
+      assertThat(torn.state()).as("%s: %s", outdated, torn).isIn(State.PENDING, State.MINED);
+      assertThat(sentTransactions()).as("transactions sent with %s", outdated).isEmpty();
+      node.behave();
+      assertThat(assertSubmitted(State.MINED).transactionHash()).isEqualTo(sent.transactionHash());
+      contracts.rpc().call("evm_setAutomine", true);
+      contracts.resetMasterSecretHash();
+    }
+  }
+
+  /** Mines a block. A probe's calls of {@code methods} keep the answers that they had before. */
+  private void mineWhileAnswersStayOutdated(List<String> methods) {
+    Map<String, ObjectNode> before = new ConcurrentHashMap<>();
+    node.changeEach(
+        (call, answer) -> {
+          if (methods.contains(call.path("method").asText())) {
+            before.put(question(call), answer);
+          }
+          return answer;
+        });
+    assertSubmitted(State.PENDING);
+    contracts.mine(1);
+    node.changeEach((call, answer) -> before.getOrDefault(question(call), answer));
+    node.forget();
+  }
+
+  private static String question(JsonNode call) {
+    return call.path("method").asText() + call.path("params");
   }
 
   @Test

@@ -296,6 +296,53 @@ class SubmissionTest {
   }
 
   @Test
+  void missingReceiptIsAwaitedFromTheMomentTheNonceIsUsed() {
+    assertPending();
+    ticker.advance(RESUBMIT_AFTER);
+    nonce(8);
+    answers.put("eth_call", RpcDouble.error(3, "execution reverted", "0x"));
+
+    assertPending();
+    ticker.advance(RESUBMIT_AFTER.minusSeconds(1));
+    assertPending();
+    ticker.advance(Duration.ofSeconds(1));
+
+    assertThat(chain.submit(HASH).state()).isEqualTo(State.REVERTED);
+    assertThat(sentNonces()).containsExactly(7L);
+  }
+
+  @Test
+  void missingReceiptIsRequestedFromTheNextProvider() {
+    ObjectNode receipt = RpcDouble.JSON.createObjectNode().put("status", "0x1");
+    try (RpcDouble second =
+            RpcDouble.answering(
+                call ->
+                    call.path("method").asText().equals("eth_getTransactionReceipt")
+                        ? RpcDouble.result(receipt)
+                        : answer(call));
+        Web3Chain both =
+            ChainSettings.at(List.of(node.url(), second.url()))
+                .open(tee, Clock.systemUTC(), ticker, pause -> {})) {
+      both.submit(HASH);
+      nonce(8);
+      answers.put("eth_call", RpcDouble.error(3, "execution reverted", "0x"));
+
+      assertThat(both.submit(HASH).state()).isEqualTo(State.PENDING);
+      assertThat(both.submit(HASH).state()).isEqualTo(State.MINED);
+    }
+  }
+
+  @Test
+  void hashThatWasResetIsSentAtOnceAlthoughTheProviderHasDroppedTheOldReceipt() {
+    assertPending();
+    nonce(8);
+
+    assertPending();
+
+    assertThat(sentNonces()).containsExactly(7L, 8L);
+  }
+
+  @Test
   void transactionThatOffersTheMostIsNotReplaced() {
     ObjectNode dear = RpcDouble.JSON.createObjectNode();
     dear.put("baseFeePerGas", Numeric.encodeQuantity(gwei(5_000)));

@@ -9,6 +9,7 @@ import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.rpc.KmsRegistryContract;
 import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.tx.Submission.State;
+import io.novakms.registry.tx.TransactionProbe.Fate;
 import io.novakms.tee.SignedTransaction;
 import io.novakms.tee.Tee;
 import java.lang.System.Logger.Level;
@@ -16,7 +17,6 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * Brings {@code setMasterSecretHash} onto the chain: simulated first, so that a refusal costs
@@ -26,10 +26,10 @@ import java.util.OptionalLong;
  * the chain took the wallet's earlier transactions back, none with that nonce may ever be mined,
  * and a new one starts. Should both be mined, the contract refuses the second.
  *
- * <p>Each call probes the chain once, takes the next step, and returns. It probes through one
- * provider. Where that fails, it asks the next one; and where its answer keeps the node from
- * sending, the next call begins with another, so that no single provider can keep the hash off the
- * chain. Not thread-safe.
+ * <p>Each call probes the chain, takes the next step, and returns. It probes through one provider.
+ * Where that fails, it asks the next one; and where its answer keeps the node from sending, the
+ * next call begins with another, so that no single provider can keep the hash off the chain. Not
+ * thread-safe.
  */
 public final class HashSubmitter {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
@@ -45,11 +45,14 @@ public final class HashSubmitter {
   private final Duration resubmitAfter;
   private final Ticker ticker;
 
+  /** The pending transaction's nonce is above the wallet's next one. */
+  private final LastingCondition gap;
+
+  /** The pending transaction may have set the hash, but the provider returns no receipt. */
+  private final LastingCondition missingReceipt;
+
   /** The pending transaction; null where there is none. */
   private PendingTransaction pending;
-
-  /** Since when, on the ticker, transactions are missing before what is pending. */
-  private OptionalLong gapSince = OptionalLong.empty();
 
   /** The place of the provider that is asked first. */
   private int first;
@@ -70,6 +73,8 @@ public final class HashSubmitter {
     this.tee = tee;
     this.resubmitAfter = resubmitAfter;
     this.ticker = ticker;
+    this.gap = new LastingCondition(resubmitAfter, ticker);
+    this.missingReceipt = new LastingCondition(resubmitAfter, ticker);
   }
 
   /**
@@ -105,7 +110,8 @@ public final class HashSubmitter {
     ChainException failure = new ChainException("no provider returned a balance", null);
     for (JsonRpc provider : providers) {
       try {
-        TransactionProbe probe = probe(provider, wallet, ANY_HASH, List.of());
+        TransactionProbe probe =
+            probe(provider, wallet, ANY_HASH, List.of(), TransactionProbe.NEWEST);
         BigInteger cost = probe.market().cost(probe.gasLimit());
         if (probe.balance().isPresent()) {
           return probe.balance().flatMap(balance -> shortfall(balance, cost));
@@ -128,14 +134,19 @@ public final class HashSubmitter {
   }
 
   private Submission submit(SecretHash hash, TransactionProbe probe) {
-    if (gapLasts(probe)) {
+    if (gap.hasLasted(pending != null && probe.nonce().compareTo(pending.nonce()) < 0)) {
       LOG.log(
           Level.WARNING,
           "the transaction with nonce {0} cannot be mined: the chain rolled back an"
               + " earlier transaction of this wallet",
           pending.nonce().toString());
       pending = null;
-      gapSince = OptionalLong.empty();
+    }
+    boolean lacksReceipt = lacksReceipt(probe, hash);
+    boolean isOverdue = missingReceipt.hasLasted(lacksReceipt);
+    if (lacksReceipt && !isOverdue) {
+      next();
+      return waiting("a transaction was mined, but the provider does not report its result");
     }
     if (pending != null) {
       Optional<Submission> settled = settled(probe, hash);
@@ -146,24 +157,34 @@ public final class HashSubmitter {
     return pending == null ? start(probe, hash) : follow(probe, hash);
   }
 
+  private boolean isNonceUsed(TransactionProbe probe) {
+    return pending != null && probe.nonce().compareTo(pending.nonce()) > 0;
+  }
+
   /**
-   * Whether what is pending has had a nonce above the wallet's next one for so long that no node
-   * which merely lags behind explains it.
+   * Returns whether the contract may be refusing {@code hash} only because this node has just set
+   * it. A provider can show a block's state before it shows the block's receipts.
    */
-  private boolean gapLasts(TransactionProbe probe) {
-    if (pending == null || probe.nonce().compareTo(pending.nonce()) >= 0) {
-      gapSince = OptionalLong.empty();
-      return false;
-    }
-    long now = ticker.nanos();
-    gapSince = OptionalLong.of(gapSince.orElse(now));
-    return now - gapSince.getAsLong() >= resubmitAfter.toNanos();
+  private boolean lacksReceipt(TransactionProbe probe, SecretHash hash) {
+    return isNonceUsed(probe)
+        && pending.sets(hash)
+        && pending.hashes().stream().allMatch(sent -> probe.fate(sent) == Fate.UNKNOWN)
+        && probe.refusal().isPresent();
   }
 
   private TransactionProbe probe(SecretHash hash) {
+    TransactionProbe probe = probe(hash, TransactionProbe.NEWEST);
+    // A used nonce with an accepted call leads to another transaction, which costs a fee. The two
+    // answers may be from either side of a new block, so both are confirmed at one block.
+    return isNonceUsed(probe) && probe.refusal().isEmpty()
+        ? probe(hash, probe.newestBlock())
+        : probe;
+  }
+
+  private TransactionProbe probe(SecretHash hash, String block) {
     List<String> sent = pending == null ? List.of() : pending.hashes();
     try {
-      return probe(providers.get(first), tee.wallet(), hash, sent);
+      return probe(providers.get(first), tee.wallet(), hash, sent, block);
     } catch (ChainException e) {
       // A node that was away may have lost what it had not mined.
       pending = pending == null ? null : pending.delivered(false);
@@ -172,14 +193,15 @@ public final class HashSubmitter {
   }
 
   private TransactionProbe probe(
-      JsonRpc provider, Wallet from, SecretHash hash, List<String> sent) {
+      JsonRpc provider, Wallet from, SecretHash hash, List<String> sent, String block) {
     return TransactionProbe.take(
         provider,
         RetryDeadline.of(ticker, AGAIN),
         from,
         registry.address(),
         registry.setMasterSecretHash(hash),
-        sent);
+        sent,
+        block);
   }
 
   /**
@@ -187,8 +209,7 @@ public final class HashSubmitter {
    * settled.
    */
   private Optional<Submission> settled(TransactionProbe probe, SecretHash hash) {
-    boolean nonceUsed = probe.nonce().compareTo(pending.nonce()) > 0;
-    boolean unreported = false;
+    boolean nonceUsed = isNonceUsed(probe);
     for (SentTransaction transaction : pending.sent()) {
       switch (probe.fate(transaction.hash())) {
         case SUCCEEDED -> {
@@ -206,18 +227,13 @@ public final class HashSubmitter {
                   .orElse("it ran out of gas, or the reason for its failure no longer applies");
           return Optional.of(new Submission(State.REVERTED, transaction.hash(), reason));
         }
-        case UNKNOWN -> unreported = true;
-        case NOT_MINED -> {
-          // Another may be, in its place.
+        case UNKNOWN -> {
+          // Another one may have been mined in its place.
         }
       }
     }
-    if (nonceUsed && unreported && age().compareTo(resubmitAfter) < 0) {
-      return Optional.of(
-          waiting("a transaction was mined, but the provider does not report its result"));
-    }
     if (nonceUsed) {
-      // Something else of this wallet was mined in its place.
+      // No transaction with this nonce can be mined any more.
       pending = null;
     }
     return Optional.empty();

@@ -1,5 +1,6 @@
 package io.novakms.registry.tx;
 
+import io.novakms.model.SecretHash;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,11 @@ record PendingTransaction(
   /** The newest transaction; empty where it is not known. */
   Optional<SentTransaction> newest() {
     return sent.isEmpty() ? Optional.empty() : Optional.of(sent.get(sent.size() - 1));
+  }
+
+  /** Returns whether one of the known transactions sets {@code hash}. */
+  boolean sets(SecretHash hash) {
+    return sent.stream().anyMatch(transaction -> transaction.secretHash().equals(hash));
   }
 
   /** The hashes of all that may be mined. */

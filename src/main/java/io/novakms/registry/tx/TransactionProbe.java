@@ -24,11 +24,14 @@ import java.util.Optional;
  * The state of a wallet's transaction, read in one HTTP request: its simulation, its cost, and the
  * receipts of those sent before.
  *
+ * <p>A provider answers the calls one by one, so a new block can arrive between two answers. The
+ * simulation and the nonce describe the same state only if the probe names a block by its number.
+ *
  * <p>Light clients such as Helios know neither the block {@code pending} nor {@code
  * eth_feeHistory}. What replaces them is asked for in the same request.
  */
 final class TransactionProbe {
-  private static final String NEWEST = "latest";
+  static final String NEWEST = "latest";
 
   /** More than the call takes by far; what is not used is not paid. */
   private static final BigInteger GAS_WITHOUT_ESTIMATE = BigInteger.valueOf(500_000);
@@ -65,6 +68,7 @@ final class TransactionProbe {
    * Asks about a call of {@code contract} with {@code data} by {@code wallet}, and about the
    * transactions with the hashes {@code sent}.
    *
+   * @param block the block for the simulation and the nonce: {@link #NEWEST}, or a number in hex
    * @throws ChainException where the node does not answer
    */
   static TransactionProbe take(
@@ -73,14 +77,15 @@ final class TransactionProbe {
       Wallet wallet,
       Wallet contract,
       String data,
-      List<String> sent) {
+      List<String> sent,
+      String block) {
     Map<String, String> call =
         Map.of("from", wallet.address(), "to", contract.address(), "data", data);
     List<RpcCall> calls = new ArrayList<>();
-    calls.add(RpcCall.of("eth_call", call, NEWEST));
+    calls.add(RpcCall.of("eth_call", call, block));
     // Without a block, some nodes estimate on top of what waits, which is this wallet's own.
-    calls.add(RpcCall.of("eth_estimateGas", call, NEWEST));
-    calls.add(RpcCall.of("eth_getTransactionCount", wallet.address(), NEWEST));
+    calls.add(RpcCall.of("eth_estimateGas", call, block));
+    calls.add(RpcCall.of("eth_getTransactionCount", wallet.address(), block));
     calls.add(RpcCall.of("eth_getTransactionCount", wallet.address(), "pending"));
     calls.add(RpcCall.of("eth_getBalance", wallet.address(), NEWEST));
     calls.add(Fees.HISTORY);
@@ -110,6 +115,15 @@ final class TransactionProbe {
       rpc.quantity(answers.get(GAS));
     }
     return Optional.empty();
+  }
+
+  /** Returns the newest block's number in hex, or {@link #NEWEST} if the provider gave none. */
+  String newestBlock() {
+    return answers.get(BLOCK) instanceof RpcResponse.Result block
+        ? Quantity.find(block.value().path("number"))
+            .map(number -> "0x" + number.toString(16))
+            .orElse(NEWEST)
+        : NEWEST;
   }
 
   /** Whether the node says that the wallet can't pay for the call. */
@@ -181,9 +195,6 @@ final class TransactionProbe {
     if (!(receipts.get(hash) instanceof RpcResponse.Result result)) {
       return Fate.UNKNOWN;
     }
-    if (result.value().isNull()) {
-      return Fate.NOT_MINED;
-    }
     return Quantity.find(result.value().path("status"))
         .map(status -> status.signum() == 0 ? Fate.FAILED : Fate.SUCCEEDED)
         .orElse(Fate.UNKNOWN);
@@ -195,9 +206,7 @@ final class TransactionProbe {
     SUCCEEDED,
     /** It is mined, and did nothing. */
     FAILED,
-    /** The node knows of no block with it. */
-    NOT_MINED,
-    /** The node did not say. */
+    /** The provider returned no receipt, which does not prove that it is unmined. */
     UNKNOWN
   }
 
