@@ -148,7 +148,7 @@ final class RotationScene {
       awaitStatus(RotationScene::hasRewrittenJournal, "has not rewritten its journal");
     } else {
       load.close();
-      awaitStatus(status -> status.at("/node/vouches").asBoolean(), "has not caught up");
+      awaitMembers(DevnetNode::hasCaughtUp, "has not caught up");
       members.forEach(node -> operator.run(urlOf(node), "node", "push").ok());
       operator.run(urlOf(first()), "node", "backup", "--download", backup()).ok();
       say("the enclaves have no disk: the app stops, and the operator downloads a backup");
@@ -239,11 +239,12 @@ final class RotationScene {
   }
 
   private void awaitStatus(Predicate<JsonNode> condition, String otherwise) {
+    awaitMembers(node -> node.status().filter(condition).isPresent(), otherwise);
+  }
+
+  private void awaitMembers(Predicate<DevnetNode> condition, String otherwise) {
     for (DevnetNode node : members) {
-      await(
-          () -> node.status().filter(condition).isPresent(),
-          patience,
-          node.name() + " " + otherwise);
+      await(() -> condition.test(node), patience, node.name() + " " + otherwise);
     }
   }
 

@@ -36,28 +36,36 @@ public final class MutantMain {
     Pattern only = Pattern.compile(System.getProperty("sim.mutant", ""));
     int missed = 0;
     Files.createDirectories(MUTANTS);
-    missed += missed(Mutant.all(), only, Search.class);
-    missed += missed(BudgetMutants.all(), only, Search.class);
-    missed += missed(AbsenceMutants.all(), only, AbsenceMutants.class);
-    missed += missed(DurabilityMutants.all(), only, DurabilityMutants.class);
-    missed += missed(Mutant.ofClaims(), only, RegisterSearch.class);
-    missed += missed(Mutant.ofHandovers(), only, HandoverSearch.class);
-    missed += missed(MembershipMutants.all(), only, MembershipMutants.class);
-    missed += missed(RetryMutants.all(), only, RetryMutants.class);
-    missed += missed(SameSecretMutants.all(), only, SameSecretMutants.class);
-    missed += missed(RotationMutants.all(), only, RotationMutants.class);
+    for (Group group : groups()) {
+      missed += missed(group, only);
+    }
     System.out.println(missed == 0 ? "every mutant was found" : missed + " mutants were not found");
     System.exit(missed == 0 ? 0 : 1);
   }
 
-  private static int missed(
-      List<Mutant> mutants, Pattern only, Class<? extends Callable<String>> search)
-      throws Exception {
+  /** Mutants, and the search that must find each of them. */
+  record Group(List<Mutant> mutants, Class<? extends Callable<String>> search) {}
+
+  static List<Group> groups() {
+    return List.of(
+        new Group(Mutant.all(), Search.class),
+        new Group(BudgetMutants.all(), Search.class),
+        new Group(AbsenceMutants.all(), AbsenceMutants.class),
+        new Group(DurabilityMutants.all(), DurabilityMutants.class),
+        new Group(Mutant.ofClaims(), RegisterSearch.class),
+        new Group(Mutant.ofHandovers(), HandoverSearch.class),
+        new Group(MembershipMutants.all(), MembershipMutants.class),
+        new Group(RetryMutants.all(), RetryMutants.class),
+        new Group(SameSecretMutants.all(), SameSecretMutants.class),
+        new Group(RotationMutants.all(), RotationMutants.class));
+  }
+
+  private static int missed(Group group, Pattern only) throws Exception {
     int missed = 0;
-    for (Mutant mutant : mutants) {
+    for (Mutant mutant : group.mutants()) {
       if (only.matcher(mutant.name()).find()) {
         Path directory = Files.createTempDirectory(MUTANTS, "mutant-");
-        missed += isFound(mutant, directory, search) ? 0 : 1;
+        missed += isFound(mutant, directory, group.search()) ? 0 : 1;
       }
     }
     return missed;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MutantTest {
@@ -23,18 +22,6 @@ class MutantTest {
   }
 
   private static List<Mutant> allOfThem() {
-    return Stream.of(
-            Mutant.all(),
-            Mutant.ofClaims(),
-            BudgetMutants.all(),
-            AbsenceMutants.all(),
-            DurabilityMutants.all(),
-            Mutant.ofHandovers(),
-            MembershipMutants.all(),
-            RetryMutants.all(),
-            SameSecretMutants.all(),
-            RotationMutants.all())
-        .flatMap(List::stream)
-        .toList();
+    return MutantMain.groups().stream().flatMap(group -> group.mutants().stream()).toList();
   }
 }
