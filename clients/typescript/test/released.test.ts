@@ -4,13 +4,16 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { surface } from './surface.js';
 
-test('nothing of release 1.1.0 is removed', () => {
-  const current = new Set(surface());
-  const file = new URL('../test/released/api-1.1.0.txt', import.meta.url);
-  const released = readFileSync(file, 'utf8').trim().split(/\r?\n/);
+const current = new Set(surface());
 
-  assert.deepEqual(
-    released.filter((fact) => !current.has(fact)),
-    [],
-  );
-});
+for (const release of ['1.1.0', '1.2.0']) {
+  test(`nothing of release ${release} is removed`, () => {
+    const file = new URL(`../test/released/api-${release}.txt`, import.meta.url);
+    const released = readFileSync(file, 'utf8').trim().split(/\r?\n/);
+
+    assert.deepEqual(
+      released.filter((fact) => !current.has(fact)),
+      [],
+    );
+  });
+}
