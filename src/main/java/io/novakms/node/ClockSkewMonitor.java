@@ -1,8 +1,8 @@
 package io.novakms.node;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerSet;
-import io.novakms.quorum.Majority;
 import io.novakms.registry.rpc.ChainBlock;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.novakms.node;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.Probe;
-import io.novakms.quorum.Majority;
 import io.novakms.quorum.Quorum;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.push.PeerProgress;

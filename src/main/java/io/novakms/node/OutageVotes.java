@@ -1,8 +1,8 @@
 package io.novakms.node;
 
 import io.novakms.message.OutageReport;
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
-import io.novakms.quorum.Majority;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.novakms.peer;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Clock;
@@ -82,7 +83,7 @@ public final class ClusterClock extends Clock {
     peers.keySet().removeIf(isPeer.negate());
     peers.values().removeIf(range -> nowMs - range.atMs() > MAX_AGE_MS);
     // The local clock has a vote, too.
-    int votes = (peers.size() + 1) / 2 + 1;
+    int votes = new Majority(peers.size() + 1).size();
     if (votes > peers.size()) {
       majority = null;
       return;

@@ -1,5 +1,6 @@
 package io.novakms.quorum;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHolding;
 import io.novakms.model.Ticker;
@@ -100,7 +101,7 @@ final class GenerationRule {
     List<Peer> silent = reports.saying(SecretHolding.UNKNOWN, SecretHolding.UNREADABLE);
     int members = reports.peers().peers().size() + 1;
     boolean needsAll = choice.settings().asks();
-    if (members - silent.size() >= (needsAll ? members : members / 2 + 1)) {
+    if (members - silent.size() >= (needsAll ? members : new Majority(members).size())) {
       return Optional.empty();
     }
     return Optional.of(

@@ -4,6 +4,7 @@ import static io.novakms.quorum.CrashConsistentQuorum.holders;
 import static io.novakms.quorum.IncarnationView.ofLegacyMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.QuorumModel.Broken;
 import io.novakms.testing.Members;

@@ -2,6 +2,7 @@ package io.novakms.quorum;
 
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import java.util.Map;
 import java.util.Set;

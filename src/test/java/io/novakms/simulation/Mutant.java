@@ -131,7 +131,7 @@ record Mutant(String name, List<Edit> edits) {
             "return !isTombstone() && nowMs <= updatedAtMs + 60_000;"),
         new Mutant(
             "a majority is one member less",
-            "quorum/Majority.java",
+            "model/Majority.java",
             "return members / 2 + 1;",
             "return Math.max(1, members / 2);"),
         new Mutant(

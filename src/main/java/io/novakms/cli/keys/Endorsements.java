@@ -11,6 +11,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
+import io.novakms.model.Majority;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
@@ -90,7 +91,7 @@ record Endorsements(
    * @throws CommandException UNAVAILABLE if the silent members could change that, else REFUSED
    */
   void requireMajority() {
-    if (2 * supporters.size() > members) {
+    if (members > 0 && supporters.size() >= new Majority(members).size()) {
       return;
     }
     if (members == 0) {

@@ -3,6 +3,7 @@ package io.novakms.cli.node;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.LastKnownNodes;
 import io.novakms.handover.SecretAccess;
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Instance;
@@ -105,7 +106,7 @@ record ClusterView(List<MemberReport> members) {
 
   /** Returns the number of members that a write needs. */
   int majority() {
-    return members.size() / 2 + 1;
+    return new Majority(Math.max(1, members.size())).size();
   }
 
   /**

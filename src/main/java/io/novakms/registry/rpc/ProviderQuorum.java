@@ -1,5 +1,6 @@
 package io.novakms.registry.rpc;
 
+import io.novakms.model.Majority;
 import io.novakms.registry.rpc.ProviderPoll.Reply;
 import io.novakms.registry.rpc.RpcResponse.Result;
 import java.math.BigInteger;
@@ -32,7 +33,7 @@ public final class ProviderQuorum implements ChainSource {
   public ProviderQuorum(ProviderPoll poll) {
     this.poll = poll;
     this.all = poll.size();
-    this.needed = all / 2 + 1;
+    this.needed = new Majority(all).size();
   }
 
   @Override

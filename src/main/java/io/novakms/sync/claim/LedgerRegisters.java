@@ -2,9 +2,9 @@ package io.novakms.sync.claim;
 
 import io.novakms.message.RecordKey;
 import io.novakms.model.KmsException;
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
-import io.novakms.quorum.Majority;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.LedgerKeys;
@@ -27,7 +27,7 @@ public final class LedgerRegisters {
   /** An update waits for this many write time-outs if other nodes keep getting ahead of it. */
   private static final int MAX_TIMEOUTS = 2;
 
-  private final Claims claims;
+  private final Registers registers;
   private final SyncContext context;
   private final ReplicatedWrites writes;
   private final boolean isJournalled;
@@ -43,7 +43,7 @@ public final class LedgerRegisters {
    */
   public LedgerRegisters(
       Claims claims, ReplicatedWrites writes, boolean isJournalled, Duration timeout) {
-    this.claims = claims;
+    this.registers = new ClaimedRegisters(claims);
     this.context = claims.context;
     this.writes = writes;
     this.isJournalled = isJournalled;
@@ -61,7 +61,7 @@ public final class LedgerRegisters {
    * that of another node. It returns at once if no other node has just used the ledger.
    */
   public void awaitTurn(String key) {
-    LedgerTurns turns = claims.network.turns;
+    LedgerTurns turns = registers.turns();
     // Turns only save work, so the update goes ahead however the wait ends.
     waiting.await(
         turns.turn(new RecordKey(LedgerKeys.NAMESPACE, key)).handle((due, failure) -> true),
@@ -70,7 +70,7 @@ public final class LedgerRegisters {
 
   /** Returns this node's copy of all records, which may lack the latest changes. */
   public RecordsUnderSecret local(VerifiedSecret secret) {
-    return claims.member.current(secret);
+    return registers.local(secret);
   }
 
   /**
@@ -85,7 +85,7 @@ public final class LedgerRegisters {
     requireMajority();
     RecordKey recordKey = new RecordKey(LedgerKeys.NAMESPACE, key);
     LedgerChange<T> change = new LedgerChange<>(key, context.self().get(), update);
-    Operation operation = new Operation(secret, recordKey, change, claims.network);
+    Operation operation = registers.operation(secret, recordKey, change);
     Decided decided;
     try {
       // A read or a refusal needs no promise, and without one it delays no other node.
@@ -101,14 +101,16 @@ public final class LedgerRegisters {
     if (isJournalled && decided.result() instanceof ChangeFunction.Written) {
       hold(secret, recordKey, decided.record().orElseThrow());
     } else {
-      decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
+      decided
+          .record()
+          .ifPresent(record -> registers.commitIfThereIsRoom(secret, recordKey, record));
     }
     return change.result();
   }
 
   /** Starts an update that at most deletes the ledger, and neither waits nor reports a failure. */
   public void startDeletion(VerifiedSecret secret, String key, LedgerUpdate<?> update) {
-    claims.start(
+    registers.start(
         secret,
         new RecordKey(LedgerKeys.NAMESPACE, key),
         new LedgerChange<>(key, context.self().get(), update));
@@ -116,7 +118,7 @@ public final class LedgerRegisters {
 
   private boolean wouldKeep(VerifiedSecret secret, String key, LedgerUpdate<?> update) {
     Optional<DataRecord> local = local(secret).get(LedgerKeys.NAMESPACE, key);
-    return update.apply(local, claims.network.nowMs()) instanceof LedgerUpdate.Keep;
+    return update.apply(local, registers.nowMs()) instanceof LedgerUpdate.Keep;
   }
 
   private Decided await(Operation operation) {
@@ -129,7 +131,7 @@ public final class LedgerRegisters {
 
   /** Waits for the journals, because members keep what they accepted in memory only. */
   private void hold(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
-    Runnable store = () -> claims.commitForAcknowledgement(secret, recordKey, record);
+    Runnable store = () -> registers.commitForAcknowledgement(secret, recordKey, record);
     try {
       writes.hold(recordKey.app(), record, WriteConcern.MAJORITY, store);
     } catch (KmsException e) {
@@ -138,12 +140,12 @@ public final class LedgerRegisters {
   }
 
   private void requireMajority() {
-    claims.know();
-    if (claims.recovery.isChanging()) {
+    Registers.Participants participants = registers.participants();
+    if (participants.isChanging()) {
       throw undecided("several members left at once, and not all nodes know it yet");
     }
-    int members = claims.network.members().size();
-    Set<Wallet> lacking = claims.ledgerMembers.lacking(claims.peers.get());
+    int members = participants.count();
+    Set<Wallet> lacking = participants.withoutLedgers();
     if (members - lacking.size() < new Majority(members).size()) {
       throw new UndecidedException(
           "budgets need a majority of the members, and these run a release without them: "

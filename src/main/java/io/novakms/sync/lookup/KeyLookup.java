@@ -1,10 +1,10 @@
 package io.novakms.sync.lookup;
 
 import io.novakms.message.RecordKey;
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
-import io.novakms.quorum.Majority;
 import io.novakms.quorum.Members;
 import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;

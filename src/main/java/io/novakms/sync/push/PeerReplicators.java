@@ -1,12 +1,12 @@
 package io.novakms.sync.push;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.Probe;
-import io.novakms.quorum.Majority;
 import io.novakms.store.ChangeFeed;
 import java.time.Duration;
 import java.util.Collection;

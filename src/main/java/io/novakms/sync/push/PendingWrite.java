@@ -1,12 +1,12 @@
 package io.novakms.sync.push;
 
 import io.novakms.message.Predecessor;
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CrashConsistentQuorum;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
-import io.novakms.quorum.Majority;
 import io.novakms.quorum.Quorum;
 import io.novakms.store.DataRecord;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package io.novakms.sync.push;
 
 import io.novakms.message.RecordKey;
 import io.novakms.message.UncountedWrites;
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
-import io.novakms.quorum.Majority;
 import io.novakms.store.Change;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.novakms.wiring.server;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import java.time.Duration;
@@ -42,7 +43,7 @@ final class RestartTurn {
 
   private static long needed(PeerSet members) {
     int others = members.byWallet().size() + members.unknown().size();
-    int majority = (others + 1) / 2 + 1;
+    int majority = new Majority(others + 1).size();
     return Math.max(1, Math.min(others, majority));
   }
 }

@@ -3,10 +3,10 @@ package io.novakms.sync.push;
 import static io.novakms.sync.Replica.APP;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.model.Majority;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.Incarnations;
-import io.novakms.quorum.Majority;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.FakeNetwork.Sent;

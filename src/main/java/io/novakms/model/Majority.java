@@ -1,6 +1,4 @@
-package io.novakms.quorum;
-
-import io.novakms.model.WriteConcern;
+package io.novakms.model;
 
 /**
  * The sizes that follow from the number of members.
