@@ -40,6 +40,7 @@ public final class Heartbeat {
   private final Ticker ticker;
   private final Scheduler scheduler;
   private final TickListener listener;
+  private final Runnable afterTick;
   private final TimerWatch timer;
   private final Deque<TickReport> history = new ArrayDeque<>();
   private final List<Run> givenUp = new ArrayList<>();
@@ -58,6 +59,7 @@ public final class Heartbeat {
    * @param ticker measures both
    * @param scheduler runs each tick on a thread of its own
    * @param listener is notified of ticks
+   * @param afterTick runs after each tick, however it ended; {@link Duties#tickEnded}
    */
   public Heartbeat(
       Work work,
@@ -65,13 +67,15 @@ public final class Heartbeat {
       KmsConfig.Tick settings,
       Ticker ticker,
       Scheduler scheduler,
-      TickListener listener) {
+      TickListener listener,
+      Runnable afterTick) {
     this.work = work;
     this.gate = gate;
     this.settings = settings;
     this.ticker = ticker;
     this.scheduler = scheduler;
     this.listener = listener;
+    this.afterTick = afterTick;
     this.timer = new TimerWatch(ticker);
     this.nextStart = ticker.nanos();
     this.lastBegun = nextStart;
@@ -160,7 +164,7 @@ public final class Heartbeat {
       running.start();
     } catch (RejectedExecutionException e) {
       running = null;
-      listener.failed();
+      failed();
       LOG.log(Level.WARNING, "tick {0} not started: the server has no thread for it", started);
       return false;
     }
@@ -175,7 +179,7 @@ public final class Heartbeat {
         settings.timeout().toSeconds());
     Gate.Control control = gate.takeControl();
     control.doubt(Reason.LEASE_EXPIRED, "tick " + running.number + " hung and was given up");
-    listener.failed();
+    failed();
     running.task.cancel();
     givenUp.add(running);
     running = null;
@@ -188,14 +192,20 @@ public final class Heartbeat {
     }
     running = null;
     if (report == null) {
-      listener.failed();
+      failed();
       return;
     }
     listener.finished(report);
+    afterTick.run();
     history.addLast(report);
     if (history.size() > HISTORY) {
       history.removeFirst();
     }
+  }
+
+  private void failed() {
+    listener.failed();
+    afterTick.run();
   }
 
   private synchronized void noteBegin() {

@@ -6,6 +6,7 @@ import io.novakms.model.Reason;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.node.Duty.When;
 import io.novakms.node.TickReport.Outcome;
 import io.novakms.node.TickReport.StepReport;
 import io.novakms.peer.PeerCache;
@@ -28,23 +29,16 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
  * One tick: discover, verify self, check the secret, open the gate, push. Each step begins only
  * after the one before it succeeded. A fault that a step verified closes the gate at once; a
- * failure to verify leaves an open gate to its lease.
+ * failure to verify leaves an open gate to its lease. Between the steps, it runs the duties that
+ * {@link NodeDuties} lists.
  */
 public final class NodeTick {
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
-
-  /** Gets the data that a node needs before it may open. */
-  @FunctionalInterface
-  public interface CatchUp {
-    /** Tries once, bounded in time; returns what is missing, or empty where all data is present. */
-    Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers);
-  }
 
   /** Compares this node's clock with others; {@link ClockSkewMonitor#check}. */
   @FunctionalInterface
@@ -53,29 +47,12 @@ public final class NodeTick {
     Optional<String> check(ChainBlock block, PeerSet peers);
   }
 
-  /** Pushes changes to peers. */
-  @FunctionalInterface
-  public interface Push {
-    /** Pushes what is due, bounded in time; returns a summary in a few words. */
-    String push(VerifiedSecret secret, PeerSet peers);
-
-    /**
-     * The registry does not have this node; bounded in time.
-     *
-     * @param others its members
-     * @param wasMember whether the latest tick that found out had it as a member
-     */
-    default void removed(PeerSet others, boolean wasMember) {}
-  }
-
   private final Chain chain;
   private final Tee tee;
   private final PeerCache peers;
   private final MasterSecretReconciler reconciler;
-  private final Consumer<PeerSet> discovered;
   private final ClockCheck clocks;
-  private final CatchUp catchUp;
-  private final Push push;
+  private final Duties duties;
   private final Duration lease;
   private final Clock clock;
   private final Ticker ticker;
@@ -86,12 +63,9 @@ public final class NodeTick {
    * @param chain the first and third steps' source of truth
    * @param tee the keys of this node
    * @param peers gets every new snapshot of the chain
-   * @param discovered gets the peers at the end of the first step; returns at once
    * @param reconciler the third step
    * @param clocks what the fourth step asks first: a node whose clock is wrong stamps no writes
-   * @param catchUp what the fourth step waits for; the gate is closed by then to all that came with
-   *     another secret
-   * @param push the fifth step
+   * @param duties the work that runs between the steps
    * @param lease how long the gate stays open after a tick began that verified everything
    * @param clock for reports
    * @param ticker for the lease
@@ -100,22 +74,18 @@ public final class NodeTick {
       Chain chain,
       Tee tee,
       PeerCache peers,
-      Consumer<PeerSet> discovered,
       MasterSecretReconciler reconciler,
       ClockCheck clocks,
-      CatchUp catchUp,
-      Push push,
+      Duties duties,
       Duration lease,
       Clock clock,
       Ticker ticker) {
     this.chain = chain;
     this.tee = tee;
     this.peers = peers;
-    this.discovered = discovered;
     this.reconciler = reconciler;
     this.clocks = clocks;
-    this.catchUp = catchUp;
-    this.push = push;
+    this.duties = duties;
     this.lease = lease;
     this.clock = clock;
     this.ticker = ticker;
@@ -123,6 +93,7 @@ public final class NodeTick {
 
   /** Runs the steps, moves the gate by {@code gate}, and returns a report. Throws nothing. */
   public TickReport run(long number, Gate.Control gate) {
+    duties.run(When.TICK_BEGINS, new TickFindings());
     return new Run(number, gate).run();
   }
 
@@ -138,10 +109,9 @@ public final class NodeTick {
     private final Instant startedAt = clock.instant();
     private final long start = ticker.nanos();
     private final List<StepReport> steps = new ArrayList<>();
+    private final TickFindings found = new TickFindings();
     private ChainSnapshot snapshot;
-    private PeerSet members;
     private Member self;
-    private VerifiedSecret secret;
 
     Run(long number, Gate.Control gate) {
       this.number = number;
@@ -171,7 +141,8 @@ public final class NodeTick {
       if (!gate.isCurrent()) {
         return givenUp();
       }
-      members = peers.refresh(snapshot);
+      PeerSet members = peers.refresh(snapshot);
+      found.read(members);
       Optional<Member> record = snapshot.member(wallet);
       Optional<String> unknown = whyUnknown(wallet);
       if (unknown.isPresent()) {
@@ -180,13 +151,13 @@ public final class NodeTick {
         return new Ended(Outcome.FAILED, why);
       }
       if (record.isEmpty() || !record.get().isEligible()) {
-        boolean wasMember = gate.isVerified();
+        found.removed(gate.isVerified());
         Ended closed = close(Reason.NOT_REGISTERED, whyNotRegistered(wallet, record));
-        push.removed(members, wasMember);
+        duties.run(When.NOT_A_MEMBER, found);
         return closed;
       }
       self = record.get();
-      discovered.accept(members);
+      duties.run(When.MEMBER, found);
       return Ended.ok(members.peers().size() + " peers at block " + snapshot.block().number());
     }
 
@@ -220,12 +191,12 @@ public final class NodeTick {
       if (!gate.isCurrent()) {
         return givenUp();
       }
-      SecretCheck check = reconciler.check(snapshot, self, members);
+      SecretCheck check = reconciler.check(snapshot, self, found.members());
       if (check instanceof SecretCheck.NotYet notYet) {
         return close(notYet.reason(), notYet.detail());
       }
-      secret = ((SecretCheck.Verified) check).secret();
-      gate.verified(secret, start + lease.toNanos());
+      found.verified(((SecretCheck.Verified) check).secret());
+      gate.verified(found.secret(), start + lease.toNanos());
       return Ended.ok("the secret's hash is the chain's");
     }
 
@@ -234,13 +205,15 @@ public final class NodeTick {
       if (!gate.isCurrent()) {
         return givenUp();
       }
+      VerifiedSecret secret = found.secret();
       gate.closeToOthersThan(secret);
-      Optional<String> wrong = clocks.check(snapshot.block(), members);
+      Optional<String> wrong = clocks.check(snapshot.block(), found.members());
       if (wrong.isPresent()) {
         gate.closeToApps(Reason.CLOCK_SKEW, wrong.get());
         return stopped(Reason.CLOCK_SKEW, wrong.get());
       }
-      Optional<NotReady> missing = catchUp.missing(secret, members);
+      duties.run(When.SECRET_VERIFIED, found);
+      Optional<NotReady> missing = found.missing();
       if (missing.isPresent()) {
         gate.closeToApps(missing.get().reason(), missing.get().detail());
         return stopped(missing.get().reason(), missing.get().detail());
@@ -252,7 +225,8 @@ public final class NodeTick {
     }
 
     private Ended pushChanges() {
-      return Ended.ok(push.push(secret, members));
+      duties.run(When.READY, found);
+      return Ended.ok(found.summary());
     }
 
     /** An abandoned tick may be late by any time: its findings are not used. */

@@ -14,7 +14,7 @@ import java.util.Optional;
  * knows whether its data is stale, has read its own journal, is not the only one with a secret that
  * it made, and has a snapshot of a peer. Not thread-safe: for the tick alone.
  */
-public final class OpeningConditions implements NodeTick.CatchUp {
+public final class OpeningConditions {
   private final LegacyMembers members;
   private final StaleData stale;
   private final Optional<NodeJournal> journal;
@@ -43,7 +43,7 @@ public final class OpeningConditions implements NodeTick.CatchUp {
     this.warmUp = warmUp;
   }
 
-  @Override
+  /** Tries once, in bounded time. Returns what is missing, or empty if the node may open. */
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers) {
     members.classify(peers);
     return stale

@@ -7,22 +7,4 @@ public interface TickListener {
 
   /** A tick did not end: it hung and was abandoned, or failed, or no thread was free for it. */
   void failed();
-
-  /** This listener, and {@code also} after each tick, however it went. */
-  default TickListener and(Runnable also) {
-    TickListener first = this;
-    return new TickListener() {
-      @Override
-      public void finished(TickReport report) {
-        first.finished(report);
-        also.run();
-      }
-
-      @Override
-      public void failed() {
-        first.failed();
-        also.run();
-      }
-    };
-  }
 }

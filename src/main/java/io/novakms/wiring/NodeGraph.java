@@ -25,17 +25,17 @@ import io.novakms.journal.DurableLog;
 import io.novakms.journal.NodeJournal;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Hex;
-import io.novakms.model.NotReady;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.node.ClockSkewMonitor;
+import io.novakms.node.Duties;
 import io.novakms.node.Gate;
 import io.novakms.node.Heartbeat;
 import io.novakms.node.Maintenance;
+import io.novakms.node.NodeDuties;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeTick;
 import io.novakms.node.OpeningConditions;
-import io.novakms.node.ReplicationRound;
 import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
 import io.novakms.peer.PeerCache;
@@ -265,19 +265,27 @@ public final class NodeGraph implements AutoCloseable {
             config.chain().confirmations(),
             peerClocks::offsets,
             peerClocks::provenOffsets);
+    Duties duties = duties().list();
+    NodeTick tick =
+        new NodeTick(
+            registry.chain,
+            tee,
+            peers,
+            secrets.reconciler,
+            grace.clockCheck(clocks),
+            duties,
+            config.tick().lease(),
+            clock,
+            ticker);
     this.heartbeat =
         new Heartbeat(
-            substitutes.ticks(grace.around(tick()::run)),
+            substitutes.ticks(tick::run),
             gate,
             config.tick(),
             ticker,
             scheduler,
-            metrics
-                .ticks()
-                .and(custody::expire)
-                .and(() -> rotation.ticks.maxPause().ifPresent(heartbeat()::tickWithin))
-                .and(replication.createOnly::tell)
-                .and(() -> handovers.learnSoon(scheduler, ticker)));
+            metrics.ticks(),
+            duties::tickEnded);
     this.maintenance =
         new Maintenance(
             gate,
@@ -322,7 +330,7 @@ public final class NodeGraph implements AutoCloseable {
     }
   }
 
-  private NodeTick tick() {
+  private NodeDuties duties() {
     OpeningConditions conditions =
         new OpeningConditions(
             replication.legacy,
@@ -331,30 +339,26 @@ public final class NodeGraph implements AutoCloseable {
             secrets.secondHolder,
             replication.pull,
             warmUp);
-    return new NodeTick(
-        registry.chain,
-        tee,
-        peers,
-        grace::discovered,
-        secrets.reconciler,
-        grace.clockCheck(clocks),
-        (verified, members) -> {
-          // Before anything else: what this node forgot keeps the writes of others waiting.
-          Optional<NotReady> behind = replication.membership.read(members);
-          replication.keptClaims.tick(verified, members);
-          budgets.sweeper.tick(verified);
-          return behind.or(() -> conditions.missing(verified, members));
-        },
-        new ReplicationRound(
-            new ExpirySweeper(storage.store, scheduler),
-            stale,
-            replication.push,
-            replication.legacy,
-            replication.repair,
-            replication.membership,
-            () -> maintenance.removed(FLUSH)),
-        config.tick().lease(),
-        clock,
+    return new NodeDuties(
+        grace.period,
+        grace.readiness,
+        health,
+        replication.membership,
+        replication.keptClaims,
+        budgets.sweeper,
+        conditions,
+        new ExpirySweeper(storage.store, scheduler),
+        stale,
+        replication.push,
+        replication.legacy,
+        replication.repair,
+        custody,
+        rotation.ticks,
+        replication.createOnly,
+        handovers,
+        () -> maintenance.removed(FLUSH),
+        pause -> heartbeat.tickWithin(pause),
+        scheduler,
         ticker);
   }
 

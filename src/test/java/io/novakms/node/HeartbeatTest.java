@@ -40,6 +40,7 @@ class HeartbeatTest {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Long> ran = new CopyOnWriteArrayList<>();
   private final ReportedTicks ticks = new ReportedTicks();
+  private final List<List<String>> afterTicks = new CopyOnWriteArrayList<>();
   private boolean hasThreads = true;
   private Heartbeat heart = heart(this::opens);
 
@@ -297,6 +298,10 @@ class HeartbeatTest {
     heart.beat();
 
     assertThat(ticks.reported).containsExactly("finished 1", "failed", "failed", "failed");
+    assertThat(afterTicks)
+        .as("the duties follow each report")
+        .extracting(List::size)
+        .containsExactly(1, 2, 3, 4);
   }
 
   @Test
@@ -342,7 +347,14 @@ class HeartbeatTest {
           executor.execute(task);
         };
     KmsConfig.Tick settings = new KmsConfig.Tick(INTERVAL, LEASE, TIMEOUT);
-    return new Heartbeat(work, gate, settings, time, new ExecutorScheduler(server), ticks);
+    return new Heartbeat(
+        work,
+        gate,
+        settings,
+        time,
+        new ExecutorScheduler(server),
+        ticks,
+        () -> afterTicks.add(List.copyOf(ticks.reported)));
   }
 
   private Heartbeat.Work failingAt(long failing) {

@@ -16,6 +16,7 @@ import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.node.Duty.When;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.GateState.Unavailable;
 import io.novakms.node.TickReport.Outcome;
@@ -23,7 +24,6 @@ import io.novakms.node.TickReport.StepReport;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerException;
-import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerStatus.SecretState;
 import io.novakms.peer.UrlPolicy;
@@ -39,7 +39,6 @@ import io.novakms.secret.SecretContinuity;
 import io.novakms.secret.SecretFetch;
 import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.secret.TestSecrets;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.tee.SealedSecretFile;
 import io.novakms.tee.TeeIdentity;
 import io.novakms.testing.FakeChain;
@@ -727,7 +726,6 @@ class NodeTickTest {
             chain,
             tee,
             peers,
-            members -> order.add("discovered " + members.peers().size()),
             new MasterSecretReconciler(
                 holder,
                 bootstrap,
@@ -737,28 +735,37 @@ class NodeTickTest {
                 new NoCustody(),
                 new NoRotation()),
             (block, members) -> clockFault,
-            (secret, members) -> {
-              order.add("catch up, " + gateWord());
-              return missingData;
-            },
-            new NodeTick.Push() {
-              @Override
-              public String push(VerifiedSecret secret, PeerSet members) {
-                order.add("push, " + gateWord());
-                if (pushFault != null) {
-                  throw pushFault;
-                }
-                return "";
-              }
-
-              @Override
-              public void removed(PeerSet others, boolean wasMember) {
-                order.add((wasMember ? "removed, " : "still removed, ") + gateWord());
-              }
-            },
+            duties(),
             LEASE,
             time,
             time);
+  }
+
+  private Duties duties() {
+    return new Duties(
+        List.of(
+            new Duty(
+                When.NOT_A_MEMBER,
+                "leave",
+                t -> order.add((t.wasMember() ? "removed, " : "still removed, ") + gateWord())),
+            new Duty(
+                When.MEMBER, "probe", t -> order.add("discovered " + t.members().peers().size())),
+            new Duty(
+                When.SECRET_VERIFIED,
+                "catch up",
+                t -> {
+                  order.add("catch up, " + gateWord());
+                  t.require(() -> missingData);
+                }),
+            new Duty(
+                When.READY,
+                "push",
+                t -> {
+                  order.add("push, " + gateWord());
+                  if (pushFault != null) {
+                    throw pushFault;
+                  }
+                })));
   }
 
   private PeerStatus statusOfOther() {

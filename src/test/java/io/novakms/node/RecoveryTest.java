@@ -266,7 +266,6 @@ class RecoveryTest {
               chain,
               tee,
               new PeerCache(tee::wallet, Members.KMS, new UrlPolicy(true, true), time, time, LEASE),
-              peers -> {},
               new MasterSecretReconciler(
                   holder,
                   new SecretBootstrap(holder, tee, chain, continuity, peers -> Map.of(), time),
@@ -279,8 +278,10 @@ class RecoveryTest {
                   custody,
                   new NoRotation()),
               (block, peers) -> Optional.empty(),
-              (secret, peers) -> missing,
-              (secret, peers) -> "",
+              new Duties(
+                  List.of(
+                      new Duty(
+                          Duty.When.SECRET_VERIFIED, "catch up", t -> t.require(() -> missing)))),
               LEASE,
               time,
               time);

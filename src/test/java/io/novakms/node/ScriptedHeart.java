@@ -52,7 +52,13 @@ public final class ScriptedHeart {
     this.gate = new Gate(clock, ticker, Duration.ZERO);
     this.heartbeat =
         new Heartbeat(
-            work(), gate, settings, ticker, new ExecutorScheduler(executor), new ReportedTicks());
+            work(),
+            gate,
+            settings,
+            ticker,
+            new ExecutorScheduler(executor),
+            new ReportedTicks(),
+            () -> {});
   }
 
   /** What ticks do. */
