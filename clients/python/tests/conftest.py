@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import pytest
+from mock_chain import Chain
 from mock_node import MockNode, app_keys
 from programs import REPOSITORY, SEED, anvil_url, client_of, dev_cluster
 
@@ -31,6 +32,14 @@ def nodes(app: AppKeys) -> Iterator[list[MockNode]]:
     yield nodes
     for node in nodes:
         node.stop()
+
+
+@pytest.fixture
+def chain(vectors: Any, nodes: list[MockNode]) -> Iterator[Chain]:
+    chain = Chain(vectors["function_selectors"], nodes)
+    yield chain
+    chain.server.shutdown()
+    chain.server.server_close()
 
 
 @pytest.fixture

@@ -20,6 +20,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 
 from nova_kms import AppKeys, Node, eip191, secp256k1
 from nova_kms.envelope import Envelope, EnvelopeCipher
+from nova_kms.request import PROBE_PATH
 
 APP_ID = 49
 
@@ -72,10 +73,13 @@ class MockNode:
         self.envelopes = EnvelopeCipher(p384())
         self.nonces: set[str] = set()
         self.asked: list[Asked] = []
+        self.probes: list[Asked] = []
         self.calls = 0
         self.is_older = False
         self.protocol: list[str] = []
         self.v = 0
+        # So that `refuse` and `lie` meet a test's write, and not the read that precedes it.
+        self.spares_probes = True
         self.refuse: Callable[[Asked], Refusal | None] = lambda asked: None
         self.lie: Callable[[Asked, Reply], Reply] = lambda asked, reply: reply
         self.server = ThreadingHTTPServer(("127.0.0.1", 0), self._handler())
@@ -98,7 +102,8 @@ class MockNode:
     def answer(self, method: str, route: str, headers: Any, body: bytes) -> Reply:
         self.calls += 1
         if route == "/status":
-            return Reply(200, {"node": {"protocol": self.protocol}})
+            identity = {"tee_wallet": self.address, "tee_pubkey": self.node.public_key}
+            return Reply(200, {"node": {"protocol": self.protocol, **identity}})
         if route == "/nonce":
             return Reply(200, {"nonce": self.new_nonce()})
         signature, nonce = headers["x-app-signature"], headers["x-app-nonce"]
@@ -111,9 +116,15 @@ class MockNode:
             asked.fields = json.loads(self.envelopes.open(_envelope(asked.body)))
             bound = asked.fields.pop("bound")
             assert (bound["method"], bound["route"]) == (method, route)
+            assert bound["request"] == hashlib.sha256(signature.encode()).hexdigest()
             assert abs(bound["at_ms"] / 1000 - time.time()) < 60
         else:
             asked.fields = dict(parse_qsl(urlsplit(route).query, keep_blank_values=True))
+            del asked.fields["r"]
+        if asked.fields.get("path") == PROBE_PATH and self.spares_probes:
+            self.probes.append(asked)
+            fields = {"app_id": APP_ID, **self.act(method, "/kms/derive", asked.fields)}
+            return self.signed(asked, Reply(200, self.seal(asked, 200, fields)))
         self.asked.append(asked)
         return self.lie(asked, self.signed(asked, self.reply(asked)))
 

@@ -106,7 +106,7 @@ def test_older_node_gets_single_requests_and_a_filtered_list(
 
     assert kms.get_many(["a/1", "c"]) == {"a/1": b"1", "c": None}
     assert list(kms.iter_keys("a/", page_size=1)) == ["a/1", "a/2"]
-    assert [asked.route for asked in nodes[0].asked].count("/kms/batch") == 1
+    assert sum(asked.route.startswith("/kms/batch?") for asked in nodes[0].asked) == 1
 
 
 def test_undecided_entry_of_a_batch_is_repeated_as_the_same_write(

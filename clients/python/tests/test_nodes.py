@@ -81,7 +81,8 @@ def test_answer_brings_the_nonce_of_the_next_request(kms: NovaKms, nodes: list[M
     for _ in range(5):
         kms.put("k", b"v")
 
-    assert nodes[0].calls == 6
+    # One nonce, the read before the first write, and the writes.
+    assert nodes[0].calls == 1 + 1 + 5
 
 
 def test_node_that_restarted_gives_a_new_nonce(kms: NovaKms, nodes: list[MockNode]) -> None:
@@ -89,7 +90,7 @@ def test_node_that_restarted_gives_a_new_nonce(kms: NovaKms, nodes: list[MockNod
     nodes[0].nonces.clear()
 
     assert kms.get("k") == b"v"
-    assert [node.calls for node in nodes] == [5, 0, 0]
+    assert [node.calls for node in nodes] == [6, 0, 0]
 
 
 def test_signature_with_v_27_is_taken(kms: NovaKms, nodes: list[MockNode]) -> None:

@@ -115,3 +115,60 @@ def test_setting_pins_a_real_node(dev: Any, real: NovaKms) -> None:
 def test_pin_that_cannot_be_honoured_is_an_error(via: str, pin: str, message: str) -> None:
     with pytest.raises(ValueError, match=f"{SETTING}.*{message}"):
         NovaKms.configured({"NOVA_KMS_CLIENT_VIA": via, SETTING: pin})
+
+
+def test_variable_pins_a_client_from_any_constructor(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    show(nodes[0], [certificate(CLUSTER_KEY, nodes[0].node)])
+    monkeypatch.setenv(SETTING, OTHER_KEY.address)
+
+    with NovaKms.nodes([nodes[0].node], app) as kms, pytest.raises(Refused, match="certificate"):
+        kms.derive("p")
+    with pinned([nodes[0].node], app) as kms:
+        assert len(kms.derive("p")) == 32
+    with pytest.raises(ValueError, match=SETTING):
+        NovaKms.capsule()
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "NOVA_KMS_CLIENT_CLUSTERKEY",
+        "NOVA_KMS_CLIENT_CLUSTER_KYE",
+        "NOVA_KMS_CLIENT_CLUSTER_KEYS",
+        "NOVA_KMS_CLEINT_CLUSTER_KEY",
+        "nova_kms_client_cluster_key",
+        "NOVA_KMS_CLIENT_CLUSTER_KEY ",
+        "\ufeffNOVA_KMS_CLIENT_CLUSTER_KEY",
+    ],
+)
+def test_misspelled_pin_is_an_error_unless_a_pin_is_set(
+    app: AppKeys,
+    nodes: list[MockNode],
+    monkeypatch: pytest.MonkeyPatch,
+    caplog: pytest.LogCaptureFixture,
+    name: str,
+) -> None:
+    monkeypatch.setenv(name, OTHER_KEY.address)
+
+    for make in (NovaKms.configured, NovaKms.capsule, lambda: NovaKms.nodes([nodes[0].node], app)):
+        with pytest.raises(ValueError, match=f"without a pin; rename it to {SETTING}"):
+            make()
+    pinned([nodes[0].node], app)
+
+    assert caplog.messages[0].endswith(f"the closest one is {SETTING}")
+
+
+def test_unknown_variable_is_logged_once_without_its_value(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    settings = {"NOVA_KMS_CLIENT_VIA": "capsule", "NOVA_KMS_CLIENT_RPC_ULR": "APIKEY", "OTHER": ""}
+
+    NovaKms.configured(settings)
+    NovaKms.configured(settings)
+
+    assert caplog.messages == [
+        "Nova KMS: 'NOVA_KMS_CLIENT_RPC_ULR' is not a setting and is ignored; the closest one is "
+        "NOVA_KMS_CLIENT_RPC_URL"
+    ]

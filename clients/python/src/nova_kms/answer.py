@@ -40,6 +40,13 @@ ATTESTATION_REQUIRED = "attestation_required"
 FINAL = (Conflict, Refused, StorageFull)
 """Errors that every node would tell."""
 
+CONCLUSIVE = (Conflict, PolicyDenied)
+"""Errors that also hold for a request's earlier attempts, which a node would have recognized.
+
+Any other refusal covers only its own attempt: a front can provoke a 400 by damaging a retry.
+"""
+
+_OUTAGE = "chain_unreachable"
 _UNAVAILABLE: Mapping[str, type[NovaKmsError]] = {
     "not_replicated": NotReplicated,
     "undecided": Undecided,
@@ -69,6 +76,23 @@ class Answer:
     def code(self) -> str:
         """The error's code; empty where it has none."""
         return self._text("code")
+
+    @property
+    def is_chain_outage(self) -> bool:
+        """Whether the node has proven that it refuses because it can't read the chain."""
+        # Nodes of release 1.2.0 give the reason only in their message.
+        is_named = self._text("reason") == _OUTAGE or f"({_OUTAGE})" in self._text("message")
+        return self.is_proven and self.status == UNAVAILABLE and is_named
+
+    @property
+    def is_settled(self) -> bool:
+        """Whether the answer proves the attempt's outcome: a success, or no change at all."""
+        return self.is_proven and (
+            self.status < SERVER_ERROR
+            or self.status == STORAGE_FULL
+            or self.is_chain_outage
+            or self._text("reason") == "stale_block"
+        )
 
     def error(self) -> NovaKmsError:
         """What the refusal means, if it is to be believed."""

@@ -10,12 +10,11 @@ from typing import Any, NamedTuple
 
 from .answer import (
     BAD_REQUEST,
+    CONCLUSIVE,
     FINAL,
     FORBIDDEN,
     NOT_FOUND,
     OK,
-    SERVER_ERROR,
-    STORAGE_FULL,
     TOO_LARGE,
     UNKNOWN_GENERATION,
     Answer,
@@ -94,8 +93,8 @@ class Batches:
                 too_large.append(entry)
             elif _is_final(entry, answer):
                 results[entry.position] = _result(entry, answer)
-            elif entry.request.once is not None and answer.status >= SERVER_ERROR:
-                entry.request.once.may_have_acted = True
+            elif not answer.is_settled:
+                entry.request.open_attempt()
         return too_large
 
     async def _single(self, entry: _Entry, deadline: Deadline) -> BatchResult:
@@ -146,10 +145,10 @@ def _is_final(entry: _Entry, answer: Answer) -> bool:
     if answer.status == BAD_REQUEST and entry.request.extensions():
         # The node may be too old for the policy. A single request finds out, and tries the others.
         return False
-    once = entry.request.once
-    if answer.status == STORAGE_FULL and once is not None and once.may_have_acted:
-        return False
     error = answer.error()
+    is_absent = answer.status == NOT_FOUND and entry.request.is_about_a_value
+    if entry.request.is_in_doubt and not (is_absent or isinstance(error, CONCLUSIVE)):
+        return False
     return isinstance(error, PolicyDenied if answer.status == FORBIDDEN else FINAL)
 
 

@@ -50,6 +50,7 @@ class NovaKms:
         *,
         ca: str | os.PathLike[str] | None = None,
         cluster_key: str | None = None,
+        fallback_nodes: Iterable[str] | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> NovaKms:
         """A client that asks the nodes themselves, and believes only what they are proven to say.
@@ -59,9 +60,21 @@ class NovaKms:
             keys: Those of this instance; left out, the Capsule runtime has them.
             ca: File with the certificates that are trusted, PEM; the usual ones if left out.
             cluster_key: The address of a cluster key. Only nodes that it has certified are used.
+                If left out, ``NOVA_KMS_CLIENT_CLUSTER_KEY`` applies.
+            fallback_nodes: URLs of nodes to use until a :class:`Registry` has been read once. They
+                need a ``cluster_key``. If left out, ``NOVA_KMS_CLIENT_FALLBACK_NODES`` applies.
             timeout: Seconds that a call may take.
         """
-        return cls(AsyncNovaKms.nodes(nodes, keys, ca=ca, cluster_key=cluster_key, timeout=timeout))
+        return cls(
+            AsyncNovaKms.nodes(
+                nodes,
+                keys,
+                ca=ca,
+                cluster_key=cluster_key,
+                fallback_nodes=fallback_nodes,
+                timeout=timeout,
+            )
+        )
 
     @classmethod
     def capsule(

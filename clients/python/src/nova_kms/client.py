@@ -93,16 +93,23 @@ class AsyncNovaKms:
         *,
         ca: str | os.PathLike[str] | None = None,
         cluster_key: str | None = None,
+        fallback_nodes: Iterable[str] | None = None,
         timeout: float = DEFAULT_TIMEOUT,
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.nodes`."""
+        settings, http = Settings(os.environ), Http(ca)
+        pin = settings.pin(cluster_key)
+        urls = None if fallback_nodes is None else list(_several("fallback_nodes", fallback_nodes))
         directory = Listed(nodes) if isinstance(nodes, Sequence) else nodes
-        if type(directory) not in (Listed, Registry):
+        if type(directory) is Registry:
+            directory = settings.with_fallback(directory, http, pin, urls)
+        elif urls:
+            raise ValueError("fallback_nodes stand in for a Registry, so 'nodes' must be one")
+        elif type(directory) is not Listed:
             directory = ForeignDirectory(directory)
         if keys is not None and type(keys) not in (AppKeys, CapsuleKeys):
             keys = ForeignKeys(keys)
-        pin = None if cluster_key is None else read_address("cluster_key", cluster_key)
-        return cls(Cluster(directory, keys or CapsuleKeys(), Http(ca), pin), timeout)
+        return cls(Cluster(directory, keys or CapsuleKeys(), http, pin), timeout)
 
     @classmethod
     def capsule(
@@ -113,6 +120,7 @@ class AsyncNovaKms:
         timeout: float = DEFAULT_TIMEOUT,
     ) -> AsyncNovaKms:
         """As :meth:`nova_kms.NovaKms.capsule`."""
+        Settings(os.environ).require_no_pin()
         return cls(Capsule(url, trusts_absence=trusts_absence), timeout)
 
     @classmethod

@@ -11,6 +11,7 @@ from typing import Any, Protocol
 from .answer import (
     ATTESTATION_REQUIRED,
     BAD_REQUEST,
+    CONCLUSIVE,
     FINAL,
     FORBIDDEN,
     NOT_ALLOWED,
@@ -18,7 +19,6 @@ from .answer import (
     OK,
     TOO_LARGE,
     TOO_MANY,
-    UNAVAILABLE,
     UNKNOWN_GENERATION,
     Answer,
 )
@@ -27,7 +27,6 @@ from .errors import (
     NovaKmsError,
     PolicyDenied,
     Refused,
-    StorageFull,
     Unavailable,
     Undecided,
 )
@@ -41,7 +40,7 @@ from .transport import Http, NoAnswer
 _FIRST_PAUSE = 0.1
 _LONGEST_PAUSE = 2.0
 _AGE_AFTER_FAILURE = 5.0
-_IN_DOUBT = "the outcome is unknown, and the write may still take effect"
+_OUTAGE = "the cluster can't read the chain, and refuses this call until it can"
 
 
 class Directory(Protocol):
@@ -86,7 +85,8 @@ class _Failure:
     words: str
     wait: float = 0
     is_forbidden: bool = False
-    may_have_acted: bool = False
+    is_sealed: bool = False
+    is_chain_outage: bool = False
     is_late: bool = False
     is_permanent: bool = False
     is_limited: bool = False
@@ -104,20 +104,37 @@ class _Call:
 
     def add(self, failure: _Failure) -> None:
         self._failures.append(failure)
-        if failure.may_have_acted:
-            for write in self.request.writes:
-                write.may_have_acted = True
-
-    def is_in_doubt(self) -> bool:
-        """Whether this is a write that an attempt so far may have carried out."""
-        return self.request.is_write and (
-            any(failure.may_have_acted for failure in self._failures)
-            or any(write.may_have_acted for write in self.request.writes)
-        )
 
     def refusal(self, error: NovaKmsError) -> NovaKmsError:
         """Returns ``error``, unless its promise that nothing has changed may be false."""
-        return Undecided(f"{error}; {_IN_DOUBT}") if self.is_in_doubt() else error
+        return Undecided(f"{error}; {self._doubt()}") if self.request.is_in_doubt else error
+
+    def _doubt(self) -> str:
+        change = "write" if self.request.is_write else "charge"
+        return f"the outcome is unknown, and the {change} may still take effect"
+
+    def has_majority_in_outage(self, members: int) -> bool:
+        """Whether too many nodes lack the chain for a call that needs a majority."""
+        fields = self.request.fields
+        is_local = self.request.method == "GET" and "consistent" not in fields
+        refusing = {failure.node for failure in self._failures if failure.is_chain_outage}
+        return not is_local and 2 * len(refusing) > members
+
+    def outage(self) -> NovaKmsError:
+        """Returns the error for a call that can't succeed until the chain is back."""
+        return self.refusal(Unavailable(f"{_OUTAGE}: {self.words()}"))
+
+    def end_if_hopeless(self, failures: Sequence[_Failure]) -> None:
+        """Raises the call's error if the failures of one round show that another can't help."""
+        if all(failure.code for failure in failures):
+            codes = {failure.code for failure in failures}
+            code = UNKNOWN_GENERATION if UNKNOWN_GENERATION in codes else min(codes)
+            raise Refused(self.words(), code)
+        if all(failure.is_permanent or failure.code for failure in failures):
+            raise self.error()
+        sealed = [failure for failure in failures if failure.is_sealed]
+        if sealed and all(failure.is_chain_outage for failure in sealed):
+            raise self.outage()
 
     def is_without_value(self, node: Node, members: int) -> bool:
         """Counts the word of an older node; true once most nodes have given theirs."""
@@ -136,11 +153,11 @@ class _Call:
     def error(self) -> NovaKmsError:
         """What all the failures come to."""
         kinds = {failure.kind for failure in self._failures}
-        if self.request.is_conditional and self.is_in_doubt():
+        if self.request.is_conditional and self.request.is_in_doubt:
             kinds.add(Undecided)
         words = self.words() or "the time-out passed before a node was asked"
-        if self.is_in_doubt():
-            words += f"; {_IN_DOUBT}"
+        if self.request.is_in_doubt:
+            words += f"; {self._doubt()}"
         for kind in (NotReplicated, Undecided):
             if kind in kinds:
                 return kind(words)
@@ -178,7 +195,9 @@ class Cluster:
         with Slot(self._slots) as slot:
             try:
                 return await self._rounds(call, deadline, slot)
-            except StorageFull as e:
+            except CONCLUSIVE:
+                raise
+            except FINAL as e:
                 raise call.refusal(e) from None
 
     async def _rounds(
@@ -203,18 +222,15 @@ class Cluster:
                     return result
                 call.add(result)
                 failures.append(result)
+                if call.has_majority_in_outage(len(clients)):
+                    raise call.outage()
             if all(failure.is_forbidden for failure in failures):
                 # A node that started anew has other keys, and refuses what is for its old ones.
                 if set(await self._directory.nodes(deadline, max_age=0)) == set(nodes):
                     code = NOT_CERTIFIED if all(f.code for f in failures) else "forbidden"
-                    raise call.refusal(Refused(call.words(), code))
+                    raise Refused(call.words(), code)
                 continue
-            if all(failure.code for failure in failures):
-                codes = {failure.code for failure in failures}
-                code = UNKNOWN_GENERATION if UNKNOWN_GENERATION in codes else min(codes)
-                raise call.refusal(Refused(call.words(), code))
-            if all(failure.is_permanent or failure.code for failure in failures):
-                raise call.error()
+            call.end_if_hopeless(failures)
             if not any(failure.is_limited for failure in failures):
                 # After a 429 the slot stays taken, so that the queue slows down with this call.
                 slot.free()
@@ -247,16 +263,10 @@ class Cluster:
             # As after a 403, the listed keys may be those of a node that has restarted since.
             return _Failure(node, Refused, str(e), is_forbidden=True, code=NOT_CERTIFIED)
         except NoAnswer as e:
-            return _Failure(
-                node,
-                Unavailable,
-                str(e),
-                may_have_acted=e.may_have_acted,
-                is_permanent=e.is_permanent,
-            )
+            return _Failure(node, Unavailable, str(e), is_permanent=e.is_permanent)
         except TimeUp:
             words = f"no answer within {seconds:.1f} s"
-            return _Failure(node, Unavailable, words, may_have_acted=True, is_late=True)
+            return _Failure(node, Unavailable, words, is_late=True)
 
     async def _ask(
         self, client: NodeClient, call: _Call, members: int
@@ -271,7 +281,9 @@ class Cluster:
         if answer.is_proven and answer.code in (UNKNOWN_GENERATION, ATTESTATION_REQUIRED):
             return _Failure(node, Refused, str(answer.error()), code=answer.code)
         if answer.status == BAD_REQUEST and (missing := await client.lacks(request.extensions())):
-            words = f"the policy needs {' and '.join(missing)}; upgrade the node to 1.2.0 or later"
+            release = "1.3.0" if "bounded_policies" in missing else "1.2.0"
+            needs = " and ".join(missing)
+            words = f"the policy needs {needs}; upgrade the node to {release} or later"
             return _Failure(node, Refused, words, code="unsupported")
         if request.path == BATCH and answer.status in (NOT_FOUND, NOT_ALLOWED, TOO_LARGE):
             raise NoBatches
@@ -295,14 +307,13 @@ def _failure(node: Node, refusal: Answer) -> _Failure:
     # A node may refuse a caller, or a time, that others don't: their clocks and caches differ.
     if refusal.is_proven and not is_forbidden and isinstance(error, FINAL):
         raise error
-    # Before it knows the caller, a node refuses with these, and has done nothing.
-    is_early = refusal.status in (FORBIDDEN, TOO_MANY, UNAVAILABLE) and not refusal.is_proven
     return _Failure(
         node,
         type(error),
         str(error),
         wait=refusal.retry_after,
         is_forbidden=is_forbidden,
-        may_have_acted=not is_early and refusal.status not in (FORBIDDEN, TOO_MANY),
+        is_sealed=refusal.is_proven,
+        is_chain_outage=refusal.is_chain_outage,
         is_limited=refusal.status == TOO_MANY,
     )

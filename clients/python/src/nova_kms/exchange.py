@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from . import eip191
-from .answer import ATTESTATION_REQUIRED, FORBIDDEN, OK, Answer
+from .answer import ATTESTATION_REQUIRED, FORBIDDEN, OK, SERVER_ERROR, TOO_MANY, Answer
 from .envelope import Envelope
 from .keys import Keys, attestation_of, from_hex
 from .pin import require_certificate
@@ -20,6 +20,9 @@ from .request import PROBE_PATH, Node, Request
 from .transport import Http, NoAnswer, Response, parse_object
 
 _KEPT_NONCES = 64
+# A node refuses an expired nonce without a seal, which would leave a write in doubt.
+_NONCE_SECONDS = 30.0
+_PROBE = Request("POST", "/kms/derive", {"path": PROBE_PATH, "context": "", "length": 32}, "path")
 _KEPT_ENVELOPES = 100_000
 _NO_ENCLAVE = (
     "the key's policy needs an attestation, which only keys in an enclave can give; use "
@@ -34,11 +37,12 @@ class NodeClient:
         self.node = node
         self._cluster_key = cluster_key
         self._is_certified = False
+        self._knows_caller = False
         self._public_key = bytes.fromhex(node.public_key)
         self._keys = keys
         self._http = http
         # Each answer brings one for a later request. They end by time: the latest goes first.
-        self._nonces: deque[str] = deque(maxlen=_KEPT_NONCES)
+        self._nonces: deque[tuple[str, float]] = deque(maxlen=_KEPT_NONCES)
         # An older node's envelopes don't say which request they answer: none counts twice.
         self._opened: OrderedDict[bytes, object] = OrderedDict()
         self._is_older: bool | None = None
@@ -51,7 +55,10 @@ class NodeClient:
         """
         if self._cluster_key is not None and not self._is_certified:
             await require_certificate(self._http, self.node, self._cluster_key)
-            self._is_certified = True
+            # Every node that has certificates also binds its responses.
+            self._is_certified, self._is_older = True, False
+        if not self._knows_caller and request.changes and (refusal := await self._probe()):
+            return refusal
         answer = await self._ask(request)
         if not answer.is_proven or answer.status == OK or answer.code != ATTESTATION_REQUIRED:
             return answer
@@ -61,12 +68,26 @@ class NodeClient:
         fields = {**request.fields, "attestation": dict(attestation)}
         return await self._ask(dataclasses.replace(request, fields=fields))
 
+    async def _probe(self) -> Answer | None:
+        """Returns the node's refusal of a read, if the node does not accept this instance now.
+
+        A node can't seal a refusal for a caller that it does not know, and an unsealed refusal
+        does not prove that a write failed. So a write is sent only after a sealed response.
+        """
+        answer = await self._ask(_PROBE)
+        if answer.is_proven:
+            return None
+        if answer.status in (FORBIDDEN, TOO_MANY) or answer.status >= SERVER_ERROR:
+            return answer
+        raise NoAnswer(f"it refused a read with {answer.error()}")
+
     async def _ask(self, request: Request) -> Answer:
         if nonce := self._kept_nonce():
             answer = await self._send(request, nonce)
             if answer.status != FORBIDDEN or answer.code != "unauthorized" or answer.is_proven:
                 return answer
-            # The nonce was too old, or the node has restarted.
+            # The node has restarted, or its nonces expire early.
+            self._nonces.clear()
         return await self._send(request, await self._fetch_nonce())
 
     async def is_older(self) -> bool:
@@ -76,8 +97,7 @@ class NodeClient:
             NoAnswer: Where that can't be found out.
         """
         if self._is_older is None:
-            fields = {"path": PROBE_PATH, "context": "", "length": 32}
-            await self.ask(Request("POST", "/kms/derive", fields, "path"))
+            await self.ask(_PROBE)
         return self._is_older is True
 
     async def lacks(self, extensions: frozenset[str]) -> list[str]:
@@ -91,7 +111,7 @@ class NodeClient:
         response = await self._http.send("GET", self.node.url + "/status")
         node = response.json().get("node")
         if response.status != OK or not isinstance(node, dict):
-            raise NoAnswer(f"it answered /status with {response.status}", may_have_acted=False)
+            raise NoAnswer(f"it answered /status with {response.status}")
         listed = node.get("protocol")
         return sorted(
             name for name in extensions if not isinstance(listed, list) or name not in listed
@@ -99,19 +119,16 @@ class NodeClient:
 
     def _kept_nonce(self) -> str | None:
         try:
-            return self._nonces.pop()
+            nonce, received = self._nonces.pop()
         except IndexError:
             return None
+        return nonce if time.monotonic() - received < _NONCE_SECONDS else None
 
     async def _fetch_nonce(self) -> str:
-        try:
-            response = await self._http.send("GET", self.node.url + "/nonce")
-        except NoAnswer as e:
-            raise NoAnswer(str(e), may_have_acted=False, is_permanent=e.is_permanent) from None
+        response = await self._http.send("GET", self.node.url + "/nonce")
         nonce = response.json().get("nonce")
         if response.status != OK or not isinstance(nonce, str) or not nonce.isascii():
-            message = f"it gave no nonce, but {response.status}"
-            raise NoAnswer(message, may_have_acted=False)
+            raise NoAnswer(f"it gave no nonce, but {response.status}")
         return nonce
 
     async def _send(self, request: Request, nonce: str) -> Answer:
@@ -123,20 +140,36 @@ class NodeClient:
             "x-app-nonce": nonce,
             "x-app-timestamp": str(int(now)),
         }
-        body = await self._seal(request, now) if request.has_body else None
-        url = self.node.url + request.route
-        response = await self._http.send(request.method, url, headers, body)
+        route = request.next_route()
+        # A node accepts the body only with these headers, and repeats this in its response.
+        bound = {
+            "method": request.method,
+            "route": route,
+            "request": hashlib.sha256(signature.encode()).hexdigest(),
+        }
+        body = await self._seal(request, bound, now) if request.has_body else None
+        request.open_attempt()
+        try:
+            response = await self._http.send(request.method, self.node.url + route, headers, body)
+        except NoAnswer as e:
+            if not e.may_have_acted:
+                request.settle_attempt()
+            raise
+        answer = await self._check(request, response, signature, bound)
+        if answer.is_settled:
+            request.settle_attempt()
+        if answer.is_proven or answer.status == FORBIDDEN:
+            self._knows_caller = answer.is_proven
+        return answer
 
+    async def _check(
+        self, request: Request, response: Response, signature: str, bound: Mapping[str, str]
+    ) -> Answer:
         is_signed = self._is_signed(response, signature)
         next_nonce = response.headers.get("x-kms-next-nonce")
         if is_signed and next_nonce and next_nonce.isascii():
-            self._nonces.append(next_nonce)
-        asked = {
-            "method": request.method,
-            "route": request.route,
-            "status": response.status,
-            "request": hashlib.sha256(signature.encode()).hexdigest(),
-        }
+            self._nonces.append((next_nonce, time.monotonic()))
+        asked = {**bound, "status": response.status}
         if response.status != OK:
             return await self._refusal(response, asked, is_signed)
         if not is_signed:
@@ -146,10 +179,9 @@ class NodeClient:
             raise NoAnswer("its answer belongs to another request")
         return Answer(OK, fields, is_proven=True, is_signed=True)
 
-    async def _seal(self, request: Request, now: float) -> dict[str, str]:
-        # Which route the body is for, and when: a node takes it for no other.
-        bound = {"method": request.method, "route": request.route, "at_ms": int(now * 1000)}
-        text = json.dumps({**request.next_attempt(), "bound": bound}, ensure_ascii=False)
+    async def _seal(self, request: Request, bound: Mapping[str, str], now: float) -> dict[str, str]:
+        fields = {**request.next_attempt(), "bound": {**bound, "at_ms": int(now * 1000)}}
+        text = json.dumps(fields, ensure_ascii=False)
         envelope = await self._keys.seal(self._public_key, text)
         return {
             "sender_tee_pubkey": envelope.sender.hex(),

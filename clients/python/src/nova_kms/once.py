@@ -15,7 +15,6 @@ class Once:
 
     def __init__(self) -> None:
         self.id = str(uuid.uuid4())
-        self.may_have_acted = False
         self._first: tuple[int, float] | None = None
 
     def next_attempt(self) -> dict[str, Any]:

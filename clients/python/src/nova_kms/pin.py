@@ -28,13 +28,9 @@ async def require_certificate(http: Http, node: Node, cluster_key: str) -> None:
         NotCertified: If it has not.
         NoAnswer: If the node can't say now.
     """
-    try:
-        response = await http.send("GET", node.url + CLUSTER_KEY_ROUTE)
-    except NoAnswer as e:
-        raise NoAnswer(str(e), may_have_acted=False, is_permanent=e.is_permanent) from None
+    response = await http.send("GET", node.url + CLUSTER_KEY_ROUTE)
     if response.status == TOO_MANY or response.status >= SERVER_ERROR:
-        message = f"it answered {CLUSTER_KEY_ROUTE} with status {response.status}"
-        raise NoAnswer(message, may_have_acted=False)
+        raise NoAnswer(f"it answered {CLUSTER_KEY_ROUTE} with status {response.status}")
     key_hash = hashlib.sha256(bytes.fromhex(node.public_key)).hexdigest()
     text = f"NovaKMS:NodeKey:{node.wallet}:{key_hash}"
     certificates = response.json().get("certificates")
@@ -44,6 +40,5 @@ async def require_certificate(http: Http, node: Node, cluster_key: str) -> None:
                 return
     raise NotCertified(
         f"it has no certificate from the pinned cluster key {cluster_key}; it is a false node, or "
-        "older than release 1.2.0, or the pin is wrong",
-        may_have_acted=False,
+        "older than release 1.2.0, or the pin is wrong"
     )

@@ -97,6 +97,11 @@ class Registry:
         self._read_at = 0.0
         self._first_reader = Slots(1)
 
+    @property
+    def has_nodes(self) -> bool:
+        """Whether a list of nodes is known from an earlier read."""
+        return bool(self._nodes)
+
     async def close(self) -> None:
         await self._http.close()
 
@@ -106,6 +111,14 @@ class Registry:
             if not self._nodes and not await slot.take(deadline.remaining()):
                 raise Unavailable(self._failure(TimeUp()))
             return await self._refreshed(deadline, max_age)
+
+    async def refresh(self, seconds: float) -> None:
+        """Reads the nodes once. This is for the client's own use, and raises internal errors."""
+        self._read_at = time.monotonic()
+        found = await within(seconds, self._read())
+        if set(found) != set(self._nodes):
+            # Not in the registry's order, or all instances would ask the same node.
+            self._nodes = random.sample(found, len(found))
 
     async def cluster_state(self, kms_registry: str, deadline: Deadline) -> ClusterState:
         """Reads what a key proof is checked against. Nothing comes from a cache."""
@@ -138,20 +151,16 @@ class Registry:
         if self._nodes and age < min(max_age, _MAX_AGE):
             return self._nodes
         while True:
-            self._read_at = time.monotonic()
             # A chain that is silent leaves time for the nodes that are known.
             share = deadline.remaining() / (4 if self._nodes else 1)
             try:
-                found = await within(share, self._read())
+                await self.refresh(share)
             except (NoAnswer, TimeUp) as e:
                 why = self._failure(e)
                 if isinstance(e, NoAnswer) and e.is_permanent and not self._nodes:
                     raise Unavailable(why) from None
             else:
                 why = f"the registry has no node of the app {self._app_id}"
-                if set(found) != set(self._nodes):
-                    # Not in the registry's order, or all instances would ask the same node.
-                    self._nodes = random.sample(found, len(found))
             if self._nodes:
                 return self._nodes
             if deadline.remaining() <= _PAUSE:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+import secrets
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Protocol
 from urllib.parse import quote, urlencode, urlsplit
 
@@ -16,12 +17,21 @@ from .policy import Policy
 
 BATCH = "/kms/batch"
 DATA = "/kms/data"
+SIGN = "/kms/sign"
 PROBE_PATH = "nova-kms/version"
 """A path that the client derives only to learn about the node."""
 MAX_IN_FLIGHT = 8
 """Requests of one client at once. A node takes 32 from all instances of an app together."""
 
 _WALLET = re.compile("0x[0-9a-f]{40}")
+_RANDOM_BYTES = 16
+
+
+@dataclass(slots=True)
+class OpenAttempts:
+    """Counts the attempts of a write or a charge that were sent and have no proven outcome."""
+
+    count: int = 0
 
 
 @dataclass(frozen=True, slots=True, repr=False)
@@ -36,6 +46,7 @@ class Request:
         policy_hash: The hash of the key's policy, which a response must confirm.
         once: The identity of a write, unless the caller gave it an ``id``.
         entries: The operations of a batch, each with its name.
+        open_attempts: Shared by all attempts, whether they are sent alone or in a batch.
     """
 
     method: str
@@ -45,18 +56,21 @@ class Request:
     policy_hash: str | None = None
     once: Once | None = None
     entries: Sequence[tuple[str, Request]] = ()
+    open_attempts: OpenAttempts = field(default_factory=OpenAttempts)
 
     @property
     def has_body(self) -> bool:
         """Whether the fields go into the body."""
         return self.method != "GET"
 
-    @property
-    def route(self) -> str:
-        """Path and query, to the letter as they are sent."""
-        if self.has_body or not self.fields:
-            return self.path
-        return self.path + "?" + urlencode(self.fields, quote_via=quote, safe="")
+    def next_route(self) -> str:
+        """Returns the path and query of the attempt that is about to be sent.
+
+        Nodes ignore ``r``, but bind their response to it. Without it, a front that hands out one
+        nonce twice could exchange the responses of two requests, whose signatures are then equal.
+        """
+        query = {**({} if self.has_body else self.fields), "r": secrets.token_hex(_RANDOM_BYTES)}
+        return self.path + "?" + urlencode(query, quote_via=quote, safe="")
 
     @property
     def is_about_a_value(self) -> bool:
@@ -72,6 +86,31 @@ class Request:
     def is_write(self) -> bool:
         """Whether the request, or an operation in it, changes a value."""
         return self.method in ("PUT", "DELETE") or any(r.is_write for _, r in self.entries)
+
+    @property
+    def changes(self) -> list[Request]:
+        """The operations in this request that write a value or may charge a budget."""
+        return [
+            r
+            for r in (self, *(entry for _, entry in self.entries))
+            if r.method in ("PUT", "DELETE")
+            or (r.path == SIGN and "budgets" in r.fields.get("policy", ()))
+        ]
+
+    @property
+    def is_in_doubt(self) -> bool:
+        """Whether an attempt so far may have written a value or charged a budget."""
+        return any(change.open_attempts.count for change in self.changes)
+
+    def open_attempt(self) -> None:
+        """Records that an attempt is about to leave this process."""
+        for change in self.changes:
+            change.open_attempts.count += 1
+
+    def settle_attempt(self) -> None:
+        """Records that the outcome of the latest attempt is proven."""
+        for change in self.changes:
+            change.open_attempts.count -= 1
 
     @property
     def writes(self) -> list[Once]:
@@ -141,6 +180,17 @@ class Way(Protocol):
         """Closes connections."""
 
 
+def node_url(name: str, url: str) -> str:
+    """Returns a node's URL without a trailing slash, or raises a ValueError that names ``name``."""
+    parts = urlsplit(url)
+    is_plain = not (parts.username or parts.query or parts.fragment)
+    if parts.scheme not in ("http", "https") or not parts.hostname or not is_plain:
+        raise ValueError(
+            f"{name}: a node's URL must be https://host, with an optional port and path"
+        )
+    return url.rstrip("/")
+
+
 @dataclass(frozen=True, slots=True)
 class Node:
     """A node of the cluster, as ``NovaAppRegistry`` has it.
@@ -156,12 +206,7 @@ class Node:
     public_key: str
 
     def __post_init__(self) -> None:
-        parts = urlsplit(self.url)
-        is_plain = not (parts.username or parts.query or parts.fragment)
-        if parts.scheme not in ("http", "https") or not parts.hostname or not is_plain:
-            raise ValueError(
-                "url: a node's URL must be https://host, with an optional port and path"
-            )
+        url = node_url("url", self.url)
         wallet = self.wallet.lower()
         if not _WALLET.fullmatch(wallet):
             raise ValueError("wallet: an address must be 0x and 40 hex digits")
@@ -169,7 +214,7 @@ class Node:
             key = public_key(from_hex(self.public_key)).hex()
         except ValueError:
             raise ValueError("public_key: the key is not a P-384 public key in DER") from None
-        object.__setattr__(self, "url", self.url.rstrip("/"))
+        object.__setattr__(self, "url", url)
         object.__setattr__(self, "wallet", wallet)
         object.__setattr__(self, "public_key", key)
 

@@ -3,21 +3,22 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import TypeVar
 
 from .capsule import Capsule
-from .cluster import Cluster
+from .cluster import Cluster, Directory
 from .ethereum import prefixed, read_address
+from .fallback import Fallback
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
 from .registry import Registry
-from .request import Way
+from .request import Way, node_url
 from .transport import Http, check_url
+from .variables import PREFIX, check_names
 
 T = TypeVar("T")
 
-_PREFIX = "NOVA_KMS_CLIENT_"
 _NUMBER = r"([0-9]+(?:\.[0-9]+)?)"
 _DURATION = re.compile(rf"P(?:{_NUMBER}D)?(?:T(?:{_NUMBER}H)?(?:{_NUMBER}M)?(?:{_NUMBER}S)?)?")
 
@@ -32,27 +33,60 @@ class Settings:
         """Returns the seconds that a call may take, if they are set."""
         return self._optional("DEADLINE", _duration)
 
+    def pin(self, given: str | None = None) -> str | None:
+        """Returns the address of the pinned cluster key. An argument overrides the variable."""
+        if given is None:
+            pin = self._optional("CLUSTER_KEY", _address)
+        else:
+            pin = read_address("cluster_key", given)
+        check_names(self._environment, is_pinned=pin is not None)
+        return pin
+
+    def require_no_pin(self) -> None:
+        """Refuses Capsule mode if there is a pin, which that mode can't honour."""
+        if self.pin():
+            raise ValueError(
+                f"{PREFIX}CLUSTER_KEY needs {PREFIX}VIA=nodes or NovaKms.nodes(), because in "
+                "Capsule mode the runtime chooses the nodes"
+            )
+
+    def with_fallback(
+        self, registry: Registry, http: Http, pin: str | None, given: Iterable[str] | None = None
+    ) -> Directory:
+        """Adds the fallback nodes, if there are any. An argument overrides the variable."""
+        if given is None:
+            name, urls = f"{PREFIX}FALLBACK_NODES", self._optional("FALLBACK_NODES", _node_urls)
+        else:
+            name, urls = "fallback_nodes", [node_url("fallback_nodes", url) for url in given]
+        if not urls:
+            return registry
+        if pin is None:
+            raise ValueError(
+                f"{name} needs a pin, because nothing else shows that those nodes belong to the "
+                f"cluster; set {PREFIX}CLUSTER_KEY or pass cluster_key"
+            )
+        return Fallback(registry, list(dict.fromkeys(urls)), http, pin)
+
     def way(self) -> Way:
         """Returns the configured way to the cluster."""
+        cluster_key = self.pin()
         via = self._required("VIA", str.lower)
         capsule = self._optional("CAPSULE_URL", _url) or CAPSULE_URL
-        cluster_key = self._optional("CLUSTER_KEY", _address)
-        if via == "capsule" and cluster_key:
-            raise ValueError(
-                f"{_PREFIX}CLUSTER_KEY needs {_PREFIX}VIA=nodes, because in Capsule mode the "
-                "runtime chooses the nodes"
-            )
         if via == "capsule":
+            self.require_no_pin()
+            if self._text("FALLBACK_NODES"):
+                raise ValueError(f"{PREFIX}FALLBACK_NODES needs {PREFIX}VIA=nodes and a pin")
             return Capsule(capsule, trusts_absence=bool(self._optional("TRUSTS_ABSENCE", _boolean)))
         if via != "nodes":
-            raise ValueError(f"{_PREFIX}VIA must be 'nodes' or 'capsule'")
+            raise ValueError(f"{PREFIX}VIA must be 'nodes' or 'capsule'")
         registry = Registry(
             self._required("REGISTRY", _address),
             self._required("KMS_APP_ID", int),
             self._required("RPC_URL", _url),
         )
         keys = self._keys(capsule)
-        return Cluster(registry, keys, self._optional("CA_FILE", Http) or Http(), cluster_key)
+        http = self._optional("CA_FILE", Http) or Http()
+        return Cluster(self.with_fallback(registry, http, cluster_key), keys, http, cluster_key)
 
     def _keys(self, capsule: str) -> Keys:
         if self._text("WALLET_KEY_FILE") or self._text("TEE_KEY_FILE"):
@@ -62,11 +96,11 @@ class Settings:
                 return AppKeys(wallet, tee)
             except ValueError as e:
                 name = "WALLET" if str(e).startswith("wallet") else "TEE"
-                raise ValueError(f"{_PREFIX}{name}_KEY_FILE is not usable: {e}") from None
+                raise ValueError(f"{PREFIX}{name}_KEY_FILE is not usable: {e}") from None
         return CapsuleKeys(capsule)
 
     def _text(self, name: str) -> str:
-        text = self._environment.get(_PREFIX + name, "").strip()
+        text = self._environment.get(PREFIX + name, "").strip()
         # Docker's --env-file keeps the quotes that a shell would remove.
         is_quoted = len(text) > 1 and text[0] == text[-1] and text[0] in "\"'"
         return text[1:-1].strip() if is_quoted else text
@@ -77,12 +111,12 @@ class Settings:
         except (ValueError, OSError) as e:
             # Not the path: someone may have put the key itself into the variable.
             reason = getattr(e, "strerror", None) or e
-            raise ValueError(f"{_PREFIX}{name} is not usable: {reason}") from None
+            raise ValueError(f"{PREFIX}{name} is not usable: {reason}") from None
 
     def _required(self, name: str, read: Callable[[str], T]) -> T:
         value = self._optional(name, read)
         if value is None:
-            raise ValueError(f"{_PREFIX}{name} is not set; 'nova-kms dev' prints local settings")
+            raise ValueError(f"{PREFIX}{name} is not set; 'nova-kms dev' prints local settings")
         return value
 
 
@@ -92,6 +126,11 @@ def _address(text: str) -> str:
 
 def _url(text: str) -> str:
     return check_url("it", text)
+
+
+def _node_urls(text: str) -> list[str]:
+    urls = re.findall(r"""[^,\s"']+""", text)
+    return [node_url(f"entry {position}", url) for position, url in enumerate(urls, 1)]
 
 
 def _file(path: str) -> str:

@@ -266,7 +266,8 @@ def _append(read: bytearray, chunk: bytes) -> None:
 
 def _response(status: int, headers: Iterable[tuple[bytes, bytes]], body: bytearray) -> Response:
     if status == HTTPStatus.PROXY_AUTHENTICATION_REQUIRED:
-        raise _proxy_failure(str(status))
+        # Whoever sent this response has seen the request, and may have passed it on.
+        raise NoAnswer(str(_proxy_failure(str(status))), is_permanent=True)
     named = {name.decode("latin-1").lower(): value.decode("latin-1") for name, value in headers}
     return Response(status, named, bytes(body))
 
