@@ -45,6 +45,9 @@ final class Settings {
 
   static final Setting<Path> DATA_DIR = Setting.of("KMS_DATA_DIR", ValueType.DIRECTORY).orNothing();
 
+  /** Only checked here: {@code DrainSwitch} reads it at each tick. */
+  static final Setting<Boolean> DRAIN = Setting.of("KMS_DRAIN", ValueType.BOOLEAN).orNothing();
+
   // The chain.
 
   static final Setting<List<URI>> CHAIN_URLS =

@@ -55,6 +55,11 @@ final class DevNode implements AutoCloseable {
           public Tee tee(KmsConfig config, CryptoProviders crypto) {
             return new KeystoreTee(keys, crypto);
           }
+
+          @Override
+          public boolean isDevelopment() {
+            return true;
+          }
         };
     this.warnings = loaded.warnings();
     this.graph = new NodeGraph(loaded.config(), world);

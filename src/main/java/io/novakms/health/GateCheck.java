@@ -1,37 +1,88 @@
 package io.novakms.health;
 
-import io.novakms.node.Gate;
-import io.novakms.node.GateState.Unavailable;
+import io.novakms.node.ClusterSnapshot;
+import io.novakms.node.DrainResult;
+import io.novakms.node.GateSnapshot;
+import io.novakms.node.PeerSnapshot;
+import io.novakms.node.TickReport;
+import io.novakms.node.TickReport.Outcome;
+import io.novakms.wiring.NodeGraph;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
-/** UP while the gate is open; where it is closed, DOWN with the code of the reason. */
+/**
+ * UP while the gate is open. Its data is what an operator sees of the node in the server's console:
+ * why the gate is closed, the latest tick, the peers, and the progress of a drain. Payara serves it
+ * on the public port, so it reveals no more than {@code /status} and the node's page.
+ */
 @Readiness
 @ApplicationScoped
 public class GateCheck implements HealthCheck {
-  private final Gate gate;
+  private final NodeGraph node;
 
   /** For the container's proxy, which calls no method of it. */
   public GateCheck() {
     this(null);
   }
 
-  /** A check of {@code gate}. */
+  /** Creates a check of {@code node}. */
   @Inject
-  public GateCheck(Gate gate) {
-    this.gate = gate;
+  public GateCheck(NodeGraph node) {
+    this.node = node;
   }
 
   @Override
   public HealthCheckResponse call() {
-    HealthCheckResponseBuilder answer = HealthCheckResponse.named("gate");
-    if (gate.state() instanceof Unavailable closed) {
-      return answer.down().withData("reason", closed.reason().code()).build();
+    GateSnapshot gate = node.gate().snapshot();
+    HealthCheckResponseBuilder response = HealthCheckResponse.named("gate").status(gate.isOpen());
+    gate.closed()
+        .ifPresent(
+            why ->
+                response.withData("reason", why.reason().code()).withData("detail", why.detail()));
+    if (gate.isDrained()) {
+      response.withData(
+          "drain",
+          node.maintenance().drainProgress().map(GateCheck::drain).orElse("not known yet"));
     }
-    return answer.up().build();
+    return response
+        .withData("tick", node.heartbeat().last().map(GateCheck::tick).orElse("none has ended yet"))
+        .withData("peers", peers(node.observer().cluster()))
+        .build();
+  }
+
+  private static String drain(DrainResult drain) {
+    if (!drain.complete()) {
+      return "in progress: " + drain.summary();
+    }
+    return drain.members().isEmpty()
+        ? "complete, but no other node has this node's data"
+        : "complete: " + drain.summary();
+  }
+
+  private static String tick(TickReport tick) {
+    String outcome =
+        tick.steps().stream()
+            .filter(step -> step.outcome() != Outcome.OK)
+            .map(
+                step ->
+                    step.outcome().name().toLowerCase(Locale.ROOT) + " at " + step.step().code())
+            .findFirst()
+            .orElse("succeeded");
+    return outcome + ", started " + tick.startedAt().truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private static String peers(ClusterSnapshot cluster) {
+    if (cluster.members().refreshedAt().isEmpty()) {
+      return "not known yet";
+    }
+    int total = cluster.peers().size() + cluster.members().unknown().size();
+    long seen = cluster.peers().stream().filter(PeerSnapshot::isSeen).count();
+    return total == 0 ? "none" : seen + " of " + total + " respond";
   }
 }

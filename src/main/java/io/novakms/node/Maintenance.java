@@ -3,11 +3,13 @@ package io.novakms.node;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.DrainResult.Delivered;
+import io.novakms.node.GateState.Unavailable;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
@@ -18,11 +20,13 @@ import io.novakms.sync.snapshot.SnapshotOnDemand;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -46,6 +50,17 @@ public final class Maintenance {
   private final SnapshotOnDemand snapshots;
   private final Scheduler scheduler;
   private final Ticker ticker;
+  private final AtomicReference<Drain> latestDrain = new AtomicReference<>();
+
+  /**
+   * How far a drain has come.
+   *
+   * @param before the progress of the pushes when it began
+   * @param last the position of the last change that counts; {@link Long#MAX_VALUE} until no app's
+   *     request and no journal can add one
+   * @param result empty until it is known
+   */
+  private record Drain(Map<Wallet, PeerProgress> before, long last, Optional<DrainResult> result) {}
 
   /**
    * The maintenance of the node with these parts.
@@ -115,7 +130,7 @@ public final class Maintenance {
    * Closes the gate for apps until {@link #resume}, waits until the requests under way have ended,
    * and then pushes what is pending to all peers, again and again while too few members hold it.
    * Ticks go on, and so does everything between nodes. A node that stops and starts again is not
-   * drained any more.
+   * drained any more, unless {@link DrainSwitch} drains it.
    *
    * <p>A request that does not end takes no more than three quarters of the time, so that there is
    * time to push to peers. Once all requests have ended, later changes come from other nodes, and
@@ -126,11 +141,57 @@ public final class Maintenance {
   public DrainResult drain(Duration time) {
     long end = ticker.nanos() + time.toNanos();
     Map<Wallet, PeerProgress> before = progress();
+    Drain begun = new Drain(before, Long.MAX_VALUE, Optional.empty());
+    latestDrain.set(begun);
     gate.drain();
     boolean quiet = awaitQuiet(Duration.ofNanos((long) (time.toNanos() * QUIET_PART)));
     long last = quiet ? push.head() : Long.MAX_VALUE;
+    long settled = isOnlyDrained() ? last : Long.MAX_VALUE;
     push.flush(concern, last, left(end));
-    return result(quiet, before, last);
+    DrainResult result = result(quiet, before, last);
+    latestDrain.compareAndSet(begun, new Drain(before, settled, ifMembersAreKnown(result)));
+    return result;
+  }
+
+  /** Pushes what a drain still owes, updates {@link #drainProgress}, and waits for nothing. */
+  public void followDrain() {
+    Drain seen = latestDrain.get();
+    if (seen == null || !gate.isDrained()) {
+      return;
+    }
+    boolean isSettled = seen.last() != Long.MAX_VALUE;
+    boolean quiet = isSettled || awaitQuiet(Duration.ZERO);
+    long last = !isSettled && quiet && isOnlyDrained() ? push.head() : seen.last();
+    if (!isSettled || !isComplete(seen)) {
+      // Until a push has been started, a peer does not count as lacking the newest changes.
+      push.flush(concern, last, Duration.ZERO);
+    }
+    Drain now =
+        new Drain(seen.before(), last, ifMembersAreKnown(result(quiet, seen.before(), last)));
+    if (latestDrain.compareAndSet(seen, now) && isComplete(now) && !isComplete(seen)) {
+      LOG.log(Level.INFO, "the drain is complete: {0}", now.result().orElseThrow().summary());
+    }
+  }
+
+  /**
+   * Returns how far the drain had come at the latest tick. Empty if the node is not drained, or
+   * does not know its members yet. Cheap, so that probes can ask for it.
+   */
+  public Optional<DrainResult> drainProgress() {
+    return Optional.ofNullable(gate.isDrained() ? latestDrain.get() : null).flatMap(Drain::result);
+  }
+
+  private static boolean isComplete(Drain drain) {
+    return drain.result().filter(DrainResult::complete).isPresent();
+  }
+
+  /** Returns whether the node would serve without the drain, and so has loaded all of its data. */
+  private boolean isOnlyDrained() {
+    return gate.state() instanceof Unavailable closed && closed.reason() == Reason.DRAINED;
+  }
+
+  private Optional<DrainResult> ifMembersAreKnown(DrainResult result) {
+    return peers.current().refreshedAt().map(read -> result);
   }
 
   /**

@@ -24,6 +24,7 @@ import io.novakms.sync.repair.Repair;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * All the periodic work of a node, as one ordered list. {@link NodeTick} takes the five steps that
@@ -31,6 +32,7 @@ import java.util.function.Consumer;
  *
  * <p>The components are the parts of the node that have periodic work.
  *
+ * @param maintenance returns the operations of an operator, which are built after the tick
  * @param handOver gives the other members the records that they lack, within a few seconds
  * @param tickWithin makes the next tick due after the given pause at the latest
  */
@@ -51,6 +53,8 @@ public record NodeDuties(
     RotationTicks rotation,
     CreateOnlyKeys writeOnce,
     Handovers handovers,
+    DrainSwitch drainSwitch,
+    Supplier<Maintenance> maintenance,
     Runnable handOver,
     Consumer<Duration> tickWithin,
     Scheduler scheduler,
@@ -60,6 +64,8 @@ public record NodeDuties(
   public Duties list() {
     return new Duties(
         List.of(
+            new Duty(TICK_BEGINS, "obey KMS_DRAIN", t -> drainSwitch.obey(maintenance.get())),
+            new Duty(TICK_BEGINS, "follow a drain", t -> maintenance.get().followDrain()),
             new Duty(TICK_BEGINS, "probe the peers in an outage", t -> outage.probePeers()),
             new Duty(TICK_BEGINS, "watch for an outage", t -> grace.tickBegins()),
 

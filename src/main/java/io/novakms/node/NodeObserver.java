@@ -37,6 +37,7 @@ public final class NodeObserver {
   private final DeltaPush push;
   private final KnownIncarnations incarnations;
   private final Supplier<ReplicationSnapshot> replication;
+  private final NodeVitals vitals;
   private final Clock clock;
   private volatile CertificateStatus certificates = CertificateStatus.NONE;
   private volatile Supplier<RotationStatus> rotation = () -> RotationStatus.NONE;
@@ -63,6 +64,7 @@ public final class NodeObserver {
       DeltaPush push,
       KnownIncarnations incarnations,
       Supplier<ReplicationSnapshot> replication,
+      NodeVitals vitals,
       Clock clock) {
     this.configuredUrl = configuredUrl;
     this.tee = tee;
@@ -77,6 +79,7 @@ public final class NodeObserver {
     this.push = push;
     this.incarnations = incarnations;
     this.replication = replication;
+    this.vitals = vitals;
     this.clock = clock;
   }
 
@@ -106,7 +109,16 @@ public final class NodeObserver {
         heartbeat.history(),
         StoreSnapshot.of(store),
         journal(),
-        new ClusterSnapshot(members, health::of, push::status));
+        cluster(members));
+  }
+
+  /** Returns the other members as this node sees them now. */
+  public ClusterSnapshot cluster() {
+    return cluster(peers.current());
+  }
+
+  private ClusterSnapshot cluster(PeerSet members) {
+    return new ClusterSnapshot(members, health::of, push::status);
   }
 
   /** Returns the state of the server's TLS certificates at their latest check. */

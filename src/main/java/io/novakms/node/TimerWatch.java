@@ -49,7 +49,7 @@ final class TimerWatch {
       LOG.log(
           Level.WARNING,
           "the server''s timer has missed its time for {0} s, as it does when the clock "
-              + "steps back; the watchdog starts ticks instead",
+              + "steps back or the server is suspended; the watchdog starts ticks instead",
           Duration.ofNanos(silent).toSeconds());
     }
     return silent >= SILENCE.toNanos();

@@ -25,6 +25,7 @@ import io.novakms.registry.rpc.ProviderPoll;
 import io.novakms.registry.rpc.ProviderQuorum;
 import io.novakms.registry.rpc.ReadPlan;
 import io.novakms.registry.rpc.Round;
+import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.registry.tx.HashSubmitter;
 import io.novakms.registry.tx.Submission;
@@ -196,6 +197,24 @@ public final class Web3Chain
   /** Returns why {@code wallet} could not pay for setting a hash; see {@link HashSubmitter}. */
   public Optional<String> whyUnpayable(Wallet wallet) {
     return submitter.whyUnpayable(wallet);
+  }
+
+  /**
+   * Returns the balance of {@code wallet} in wei, as the first provider that answers reports it. No
+   * majority confirms it, so it is for display only.
+   *
+   * @throws ChainException if no provider answers
+   */
+  public BigInteger balance(Wallet wallet) {
+    ChainException failure = new ChainException("no provider returned a balance", null);
+    for (JsonRpc rpc : rpcs) {
+      try {
+        return rpc.quantity(RpcCall.of("eth_getBalance", wallet.address(), "latest"));
+      } catch (ChainException e) {
+        failure = e;
+      }
+    }
+    throw failure;
   }
 
   /** The chain's id (EIP-155); asked for once and remembered. */

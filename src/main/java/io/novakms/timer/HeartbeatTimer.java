@@ -15,15 +15,19 @@ import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
 import jakarta.enterprise.concurrent.ManagedScheduledExecutorService;
+import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Lets the heart beat: at once when the application starts, then every second, until it stops. A
- * watchdog on the server's scheduled executor beats in the place of a timer that misses its time.
+ * watchdog beats in the place of a timer that misses its time. It has its own thread, because a
+ * suspended WildFly holds back timers and managed executors, and the node would seem to be dead.
  * When a tick is due, and that two never overlap, is the {@link Heartbeat}'s business; a beat
  * returns at once, so the timer's thread is never held.
  *
@@ -41,7 +45,8 @@ public class HeartbeatTimer {
   @Inject private OpenPorts ports;
   @Inject private Certificates certificates;
   @Resource private ManagedScheduledExecutorService monotonic;
-  private ScheduledFuture<?> watchdog;
+  @Resource private ManagedThreadFactory threads;
+  private ScheduledExecutorService watchdog;
   private ScheduledFuture<?> keeper;
   private ScheduledFuture<?> renewal;
 
@@ -50,7 +55,8 @@ public class HeartbeatTimer {
   void start() {
     beat();
     try {
-      watchdog = monotonic.scheduleAtFixedRate(this::watch, 1, 1, TimeUnit.SECONDS);
+      watchdog = Executors.newSingleThreadScheduledExecutor(threads);
+      watchdog.scheduleWithFixedDelay(this::watch, 1, 1, TimeUnit.SECONDS);
       // A task of its own: the server may take its time to open a port.
       keeper = monotonic.scheduleWithFixedDelay(ports::keep, 1, 1, TimeUnit.SECONDS);
       renewal = monotonic.scheduleWithFixedDelay(certificates::check, 1, 1, TimeUnit.SECONDS);
@@ -89,7 +95,7 @@ public class HeartbeatTimer {
   @PreDestroy
   void stop() {
     if (watchdog != null) {
-      watchdog.cancel(false);
+      watchdog.shutdown();
     }
     if (keeper != null) {
       keeper.cancel(false);

@@ -28,6 +28,7 @@ import io.novakms.model.Hex;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.node.ClockSkewMonitor;
+import io.novakms.node.DrainSwitch;
 import io.novakms.node.Duties;
 import io.novakms.node.Gate;
 import io.novakms.node.Heartbeat;
@@ -35,8 +36,10 @@ import io.novakms.node.Maintenance;
 import io.novakms.node.NodeDuties;
 import io.novakms.node.NodeObserver;
 import io.novakms.node.NodeTick;
+import io.novakms.node.NodeVitals;
 import io.novakms.node.OpeningConditions;
 import io.novakms.node.StaleData;
+import io.novakms.node.WalletBalance;
 import io.novakms.node.WarmUp;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerClient;
@@ -265,7 +268,7 @@ public final class NodeGraph implements AutoCloseable {
             config.chain().confirmations(),
             peerClocks::offsets,
             peerClocks::provenOffsets);
-    Duties duties = duties().list();
+    Duties duties = duties(world).list();
     NodeTick tick =
         new NodeTick(
             registry.chain,
@@ -312,6 +315,11 @@ public final class NodeGraph implements AutoCloseable {
             replication.push,
             storage.incarnations,
             replication::snapshot,
+            new NodeVitals(
+                world.isDevelopment() || config.auth().devIdentity(),
+                storage.backups::lastCompleted,
+                new WalletBalance(() -> registry.chain.balance(tee.wallet()), scheduler, ticker)
+                    ::wei),
             clock);
     observer.watch(rotation.rotations, secrets.continuity);
     metrics
@@ -330,7 +338,7 @@ public final class NodeGraph implements AutoCloseable {
     }
   }
 
-  private NodeDuties duties() {
+  private NodeDuties duties(World world) {
     OpeningConditions conditions =
         new OpeningConditions(
             replication.legacy,
@@ -356,6 +364,8 @@ public final class NodeGraph implements AutoCloseable {
         rotation.ticks,
         replication.createOnly,
         handovers,
+        new DrainSwitch(world::drainSetting, access.audit::write),
+        this::maintenance,
         () -> maintenance.removed(FLUSH),
         pause -> heartbeat.tickWithin(pause),
         scheduler,

@@ -76,6 +76,16 @@ public interface World {
     return false;
   }
 
+  /** Returns the current text of {@code KMS_DRAIN}, which is empty if it is not set. */
+  default String drainSetting() {
+    return "";
+  }
+
+  /** Whether the node's keys and chain are those of {@code nova-kms dev}. */
+  default boolean isDevelopment() {
+    return false;
+  }
+
   /** Replacements for parts of the node: none, except in tests. */
   default Substitutes substitutes() {
     return Substitutes.NONE;

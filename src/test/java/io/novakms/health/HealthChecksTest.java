@@ -14,6 +14,7 @@ import io.novakms.testing.TestSettings;
 import io.novakms.wiring.server.OpenPorts;
 import io.novakms.wiring.server.ServerSupport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,9 @@ class HealthChecksTest {
       new ScriptedHeart(
           TestSettings.with(Map.of()).tick(), TestSecrets.verified(1), time, time, started::add);
 
-  private final GateCheck gate = new GateCheck(heart.gate());
+  private final TestNode gated =
+      new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
+  private final GateCheck gate = new GateCheck(gated.graph);
   private final FirstTickCheck firstTick = new FirstTickCheck(heart.heartbeat());
   private final HeartbeatCheck heartbeat = new HeartbeatCheck(heart.heartbeat());
 
@@ -48,15 +51,51 @@ class HealthChecksTest {
   @Test
   void isReadyWhileTheGateIsOpenAndElseSaysWhyNot() {
     assertThat(gate.call().getStatus()).isEqualTo(Status.DOWN);
-    assertThat(gate.call().getData().orElseThrow()).containsEntry("reason", "starting");
+    assertThat(gateData())
+        .containsEntry("reason", "starting")
+        .containsEntry("detail", "no tick has finished yet")
+        .containsEntry("tick", "none has ended yet");
 
-    heart.open();
-    started.remove().run();
+    gated.heart.open();
     assertThat(gate.call().getStatus()).isEqualTo(Status.UP);
 
     time.advance(TestSettings.with(Map.of()).tick().lease());
     assertThat(gate.call().getStatus()).isEqualTo(Status.DOWN);
-    assertThat(gate.call().getData().orElseThrow()).containsEntry("reason", "lease_expired");
+    assertThat(gateData()).containsEntry("reason", "lease_expired");
+  }
+
+  @Test
+  void gateCheckShowsTheLatestTickAndThePeers() {
+    gated.members(new TestCaller(CallerKind.PEER, gated).member());
+    gated.heart.close();
+    assertThat(gateData().get("tick")).asString().startsWith("stopped at discover, started 20");
+    assertThat(gateData()).containsEntry("peers", "0 of 1 respond").doesNotContainKey("drain");
+
+    gated.heart.open();
+    gated.peersSay("{\"node\": {}}");
+
+    assertThat(gateData().get("tick")).asString().startsWith("succeeded");
+    assertThat(gateData()).containsEntry("peers", "1 of 1 respond");
+  }
+
+  @Test
+  void gateCheckShowsWhetherADrainIsComplete() {
+    gated.members();
+    gated.heart.open();
+    gated.maintenance.drain(Duration.ZERO);
+    assertThat(gateData())
+        .containsEntry("reason", "drained")
+        .containsEntry("drain", "complete, but no other node has this node's data");
+
+    gated.members(new TestCaller(CallerKind.PEER, gated).member());
+    gated.maintenance.followDrain();
+
+    assertThat(gateData())
+        .containsEntry("drain", "in progress: 1 of 1 other nodes are not known to have everything");
+  }
+
+  private Map<String, Object> gateData() {
+    return gate.call().getData().orElseThrow();
   }
 
   @Test

@@ -141,6 +141,44 @@ class MaintenanceTest {
   }
 
   @Test
+  void drainThatNobodyWaitsForIsCompleteOnlyWhenEveryPeerHasTheLastRequestsChange() {
+    GatePermit request = heart.gate().enter();
+    doing(() -> maintenance.drain(Duration.ZERO));
+    maintenance.followDrain();
+    assertThat(maintenance.drainProgress().orElseThrow().requestsEnded()).isFalse();
+
+    network.setTo(Weather.DROP, c);
+    a.put("k", "written late");
+    request.close();
+    cluster.pass(INTERVAL);
+    maintenance.followDrain();
+    assertThat(maintenance.drainProgress().orElseThrow().lacking()).containsOnlyKeys(c.wallet);
+
+    network.allFine();
+    cluster.settle();
+    maintenance.followDrain();
+    assertThat(maintenance.drainProgress().orElseThrow().complete()).isTrue();
+    assertThat(c.get("k")).isEqualTo("written late");
+
+    maintenance.resume();
+    assertThat(maintenance.drainProgress()).isEmpty();
+  }
+
+  @Test
+  void nodeThatIsDrainedBeforeItHasLoadedItsDataCountsThatDataToo() {
+    heart.awaitData();
+    doing(() -> maintenance.drain(Duration.ZERO));
+    maintenance.followDrain();
+    network.setTo(Weather.DROP, b, c);
+
+    a.put("k", "as from the journal");
+    heart.open();
+    maintenance.followDrain();
+
+    assertThat(maintenance.drainProgress().orElseThrow().complete()).isFalse();
+  }
+
+  @Test
   void drainSaysWhatEachMemberTookAndWhatTooFewHold() {
     network.setTo(Weather.FORBID, b, c);
     a.put("k", "1");

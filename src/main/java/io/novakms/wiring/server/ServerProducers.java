@@ -3,6 +3,7 @@ package io.novakms.wiring.server;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.node.DrainSwitch;
 import io.novakms.wiring.World;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -51,7 +52,16 @@ public class ServerProducers {
             config.egress(),
             config.peers().caCertificates(),
             workers,
-            tick -> threads.newThread(tick).start());
+            tick -> threads.newThread(tick).start()) {
+          /** Not through MicroProfile Config, whose values Payara caches for a minute. */
+          @Override
+          public String drainSetting() {
+            String property = System.getProperty(DrainSwitch.NAME, "");
+            return property.isBlank()
+                ? System.getenv().getOrDefault(DrainSwitch.NAME, "")
+                : property;
+          }
+        };
   }
 
   /** Lets the workers end once they have done what they were given. */
