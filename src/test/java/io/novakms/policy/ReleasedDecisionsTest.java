@@ -1,6 +1,7 @@
 package io.novakms.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.KeyDerivation;
@@ -14,12 +15,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Policies keep the hashes, addresses and decisions that were recorded from release 1.1.0. */
+/** Policies keep the hashes, addresses and decisions that were recorded from releases. */
 class ReleasedDecisionsTest {
-  private static final Path FILE = Path.of("src/test/resources/released/policies/decisions.jsonl");
+  private static final Path DIRECTORY = Path.of("src/test/resources/released/policies");
 
   @Test
   void everyPolicyKeepsItsHashAndAddress() throws IOException {
@@ -40,24 +43,43 @@ class ReleasedDecisionsTest {
     int requests = 0;
     for (JsonNode line : recorded()) {
       for (JsonNode example : line.path("requests")) {
-        assertThat(decision(policy(line), example))
+        assertThat(decision(line, example))
             .as("%s under %s", example, line.get("policy_json"))
             .isEqualTo(example.get("decision").textValue());
         requests++;
       }
     }
 
-    assertThat(requests).isGreaterThan(400);
+    assertThat(requests).isGreaterThan(560);
   }
 
-  /** Returns "allowed", or the end of the denial's message without the reason after the field. */
-  private static String decision(Policy policy, JsonNode example) {
+  @Test
+  void everyAttestedImageKeepsItsDecision() throws IOException {
+    int images = 0;
+    for (JsonNode line : recorded()) {
+      for (JsonNode image : line.path("images")) {
+        String measurement = image.get("measurement").textValue();
+        String signer = image.get("signer").textValue();
+        Throwable denial = catchThrowable(() -> policy(line).checkAttested(measurement, signer));
+
+        assertThat(denial == null).as("%s", image).isEqualTo(image.get("allowed").booleanValue());
+        images++;
+      }
+    }
+
+    assertThat(images).isEqualTo(9);
+  }
+
+  /** Returns "allowed" with the charges, or the rule and the field that the denial names. */
+  private static String decision(JsonNode line, JsonNode example) {
     try {
-      policy.checkSignable(
+      return policy(line).checkSignable(
           SharedEvaluations.signable(example.get("request")),
-          () -> Wallet.NOBODY,
-          Instant.ofEpochSecond(example.get("block_time").longValue()));
-      return "allowed";
+          () -> Wallet.parse(line.path("self").asText(Wallet.NOBODY.address())),
+          Instant.ofEpochSecond(example.get("block_time").longValue()))
+          .stream()
+          .map(charge -> " " + charge.budget().name() + "=" + charge.amount())
+          .collect(Collectors.joining("", "allowed", ""));
     } catch (PolicyDeniedException e) {
       return e.getMessage().replaceAll("^.*?; |: .*$", "");
     }
@@ -68,6 +90,10 @@ class ReleasedDecisionsTest {
   }
 
   private static List<JsonNode> recorded() throws IOException {
-    return Files.readAllLines(FILE).stream().map(StrictJson::value).toList();
+    List<JsonNode> lines = new ArrayList<>();
+    for (String file : List.of("decisions.jsonl", "decisions-1.2.0.jsonl")) {
+      Files.readAllLines(DIRECTORY.resolve(file)).forEach(line -> lines.add(StrictJson.value(line)));
+    }
+    return lines;
   }
 }
