@@ -1387,6 +1387,8 @@ components:
       description: >-
         `unauthorized` and `forbidden`: as on the other routes of apps. `policy_denied`: the key's
         policy forbids the request; the message names the closest rule and the field that failed.
+        Rules are numbered as the request sent them. Only the message in `sealed` adds the value and
+        the limit.
         `attestation_required`: the policy has `callers.attested`, and the caller has sent no valid
         `attestation` within the last hour.
         `budget_exceeded`: a budget of the policy lacks room, and none was charged.
@@ -1431,7 +1433,8 @@ components:
     AppUndecided:
       description: >-
         This node does not serve now; another may. The message begins with the reason. Or
-        `undecided`: it can't say whether there is a value, or what a budget has left; ask again.
+        `undecided`: it can't say whether there is a value, what a budget has left, or whether a
+        deadline is within `max_seconds_ahead` of a newer block; ask again.
       content:
         application/json:
           schema:
@@ -3048,7 +3051,8 @@ components:
         allow:
           description: >-
             Up to 32 distinct rules for a secp256k1 signing key, each with one of `transaction`,
-            `typed_data` and `message`
+            `typed_data` and `message`. The constraints `max_seconds_ahead`, `min_ratio` and
+            `halves`, and `"any"` as `to` or `chain_id`, need the extension `bounded_policies`
           type: array
           minItems: 1
           items: {type: object}

@@ -4,10 +4,15 @@ import static io.novakms.signing.StrictFields.refused;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
+import io.novakms.model.Wallet;
 import io.novakms.policy.ValueType.Atom;
+import io.novakms.signing.SignedValue;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** A value in a {@code one_of} constraint. */
 public sealed interface AbiValue {
@@ -22,6 +27,27 @@ public sealed interface AbiValue {
 
   /** The key's own address, which depends on the policy and so can't be written in it. */
   record Self(JsonNode json) implements AbiValue {}
+
+  /** Describes a value that is not {@code listed}, and the first few that are. */
+  static String contrast(SignedValue value, List<AbiValue> listed) {
+    int shown = 3;
+    String allowed =
+        listed.stream()
+            .limit(shown)
+            .map(one -> one.json().asText())
+            .collect(Collectors.joining(" or ", "", listed.size() > shown ? " or others" : ""));
+    AbiValue first = listed.get(0);
+    if (first instanceof Content) {
+      return "it has " + value.content().length + " bytes";
+    }
+    String example = first instanceof Self ? Wallet.NOBODY.address() : first.json().asText();
+    String given = value.word().toString();
+    if (example.startsWith("0x")) {
+      boolean isAddress = example.length() == Wallet.NOBODY.address().length();
+      given = String.format(Locale.ROOT, isAddress ? "0x%040x" : "0x%064x", value.word());
+    }
+    return given + ", but the rule lists " + allowed;
+  }
 
   /** Parses a value of {@code type}. */
   static AbiValue parse(String path, JsonNode value, ValueType type) {

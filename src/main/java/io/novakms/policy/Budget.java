@@ -17,9 +17,10 @@ import java.util.regex.Pattern;
  * @param max the highest total, in the unit of the charged values
  */
 public record Budget(String name, BigInteger max, Duration window) {
+  static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
+
   private static final int MAX_BUDGETS = 8;
   private static final BigInteger MIN_SECONDS = BigInteger.valueOf(60);
-  private static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
   private static final String CHARGE = "charge";
 

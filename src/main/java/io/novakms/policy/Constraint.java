@@ -35,7 +35,11 @@ public sealed interface Constraint {
   record OneOf(List<AbiValue> values) implements Constraint {
     @Override
     public void check(String field, SignedValue value, Match match) {
-      match.require(field, isListed(value, match), "the value is not listed");
+      match.require(field, isListed(value, match), "the value is not listed", () -> against(value));
+    }
+
+    private String against(SignedValue value) {
+      return AbiValue.contrast(value, values);
     }
 
     private boolean isListed(SignedValue value, Match match) {
@@ -62,16 +66,33 @@ public sealed interface Constraint {
   /**
    * Accepts unsigned integers within inclusive bounds.
    *
+   * @param maxSecondsAhead how far the value, as a Unix time, may be ahead of the newest block
    * @param charge the names of the budgets that the value is charged to
    */
-  record Range(Optional<BigInteger> min, Optional<BigInteger> max, List<String> charge)
+  record Range(
+      Optional<BigInteger> min,
+      Optional<BigInteger> max,
+      Optional<BigInteger> maxSecondsAhead,
+      Optional<MinRatio> minRatio,
+      List<String> charge)
       implements Constraint {
     @Override
     public void check(String field, SignedValue value, Match match) {
       BigInteger number = value.word();
-      min.ifPresent(low -> match.require(field, number.compareTo(low) >= 0, "the value is lower"));
-      max.ifPresent(top -> match.require(field, number.compareTo(top) <= 0, "the value is higher"));
+      min.ifPresent(low -> match.atLeast(field, number, low, "the value is lower"));
+      max.ifPresent(top -> match.atMost(field, number, top, "the value is higher"));
+      maxSecondsAhead.ifPresent(seconds -> match.atMostAhead(field, number, seconds));
       match.charge(charge, number);
+    }
+
+    @Override
+    public void checkAmong(
+        String field, List<? extends SignedValue> values, int index, Match match) {
+      check(field, values.get(index), match);
+      if (minRatio.isPresent()) {
+        BigInteger lowest = minRatio.get().lowest(values.get(minRatio.get().of()).word());
+        match.atLeast(field, values.get(index).word(), lowest, "the value is below 'min_ratio'");
+      }
     }
 
     @Override
@@ -79,13 +100,34 @@ public sealed interface Constraint {
       ObjectNode json = PolicyValues.object();
       min.ifPresent(low -> json.put("min", low.toString()));
       max.ifPresent(top -> json.put("max", top.toString()));
+      maxSecondsAhead.ifPresent(seconds -> json.put("max_seconds_ahead", seconds.toString()));
+      minRatio.ifPresent(ratio -> json.set("min_ratio", ratio.json()));
       Budget.writeCharge(charge, json);
       return json;
     }
 
     @Override
     public boolean needsDecoding() {
-      return min.isPresent() || !charge.isEmpty();
+      return min.isPresent()
+          || !charge.isEmpty()
+          || maxSecondsAhead.isPresent()
+          || minRatio.isPresent();
+    }
+  }
+
+  /** Accepts a {@code bytes32} whose first and last 16 bytes satisfy the two constraints. */
+  record Halves(List<Constraint> children) implements Constraint {
+    @Override
+    public void check(String field, SignedValue value, Match match) {
+      List<HalfWord> halves = HalfWord.of(value.word());
+      for (int i = 0; i < halves.size(); i++) {
+        children.get(i).check(field + ".halves[" + i + "]", halves.get(i), match);
+      }
+    }
+
+    @Override
+    public ObjectNode json() {
+      return PolicyValues.object().set("halves", PolicyValues.array(children, Constraint::json));
     }
   }
 
@@ -132,7 +174,7 @@ public sealed interface Constraint {
       List<? extends SignedValue> parts = value.parts();
       match.require(field, parts.size() == children.size(), "the number of elements is different");
       for (int i = 0; i < children.size() && match.holds(); i++) {
-        children.get(i).check(field + ".items[" + i + "]", parts.get(i), match);
+        children.get(i).checkAmong(field + ".items[" + i + "]", parts, i, match);
       }
     }
 
@@ -191,6 +233,12 @@ public sealed interface Constraint {
    * @param value a value of the type for which the constraint was parsed
    */
   void check(String field, SignedValue value, Match match);
+
+  /** Checks the value at {@code index} of a list, whose other values it may depend on. */
+  default void checkAmong(
+      String field, List<? extends SignedValue> values, int index, Match match) {
+    check(field, values.get(index), match);
+  }
 
   /** Returns the normal form. */
   ObjectNode json();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,9 +25,35 @@ import java.util.Optional;
  */
 final class ConstraintParser {
   private static final int MAX_DEPTH = 16;
-  private static final List<String> OF_RANGE = List.of("min", "max", "charge");
+  private static final List<String> OF_RANGE =
+      List.of("min", "max", "charge", "max_seconds_ahead", "min_ratio");
+  private static final List<ValueType> HALVES = Collections.nCopies(2, Atom.named("uint128"));
   private static final List<String> MEMBERS =
-      List.of("one_of", "min", "max", "charge", "fields", "items", "each", "call");
+      List.of(
+          "one_of",
+          "min",
+          "max",
+          "charge",
+          "fields",
+          "items",
+          "each",
+          "call",
+          "max_seconds_ahead",
+          "min_ratio",
+          "halves");
+
+  /** What the constraints of a list apply to. */
+  private enum Part {
+    PARAMETER,
+    COMPONENT,
+    ELEMENT,
+    HALF
+  }
+
+  /** The values that a {@code min_ratio} can refer to, and the position of its own value. */
+  private record Siblings(List<ValueType> types, int index) {
+    static final Siblings NONE = new Siblings(List.of(), 0);
+  }
 
   private ConstraintParser() {}
 
@@ -40,7 +67,7 @@ final class ConstraintParser {
     List<ValueType> parameters = function.parameters().components();
     return new ContractCall(
         function,
-        list(call.path("arguments"), call.get("arguments"), parameters, "parameter", depth));
+        list(call.path("arguments"), call.get("arguments"), parameters, Part.PARAMETER, depth));
   }
 
   /** Parses the {@code fields} of a rule or a constraint. */
@@ -57,14 +84,16 @@ final class ConstraintParser {
       if (member == null) {
         throw refused(given.path(name), "is not a member of the struct " + type.name());
       }
-      Constraint own = parse(given.path(name), field.getValue(), type.of(member.type()), depth);
+      Constraint own =
+          parse(given.path(name), field.getValue(), type.of(member.type()), Siblings.NONE, depth);
       members.add(new Fields.Member(name, member.index(), own));
     }
     members.sort(Comparator.comparingInt(Fields.Member::index));
     return new Fields(List.copyOf(members));
   }
 
-  private static Constraint parse(String path, JsonNode json, ValueType type, int depth) {
+  private static Constraint parse(
+      String path, JsonNode json, ValueType type, Siblings siblings, int depth) {
     if (depth > MAX_DEPTH) {
       throw refused(path, "is nested more than " + MAX_DEPTH + " constraints deep");
     }
@@ -73,10 +102,13 @@ final class ConstraintParser {
       return new Constraint.Any();
     }
     if (OF_RANGE.stream().filter(given::has).count() == json.size()) {
-      return range(path, given, type);
+      return range(path, given, type, siblings);
     }
     if (json.size() > 1) {
-      throw refused(path, "must have one member; only 'min', 'max' and 'charge' can be combined");
+      throw refused(
+          path,
+          "must have one member; only 'min', 'max', 'charge', 'max_seconds_ahead' and"
+              + " 'min_ratio' can be combined");
     }
     String member = json.fieldNames().next();
     if (member.equals("one_of")) {
@@ -95,10 +127,14 @@ final class ConstraintParser {
         return fields(path, json, (Struct) type, depth);
       case "each":
         require(type instanceof Array, path, "arrays");
-        return new Constraint.Each(parse(path, json, ((Array) type).element(), depth));
+        return new Constraint.Each(
+            parse(path, json, ((Array) type).element(), Siblings.NONE, depth));
       case "items":
         require(type instanceof Array || type instanceof Tuple, path, "tuples and arrays");
         return items(path, json, type, depth);
+      case "halves":
+        require(type.equals(Atom.named("bytes32")), path, "the type bytes32");
+        return new Constraint.Halves(list(path, json, HALVES, Part.HALF, depth));
       default:
         require(type.is(Atom.Kind.BYTES), path, "the type bytes");
         StrictFields call = new StrictFields(path, json).only(List.of("function", "arguments"));
@@ -110,29 +146,35 @@ final class ConstraintParser {
     if (type instanceof Array array) {
       int length = (int) array.length().orElse(json.size());
       List<ValueType> elements = Collections.nCopies(length, array.element());
-      return new Constraint.Items(list(path, json, elements, "element", depth));
+      return new Constraint.Items(list(path, json, elements, Part.ELEMENT, depth));
     }
-    return new Constraint.Items(list(path, json, ((Tuple) type).components(), "component", depth));
+    return new Constraint.Items(
+        list(path, json, ((Tuple) type).components(), Part.COMPONENT, depth));
   }
 
   private static List<Constraint> list(
-      String path, JsonNode array, List<ValueType> types, String part, int depth) {
+      String path, JsonNode array, List<ValueType> types, Part part, int depth) {
     if (!array.isArray() || array.isEmpty() || array.size() != types.size()) {
       throw refused(
           path,
-          "must be a non-empty array with one constraint per " + part + " ({} allows any value)");
+          "must be a non-empty array with one constraint per "
+              + part.name().toLowerCase(Locale.ROOT)
+              + " ({} allows any value)");
     }
     if (array.size() > Policy.MAX_BYTES) {
       throw PolicyValues.tooLarge();
     }
     List<Constraint> constraints = new ArrayList<>();
     for (int i = 0; i < array.size(); i++) {
-      constraints.add(parse(path + "[" + i + "]", array.get(i), types.get(i), depth));
+      boolean hasSiblings = part == Part.PARAMETER || part == Part.COMPONENT;
+      Siblings siblings = hasSiblings ? new Siblings(types, i) : Siblings.NONE;
+      constraints.add(parse(path + "[" + i + "]", array.get(i), types.get(i), siblings, depth));
     }
     return List.copyOf(constraints);
   }
 
-  private static Constraint range(String path, StrictFields given, ValueType type) {
+  private static Constraint range(
+      String path, StrictFields given, ValueType type, Siblings siblings) {
     String first = OF_RANGE.stream().filter(given::has).findFirst().orElseThrow();
     require(type.is(Atom.Kind.UINT), given.path(first), "uintN types");
     int bits = Byte.SIZE * ((Atom) type).bytes();
@@ -141,7 +183,24 @@ final class ConstraintParser {
     if (min.isPresent() && max.isPresent() && min.get().compareTo(max.get()) > 0) {
       throw refused(path, "must not have a 'min' that exceeds its 'max'");
     }
-    return new Constraint.Range(min, max, Budget.parseCharge(given));
+    Optional<MinRatio> ratio =
+        Optional.of("min_ratio")
+            .filter(given::has)
+            .map(
+                name ->
+                    MinRatio.parse(
+                        given.path(name), given.get(name), siblings.types(), siblings.index()));
+    return new Constraint.Range(min, max, secondsAhead(given), ratio, Budget.parseCharge(given));
+  }
+
+  private static Optional<BigInteger> secondsAhead(StrictFields given) {
+    String name = "max_seconds_ahead";
+    Optional<BigInteger> seconds = bound(given, name, PolicyValues.WORD_BITS);
+    if (seconds.filter(n -> n.signum() == 0 || n.compareTo(Budget.MAX_SECONDS) > 0).isPresent()) {
+      throw refused(
+          given.path(name), "must be from 1 to " + Budget.MAX_SECONDS + ", which is 366 days");
+    }
+    return seconds;
   }
 
   private static Optional<BigInteger> bound(StrictFields given, String name, int bits) {

@@ -66,7 +66,7 @@ public record ContractCall(FunctionSignature function, List<Constraint> argument
     Optional<List<CallValue>> values = CallValue.decode(function.parameters(), data);
     match.require(prefix + "arguments", values.isPresent(), "the encoding is not canonical");
     for (int i = 0; i < arguments.size() && values.isPresent() && match.holds(); i++) {
-      arguments.get(i).check(prefix + "arguments[" + i + "]", values.get().get(i), match);
+      arguments.get(i).checkAmong(prefix + "arguments[" + i + "]", values.get(), i, match);
     }
   }
 

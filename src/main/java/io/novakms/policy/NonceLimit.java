@@ -42,9 +42,8 @@ public record NonceLimit(BigInteger base, Optional<Growth> growth) {
     return new NonceLimit(base, Optional.of(growth));
   }
 
-  boolean allows(BigInteger nonce, Instant blockTime) {
-    BigInteger highest = growth.map(rising -> base.add(rising.at(blockTime))).orElse(base);
-    return nonce.compareTo(highest) <= 0;
+  BigInteger highest(Instant blockTime) {
+    return growth.map(rising -> base.add(rising.at(blockTime))).orElse(base);
   }
 
   ObjectNode json() {

@@ -176,40 +176,68 @@ public final class Policy {
    * normal order is.
    *
    * @param self returns the key's own address; it is called only if a constraint needs it
-   * @param blockTime the timestamp of the newest verified block
    * @return one charge for each budget that the rule names, sorted by name, even if its amount is 0
    * @throws PolicyDeniedException if it may not; the message names the closest rule
+   * @throws StaleBlockException if no rule matches, but one would with a block as new as the clock
    */
-  public List<Charge> checkSignable(Signable signable, Supplier<Wallet> self, Instant blockTime) {
+  public List<Charge> checkSignable(Signable signable, Supplier<Wallet> self, PolicyTime time) {
     if (rules.isEmpty()) {
       return List.of();
     }
     OwnAddress address = new OwnAddress(self);
-    String reason = "no rule in policy.allow applies to '" + signable.kind().word() + "'";
-    int closeness = -1;
+    Miss closest = null;
+    Rule undecided = null;
     List<Charge> first = List.of();
     for (Rule rule : rules) {
       if (!rule.appliesTo(signable)) {
         continue;
       }
-      Match match = new Match(address);
-      rule.check(signable, blockTime, match);
-      if (match.holds()) {
+      Match match = new Match(address, time);
+      rule.check(signable, time.block(), match);
+      if (!match.holds()) {
+        closest = new Miss(rule, match).closerOf(closest);
+      } else if (match.needsNewerBlock()) {
+        undecided = rule;
+      } else {
         List<Charge> charges = charges(rule, match);
         if (charges.isEmpty()) {
           return charges;
         }
         first = first.isEmpty() ? charges : first;
-      } else if (match.closeness() > closeness) {
-        closeness = match.closeness();
-        reason = "the closest rule, " + rule.path() + ", fails at " + match.failure().orElseThrow();
       }
     }
     if (first.isEmpty()) {
-      throw new PolicyDeniedException(
-          Part.ALLOW, "the key's policy does not allow this; " + reason);
+      throw undecided == null
+          ? denial(signable, closest)
+          : new StaleBlockException(undecided.path());
     }
     return first;
+  }
+
+  /** Checks a request with a clock that agrees with the block, so that nothing is undecided. */
+  public List<Charge> checkSignable(Signable signable, Supplier<Wallet> self, Instant blockTime) {
+    return checkSignable(signable, self, new PolicyTime(blockTime, blockTime));
+  }
+
+  /** A rule that does not allow a request. */
+  private record Miss(Rule rule, Match match) {
+    Miss closerOf(Miss earlier) {
+      return earlier == null || match.closeness() > earlier.match.closeness() ? this : earlier;
+    }
+  }
+
+  private static PolicyDeniedException denial(Signable signable, Miss closest) {
+    String start = "the key's policy does not allow this; ";
+    if (closest == null) {
+      return new PolicyDeniedException(
+          Part.ALLOW,
+          start + "no rule in policy.allow applies to '" + signable.kind().word() + "'");
+    }
+    String failure = closest.match().failure().orElseThrow();
+    return new PolicyDeniedException(
+        Part.ALLOW,
+        start + "the closest rule, " + closest.rule().path() + ", fails at " + failure,
+        closest.match().values());
   }
 
   private List<Charge> charges(Rule rule, Match match) {

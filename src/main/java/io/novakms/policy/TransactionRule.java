@@ -1,5 +1,7 @@
 package io.novakms.policy;
 
+import static io.novakms.signing.StrictFields.refused;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.signing.EthereumTransaction;
@@ -15,8 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Allows transactions of types 0 to 2 to listed addresses on one chain.
+ * Allows transactions of types 0 to 2.
  *
+ * @param chainId the chain; 0 if the rule allows {@link #isAnyChain any}
+ * @param to the recipients; empty if the rule allows {@link #isAnyContract any}
  * @param maxValue the most wei that one transaction may send
  * @param maxFee the most wei that one transaction may pay for gas
  * @param call the allowed call; empty if the call data must be empty
@@ -32,6 +36,7 @@ public record TransactionRule(
     Optional<NonceLimit> nonceLimit,
     List<String> charge)
     implements Rule {
+  private static final String ANY = "any";
   private static final List<String> MEMBERS =
       List.of(
           "chain_id",
@@ -49,27 +54,56 @@ public record TransactionRule(
 
   static TransactionRule parse(String path, StrictFields rule) {
     rule.only(MEMBERS);
-    return new TransactionRule(
-        path,
-        PolicyValues.positive(rule, "chain_id"),
-        PolicyValues.set(rule, "to", PolicyValues::address, PolicyValues::asText),
-        PolicyValues.integer(rule, "max_value"),
-        PolicyValues.integer(rule, "max_fee"),
-        ContractCall.parse(rule),
-        rule.has("nonce_limit")
-            ? Optional.of(NonceLimit.parse(rule.path("nonce_limit"), rule.get("nonce_limit")))
-            : Optional.empty(),
-        Budget.parseCharge(rule));
+    TransactionRule parsed =
+        new TransactionRule(
+            path,
+            isAny(rule, "chain_id") ? BigInteger.ZERO : PolicyValues.positive(rule, "chain_id"),
+            isAny(rule, "to")
+                ? List.of()
+                : PolicyValues.set(rule, "to", PolicyValues::address, PolicyValues::asText),
+            PolicyValues.integer(rule, "max_value"),
+            PolicyValues.integer(rule, "max_fee"),
+            ContractCall.parse(rule),
+            rule.has("nonce_limit")
+                ? Optional.of(NonceLimit.parse(rule.path("nonce_limit"), rule.get("nonce_limit")))
+                : Optional.empty(),
+            Budget.parseCharge(rule));
+    if (parsed.isAnyContract() && (parsed.call.isEmpty() || parsed.maxValue.signum() != 0)) {
+      throw refused(rule.path("to"), "can be \"any\" only with 'function' and a 'max_value' of 0");
+    }
+    if ((parsed.isAnyContract() || parsed.isAnyChain()) && !parsed.budgets().isEmpty()) {
+      throw refused(
+          path,
+          "must not have both \"any\" and a 'charge', because amounts of different tokens or chains"
+              + " do not add up");
+    }
+    return parsed;
+  }
+
+  private static boolean isAny(StrictFields rule, String name) {
+    return ANY.equals(rule.get(name).textValue());
+  }
+
+  /** Returns whether {@code chain_id} is {@code "any"}. */
+  public boolean isAnyChain() {
+    return chainId.signum() == 0;
+  }
+
+  /** Returns whether {@code to} is {@code "any"}. */
+  public boolean isAnyContract() {
+    return to.isEmpty();
   }
 
   @Override
   public ObjectNode json() {
     ObjectNode rule =
         PolicyValues.object()
-            .put("chain_id", chainId.toString())
+            .put("chain_id", isAnyChain() ? ANY : chainId.toString())
             .put("max_value", maxValue.toString())
             .put("max_fee", maxFee.toString());
-    rule.set("to", PolicyValues.array(to, PolicyValues::asText));
+    rule.set(
+        "to",
+        isAnyContract() ? PolicyValues.asText(ANY) : PolicyValues.array(to, PolicyValues::asText));
     call.ifPresent(allowed -> allowed.writeTo(rule));
     nonceLimit.ifPresent(limit -> rule.set("nonce_limit", limit.json()));
     Budget.writeCharge(charge, rule);
@@ -91,22 +125,34 @@ public record TransactionRule(
   @Override
   public void check(Signable signable, Instant blockTime, Match match) {
     EthereumTransaction tx = (EthereumTransaction) signable;
+    boolean isRecipient = tx.to().filter(one -> isAnyContract() || to.contains(one)).isPresent();
     match
         .require("type", TYPES.contains(tx.type()), "only types 0, 1 and 2 are allowed")
-        .require("chain_id", tx.chainId().equals(chainId), "the chain is different")
-        .require("to", tx.to().filter(to::contains).isPresent(), "the recipient is not listed");
+        .require(
+            "chain_id",
+            isAnyChain() || tx.chainId().equals(chainId),
+            "the chain is different",
+            () -> tx.chainId() + ", but the rule has " + chainId)
+        .require(
+            "to",
+            isRecipient,
+            "the recipient is not listed",
+            () -> tx.to().map(Wallet::address).orElse("a contract creation"));
     if (call.isPresent()) {
       call.get().check(tx.data(), match);
     } else {
       match.require("data", tx.data().length == 0, "a rule without 'function' allows no data");
     }
     match
-        .require("max_value", tx.value().compareTo(maxValue) <= 0, "the value is higher")
-        .require("max_fee", tx.maxFee().compareTo(maxFee) <= 0, "gas limit times price is higher");
+        .atMost("max_value", tx.value(), maxValue, "the value is higher")
+        .atMost("max_fee", tx.maxFee(), maxFee, "gas limit times price is higher");
     nonceLimit.ifPresent(
         limit ->
-            match.require(
-                "nonce_limit", limit.allows(tx.nonce(), blockTime), "the nonce is over the limit"));
+            match.atMost(
+                "nonce_limit",
+                tx.nonce(),
+                limit.highest(blockTime),
+                "the nonce is over the limit"));
     match.charge(charge, tx.value().add(tx.maxFee()));
   }
 }

@@ -190,7 +190,11 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
 
   private KeyOperations keys() {
     return new KeyOperations(
-        node.graph.chainFacts(), node.graph.attested(), node.graph.ledgers(), node.metrics);
+        node.graph.chainFacts(),
+        node.graph.attested(),
+        node.graph.ledgers(),
+        node.metrics,
+        node.clock);
   }
 
   private PersonBeans persons() {

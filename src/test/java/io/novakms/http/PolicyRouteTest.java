@@ -3,6 +3,7 @@ package io.novakms.http;
 import static io.novakms.http.ErrorShape.assertOk;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static io.novakms.policy.PolicyVectors.AGENTS;
+import static io.novakms.policy.PolicyVectors.BOUNDED;
 import static io.novakms.policy.PolicyVectors.CASES;
 import static io.novakms.policy.PolicyVectors.RELEASED;
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
@@ -68,12 +69,16 @@ class PolicyRouteTest extends ServedApp {
   void keysWithNestedConstraintsAreThoseOfTheSpecification() {
     restartAsIn(AGENTS);
 
-    for (JsonNode vector : AGENTS.get("policies")) {
+    for (JsonNode vector :
+        Stream.concat(cases(AGENTS, "policies"), cases(BOUNDED, "policies"))
+            .map(Named::getPayload)
+            .toList()) {
       JsonNode key = app.call("POST", PUBLIC_KEY, with(vector.get("policy")).put("key", "agent"));
       assertThat(key.get("address")).isEqualTo(vector.get("address"));
       assertThat(key.get("policy")).isEqualTo(StrictJson.value(vector.get("normal_form").asText()));
     }
-    assertThat(get("/status").at("/node/protocol").toString()).contains("nested_policies");
+    assertThat(get("/status").at("/node/protocol").toString())
+        .contains("nested_policies", "bounded_policies");
   }
 
   @Test
@@ -181,6 +186,51 @@ class PolicyRouteTest extends ServedApp {
             "the key's policy does not allow this; the closest rule, policy.allow[1].transaction,"
                 + " fails at 'arguments[1]': the value is higher");
     assertSigned(denied);
+  }
+
+  @Test
+  void onlyTheEnvelopeOfADenialHasTheValueAndTheLimit() {
+    ObjectNode request = with(expiringPayment());
+    request.setAll((ObjectNode) BOUNDED.at("/policies/0/requests/0/request").deepCopy());
+    request.withObject("/typed_data/message").put("value", 2_500_000);
+    ObjectNode batch = object();
+    batch.putArray("operations").add(request.deepCopy().put("op", "sign"));
+    String ending =
+        "policy.allow[0].typed_data, fails at 'fields.value': the value is higher"
+            + " (2500000, but the limit is 1000000)";
+
+    JsonNode denied = StrictJson.object(app.send("POST", SIGN, request).answer().body());
+
+    assertThat(denied.get("message").textValue()).endsWith("the value is higher");
+    assertThat(app.caller().open(denied.get("sealed").toString()).get("message").textValue())
+        .endsWith(ending);
+    assertThat(app.call("POST", "/kms/batch", batch).at("/results/0/message").textValue())
+        .endsWith(ending);
+  }
+
+  @Test
+  void deadlineThatOnlyAStaleBlockForbidsIsUndecided() {
+    ObjectNode policy = expiringPayment();
+    policy.remove("budgets");
+    policy.withObject("/allow/0/typed_data/fields").remove("value");
+    ObjectNode request = with(policy);
+    request.setAll((ObjectNode) BOUNDED.at("/policies/0/requests/0/request").deepCopy());
+    ObjectNode message = request.withObject("/typed_data/message");
+    long now = node.clock.instant().getEpochSecond();
+    node.world.chainFacts.setBlockTime(now - 1000);
+
+    message.put("validBefore", now + 86_400);
+    assertRefused(app.send("POST", SIGN, request), 403, "policy_denied", "too far ahead");
+    message.put("validBefore", now + 3600);
+    assertRefused(app.send("POST", SIGN, request), 503, "undecided", "newest block is too old");
+    node.world.chainFacts.setBlockTime(now);
+    assertOk(app.send("POST", SIGN, request));
+  }
+
+  private static ObjectNode expiringPayment() {
+    ObjectNode policy = BOUNDED.at("/policies/0/policy").deepCopy();
+    policy.withArray("/allow").remove(1);
+    return policy;
   }
 
   @Test

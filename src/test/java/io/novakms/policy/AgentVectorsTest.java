@@ -24,7 +24,8 @@ class AgentVectorsTest {
   private static final String OTHER_MEASUREMENT = "0x" + "11".repeat(32);
 
   static Stream<Arguments> requests() {
-    return PolicyVectors.cases(AGENTS, "policies")
+    return Stream.of(AGENTS, PolicyVectors.BOUNDED)
+        .flatMap(file -> PolicyVectors.cases(file, "policies"))
         .flatMap(
             vector ->
                 StreamSupport.stream(vector.getPayload().get("requests").spliterator(), false)
@@ -38,6 +39,7 @@ class AgentVectorsTest {
 
     assertThat(amounts.isPresent()).isEqualTo(example.get("allowed").booleanValue());
     assertThat(amounts).isEqualTo(Optional.ofNullable(example.get("charges")));
+    assertThat(SharedEvaluations.isUndecided(vector, example)).isEqualTo(example.has("undecided"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.novakms.policy;
 
 import static io.novakms.policy.PolicyVectors.AGENTS;
+import static io.novakms.policy.PolicyVectors.BOUNDED;
 import static io.novakms.policy.PolicyVectors.CASES;
 import static io.novakms.policy.PolicyVectors.RELEASED;
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
@@ -27,6 +28,7 @@ class NormalFormTest {
     return Stream.of(
             cases(SPECIFIED, "policies"),
             cases(AGENTS, "policies"),
+            cases(BOUNDED, "policies"),
             cases(CASES, "valid"),
             cases(RELEASED, "policies"))
         .flatMap(section -> section);
@@ -63,7 +65,7 @@ class NormalFormTest {
   }
 
   static Stream<Named<JsonNode>> invalid() {
-    return cases(AGENTS, "invalid");
+    return Stream.concat(cases(AGENTS, "invalid"), cases(BOUNDED, "invalid"));
   }
 
   @ParameterizedTest

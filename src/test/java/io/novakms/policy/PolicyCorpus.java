@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 final class PolicyCorpus {
   private static final String ADDRESS = "0x" + "ab".repeat(20);
   private static final String BUDGET = "'budgets':{'b':{'max':5,'seconds':60}},";
+  private static final String RATIO = "'min_ratio':{'of':1,'times':4,'per':2}";
 
   private final Set<String> texts = new LinkedHashSet<>();
 
@@ -32,8 +33,124 @@ final class PolicyCorpus {
     corpus.depths();
     corpus.budgets();
     corpus.callers();
-    corpus.edits();
+    corpus.edits(PolicyVectors.AGENTS);
     return List.copyOf(corpus.texts);
+  }
+
+  /** Returns the texts for the members of the extension {@code bounded_policies}. */
+  static List<String> generateBounded() {
+    PolicyCorpus corpus = new PolicyCorpus();
+    corpus.boundedTypes();
+    corpus.boundedValues();
+    corpus.ratioPositions();
+    corpus.wildcards();
+    corpus.edits(PolicyVectors.BOUNDED);
+    return List.copyOf(corpus.texts);
+  }
+
+  private void boundedTypes() {
+    for (String type :
+        words("uint8 uint256 int256 address bytes16 bytes32 bytes uint8[] (uint8)")) {
+      for (String constraint : words("{'max_seconds_ahead':300} {'halves':[{},{}]} {RATIO}")) {
+        pair(type, constraint);
+        member(type + " a,uint8 b)", constraint.replace("RATIO", RATIO));
+      }
+      call("'function':'f(uint8," + type + ")','arguments':[{" + RATIO + "},{}]");
+    }
+    for (String other :
+        words("'min':1 'max':1 'charge':['b'] 'one_of':[1] 'halves':[{},{}] 'each':{}")) {
+      pair("uint8", "{'max_seconds_ahead':1," + other + "}");
+      pair("uint8", "{RATIO," + other + "}");
+      pair("bytes32", "{'halves':[{},{}]," + other + "}");
+      pair("bytes32", "{'halves':[{},{" + other + "}]}");
+    }
+    pair("uint8", "{RATIO,'max_seconds_ahead':'0x10','min':1,'max':2,'charge':['b']}");
+    for (int outer : List.of(14, 15)) {
+      argument(
+          "bytes32" + "[]".repeat(outer), nested("{'each':", "{'halves':[{},{}]}", "}", outer));
+    }
+  }
+
+  private void boundedValues() {
+    String highest = "'0x" + "f".repeat(64) + "' '0x1" + "0".repeat(64) + "'";
+    for (String number :
+        words("0 -0 1 2 -1 1.0 '01' '0x1' '' null true 31622400 31622401 4294967297 " + highest)) {
+      argument("uint8", "{'max_seconds_ahead':" + number + "}");
+      pair("uint8", "{'min_ratio':{'of':" + number + ",'times':4,'per':2}}");
+      pair("uint8", "{'min_ratio':{'of':1,'times':" + number + ",'per':2}}");
+      pair("uint8", "{'min_ratio':{'of':1,'times':4,'per':" + number + "}}");
+    }
+    for (String ratio :
+        words(
+            "{} null [] 1 {'of':1,'times':1} {'of':1,'per':1} {'times':1,'per':1}"
+                + " {'of':1,'times':1,'per':1,'max':1}")) {
+      pair("uint8", "{'min_ratio':" + ratio + "}");
+    }
+    for (String halves :
+        words(
+            "[] [{}] [{},{},{}] {} null [null,{}] {'0':{},'1':{}} [{'max':2},{'max':1}]"
+                + " [{'max':1},{'max':2}] [{'max':'0xF'},{}] [{'max':'0x1Z'},{}] [{RATIO},{}]"
+                + " [{'one_of':['0x02',1]},{'max_seconds_ahead':1}] [{'one_of':['self']},{}]")) {
+      String wide = halves.replace("0xF", "0x" + "f".repeat(32)).replace("Z", "0".repeat(32));
+      pair("bytes32", "{'halves':" + wide + "}");
+    }
+  }
+
+  private void ratioPositions() {
+    String both = "[{" + RATIO + "},{}]";
+    for (String type : words("(uint8,uint8) uint8[2] uint8[] (uint8,bool)")) {
+      pair(type, "{'items':" + both + "}");
+      pair(type + "[]", "{'each':{'items':" + both + "}}");
+    }
+    pair("uint8[]", "{'each':{RATIO}}");
+    pair("(uint8)", "{'items':[{RATIO}]}");
+    pair("bytes", "{'call':{'function':'g(uint8)','arguments':[{RATIO}]}}");
+    String call = "{'call':{'function':'g(uint8,uint8)','arguments':" + both + "}}";
+    argument("bytes", call);
+    member("bytes a)", call);
+    member("B a)B(uint8 x,uint8 y)", "{'fields':{'x':{" + RATIO + "}}}");
+  }
+
+  private void wildcards() {
+    String template = "{'transaction':{'chain_id':%s,'to':%s,'max_value':%s,'max_fee':1%s}}";
+    String function = ",'function':'f(uint8)'";
+    for (String rest :
+        List.of(
+            "",
+            function,
+            function + ",'charge':['b']",
+            function + ",'arguments':[{'min':1}]",
+            function + ",'arguments':[{'charge':['b']}]",
+            function + ",'nonce_limit':{'base':1}",
+            ",'function':'f(bytes32)','arguments':[{'halves':[{},{'charge':['b']}]}]")) {
+      for (String value : words("0 '0x00' 1")) {
+        rule(template.formatted("'any'", "[@]", value, rest));
+        rule(template.formatted("1", "'any'", value, rest));
+        rule(template.formatted("'any'", "'any'", value, rest));
+      }
+    }
+    for (String any : words("'Any' 'ANY' 'any\\n' ['any'] ['any',@] '*' 0 [] @")) {
+      rule(template.formatted(any, "[@]", 0, function));
+      rule(template.formatted(1, any, 0, function));
+    }
+    rule("{'typed_data':{'chain_id':'any','verifying_contract':@,'type':'A()'}}");
+    rule("{'typed_data':{'chain_id':1,'verifying_contract':'any','type':'A()'}}");
+    rule(
+        String.join(
+            ",",
+            template.formatted(9, "[@]", 0, function),
+            template.formatted("'any'", "[@]", 0, function),
+            template.formatted(9, "'any'", 0, function)));
+  }
+
+  /** Adds a constraint on the first of two parameters, of which the second is an integer. */
+  private void pair(String type, String constraint) {
+    call(
+        "'function':'f("
+            + type
+            + ",uint8)','arguments':["
+            + constraint.replace("RATIO", RATIO)
+            + ",{}]");
   }
 
   private void integers() {
@@ -251,10 +368,10 @@ final class PolicyCorpus {
   }
 
   /** Adds the specification's policies with one character changed or removed. */
-  private void edits() {
+  private void edits(JsonNode file) {
     Random random = new Random(58);
     String syntax = "0189afAx\"(),[] :";
-    for (JsonNode vector : PolicyVectors.AGENTS.get("policies")) {
+    for (JsonNode vector : file.get("policies")) {
       for (int i = 0; i < 12; i++) {
         StringBuilder text = new StringBuilder(vector.get("policy").toString());
         int at = random.nextInt(text.length());

@@ -19,16 +19,25 @@ import org.junit.jupiter.api.Test;
  * PolicyCorpus}, {@code -Dkms.corpus.record=true} writes it again.
  */
 class PolicyCorpusTest {
-  private static final Path FILE = Path.of("src/test/resources/vectors/policy-corpus.jsonl");
+  private static final Path VECTORS = Path.of("src/test/resources/vectors");
 
   @Test
   void fileHasTheNodesVerdictOnEveryPolicy() throws IOException {
-    List<String> lines = PolicyCorpus.generate().stream().map(text -> verdict(text) + "").toList();
+    assertRecorded(VECTORS.resolve("policy-corpus.jsonl"), PolicyCorpus.generate());
+  }
+
+  @Test
+  void fileHasTheNodesVerdictOnEveryBoundedPolicy() throws IOException {
+    assertRecorded(VECTORS.resolve("policy-corpus-bounded.jsonl"), PolicyCorpus.generateBounded());
+  }
+
+  private static void assertRecorded(Path file, List<String> texts) throws IOException {
+    List<String> lines = texts.stream().map(text -> verdict(text) + "").toList();
     if (Boolean.getBoolean("kms.corpus.record")) {
-      Files.write(FILE, lines);
+      Files.write(file, lines);
     }
 
-    assertThat(Files.readAllLines(FILE)).zipSatisfy(lines, (a, b) -> assertThat(a).isEqualTo(b));
+    assertThat(Files.readAllLines(file)).zipSatisfy(lines, (a, b) -> assertThat(a).isEqualTo(b));
   }
 
   private static JsonNode verdict(String text) {
@@ -42,16 +51,45 @@ class PolicyCorpusTest {
     }
     line.put("valid", true).put("policy_hash", policy.hash().toString());
     ArrayNode extensions = line.putArray("extensions");
-    if (policy.rules().stream()
-        .flatMap(PolicyCorpusTest::constraints)
-        .anyMatch(Constraint::needsDecoding)) {
+    List<Constraint> constraints =
+        policy.rules().stream()
+            .flatMap(PolicyCorpusTest::constraints)
+            .flatMap(PolicyCorpusTest::withNested)
+            .toList();
+    if (constraints.stream().anyMatch(PolicyCorpusTest::isNested)) {
       extensions.add("nested_policies");
     }
     if (!policy.budgets().isEmpty()) {
       extensions.add("budgets");
     }
     policy.attested().ifPresent(images -> extensions.add("attested_callers"));
+    if (constraints.stream().anyMatch(PolicyCorpusTest::isBounded)
+        || policy.rules().stream().anyMatch(PolicyCorpusTest::hasAny)) {
+      extensions.add("bounded_policies");
+    }
     return line;
+  }
+
+  private static boolean isNested(Constraint constraint) {
+    return constraint instanceof Constraint.Range range
+        ? range.min().isPresent() || !range.charge().isEmpty()
+        : constraint.needsDecoding() && !isBounded(constraint);
+  }
+
+  private static boolean isBounded(Constraint constraint) {
+    return constraint instanceof Constraint.Range range
+        ? range.maxSecondsAhead().isPresent() || range.minRatio().isPresent()
+        : constraint instanceof Constraint.Halves;
+  }
+
+  private static boolean hasAny(Rule rule) {
+    return rule instanceof TransactionRule tx && (tx.isAnyChain() || tx.isAnyContract());
+  }
+
+  private static Stream<Constraint> withNested(Constraint constraint) {
+    return Stream.concat(
+        Stream.of(constraint),
+        constraint.children().stream().flatMap(PolicyCorpusTest::withNested));
   }
 
   private static Stream<Constraint> constraints(Rule rule) {

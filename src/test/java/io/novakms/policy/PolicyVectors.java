@@ -17,6 +17,9 @@ public final class PolicyVectors {
   /** The specification's known answers for nested constraints, budgets and attested callers. */
   public static final JsonNode AGENTS = load("/vectors/agents.json");
 
+  /** Known answers for the members of the extension {@code bounded_policies}. */
+  public static final JsonNode BOUNDED = load("/vectors/bounded.json");
+
   /** Further valid policies, refused policies and evaluations. */
   public static final JsonNode CASES = load("/vectors/policies.json");
 

@@ -73,10 +73,11 @@ class ReleasedDecisionsTest {
   /** Returns "allowed" with the charges, or the rule and the field that the denial names. */
   private static String decision(JsonNode line, JsonNode example) {
     try {
-      return policy(line).checkSignable(
-          SharedEvaluations.signable(example.get("request")),
-          () -> Wallet.parse(line.path("self").asText(Wallet.NOBODY.address())),
-          Instant.ofEpochSecond(example.get("block_time").longValue()))
+      return policy(line)
+          .checkSignable(
+              SharedEvaluations.signable(example.get("request")),
+              () -> Wallet.parse(line.path("self").asText(Wallet.NOBODY.address())),
+              Instant.ofEpochSecond(example.get("block_time").longValue()))
           .stream()
           .map(charge -> " " + charge.budget().name() + "=" + charge.amount())
           .collect(Collectors.joining("", "allowed", ""));
@@ -92,7 +93,8 @@ class ReleasedDecisionsTest {
   private static List<JsonNode> recorded() throws IOException {
     List<JsonNode> lines = new ArrayList<>();
     for (String file : List.of("decisions.jsonl", "decisions-1.2.0.jsonl")) {
-      Files.readAllLines(DIRECTORY.resolve(file)).forEach(line -> lines.add(StrictJson.value(line)));
+      Files.readAllLines(DIRECTORY.resolve(file))
+          .forEach(line -> lines.add(StrictJson.value(line)));
     }
     return lines;
   }

@@ -36,6 +36,10 @@ class RemovedConditionsTest {
   /** A call of {@link Match#require}, up to its second argument. */
   private static final Pattern CONDITION = Pattern.compile("\\.require\\(\\s*([^,]+),");
 
+  /** A comparison with a limit, up to its second argument. */
+  private static final Pattern LIMIT =
+      Pattern.compile("\\.at(Most|Least|MostAhead)\\(\\s*([^,]+),\\s*[^,]+,");
+
   /** Weakenings inside of conditions: the file, the text, and its replacement. */
   private static final List<List<String>> WEAKENINGS =
       List.of(
@@ -48,8 +52,13 @@ class RemovedConditionsTest {
           List.of("Policy", "if (charges.isEmpty())", "if (false)"),
           List.of(
               "TransactionRule",
-              "tx.to().filter(to::contains).isPresent()",
-              "tx.to().map(to::contains).orElse(true)"),
+              "to.contains(one)).isPresent()",
+              "to.contains(one)).isPresent() || tx.to().isEmpty()"),
+          List.of("Match", "needsNewerBlock = true;", ""),
+          List.of("Match", "time.clockSeconds()", "time.blockSeconds()"),
+          List.of("MinRatio", ".add(per).subtract(BigInteger.ONE)", ""),
+          List.of("Constraint", "|| maxSecondsAhead.isPresent()", ""),
+          List.of("Constraint", "|| minRatio.isPresent()", ""),
           List.of("NonceLimit", ".max(BigInteger.ZERO)", ".abs()"),
           List.of("NonceLimit", ".divide(everySeconds)", ""),
           List.of("Policy", "continue;", "return List.of();"));
@@ -72,9 +81,17 @@ class RemovedConditionsTest {
           String changed = new StringBuilder(source).insert(found.end(), " true ||").toString();
           mutants.add(new Mutant(name, "without " + found.group(1), changed));
         }
+        for (Matcher found = LIMIT.matcher(source); found.find(); ) {
+          String passing = found.group(1).equals("Least") ? "ONE.shiftLeft(600)" : "ZERO";
+          String call =
+              ".at%s(%s, BigInteger.%s,".formatted(found.group(1), found.group(2), passing);
+          String changed =
+              new StringBuilder(source).replace(found.start(), found.end(), call).toString();
+          mutants.add(new Mutant(name, "without the limit of " + found.group(2), changed));
+        }
       }
     }
-    assertThat(mutants).as("conditions found").hasSizeGreaterThanOrEqualTo(19);
+    assertThat(mutants).as("conditions found").hasSizeGreaterThanOrEqualTo(22);
     for (List<String> change : WEAKENINGS) {
       String source = Files.readString(SOURCES.resolve(change.get(0) + ".java"));
       assertThat(source).contains(change.get(1));

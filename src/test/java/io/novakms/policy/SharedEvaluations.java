@@ -22,9 +22,13 @@ public final class SharedEvaluations implements Supplier<List<String>> {
     PolicyVectors.cases(PolicyVectors.CASES, "evaluations")
         .filter(one -> isAllowed(one.getPayload()) != one.getPayload().get("allowed").asBoolean())
         .forEach(one -> wrong.add(one.getName()));
-    for (JsonNode vector : PolicyVectors.AGENTS.get("policies")) {
+    List<JsonNode> vectors = new ArrayList<>();
+    PolicyVectors.AGENTS.get("policies").forEach(vectors::add);
+    PolicyVectors.BOUNDED.get("policies").forEach(vectors::add);
+    for (JsonNode vector : vectors) {
       for (JsonNode example : vector.get("requests")) {
-        if (!amounts(vector, example).equals(Optional.ofNullable(example.get("charges")))) {
+        if (!amounts(vector, example).equals(Optional.ofNullable(example.get("charges")))
+            || isUndecided(vector, example) != example.has("undecided")) {
           wrong.add(example.get("name").textValue());
         }
       }
@@ -32,11 +36,29 @@ public final class SharedEvaluations implements Supplier<List<String>> {
     return wrong;
   }
 
-  /** Returns the charges for a request of {@link PolicyVectors#AGENTS}. */
+  /**
+   * Returns the charges for a request of {@link PolicyVectors#AGENTS} or {@link
+   * PolicyVectors#BOUNDED}.
+   */
   static List<Charge> charges(JsonNode vector, JsonNode example) {
     Wallet self = Wallet.parse(vector.get("address").textValue());
+    long block = example.path("block_time").asLong();
+    PolicyTime time =
+        new PolicyTime(
+            Instant.ofEpochSecond(block),
+            Instant.ofEpochSecond(example.path("clock").asLong(block)));
     return Policy.parse(vector.get("policy"))
-        .checkSignable(signable(example.get("request")), () -> self, Instant.EPOCH);
+        .checkSignable(signable(example.get("request")), () -> self, time);
+  }
+
+  /** Returns whether only a newer block can decide the request. */
+  static boolean isUndecided(JsonNode vector, JsonNode example) {
+    try {
+      charges(vector, example);
+      return false;
+    } catch (PolicyDeniedException | StaleBlockException e) {
+      return e instanceof StaleBlockException;
+    }
   }
 
   /** Returns the amounts above zero by budget; empty if the request is denied. */
@@ -47,7 +69,7 @@ public final class SharedEvaluations implements Supplier<List<String>> {
           .filter(charge -> charge.amount().signum() > 0)
           .forEach(charge -> amounts.put(charge.budget().name(), charge.amount().toString()));
       return Optional.of(amounts);
-    } catch (PolicyDeniedException e) {
+    } catch (PolicyDeniedException | StaleBlockException e) {
       return Optional.empty();
     }
   }

@@ -74,7 +74,8 @@ public final class NodeEntry {
             node.catchUp(),
             node.config());
     KeyOperations keys =
-        new KeyOperations(node.chainFacts(), node.attested(), node.ledgers(), node.metrics());
+        new KeyOperations(
+            node.chainFacts(), node.attested(), node.ledgers(), node.metrics(), clock);
     PersonBeans people = new PersonBeans(node);
     this.apps = new AppsResource(people.guard(), people.admins(), people.secrets(data), keys);
     this.routes = new DirectRoutes(guard, data, node.nonces(), node.limits(), keys, node.metrics());

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 record Action(String name, List<Slot> slots) {
   private static final Constraint ANY = new Constraint.Any();
+  private static final int HALF_BYTES = 16;
 
   /** Returns what {@code rule} allows; empty for a message or a payment without call data. */
   static Optional<Action> of(Rule rule) {
@@ -87,12 +88,26 @@ record Action(String name, List<Slot> slots) {
       parts = components(subject, tuple, constraint, tupleNames);
     } else if (type instanceof ValueType.Struct struct && !isInFreeValue) {
       parts = members(" of " + subject, struct, constraint, constraint.equals(ANY));
+    } else if (constraint instanceof Constraint.Halves halves) {
+      parts = halves(subject, name, halves);
     }
     Optional<Action> call =
         constraint instanceof Constraint.Call nested
             ? Optional.of(of(nested.call(), " of " + nested.call().function().name()))
             : Optional.empty();
     return new Slot(subject, name, type, constraint, parts, call);
+  }
+
+  private static List<Slot> halves(String subject, String name, Constraint.Halves halves) {
+    ValueType type = new ValueType.Atom("uint128", ValueType.Atom.Kind.UINT, HALF_BYTES);
+    List<String> names = KnownContracts.halfNames(name);
+    List<Slot> parts = new ArrayList<>();
+    for (String which : List.of("the first half", "the last half")) {
+      String own = names.get(parts.size());
+      String half = which + (own.isEmpty() ? "" : " (" + own + ")") + " of " + subject;
+      parts.add(slot(half, own, type, halves.children().get(parts.size()), List.of(), false));
+    }
+    return parts;
   }
 
   private static List<Slot> members(

@@ -113,6 +113,15 @@ final class KnownContracts {
     return names == null ? List.of() : List.of(names.split(" "));
   }
 
+  /** Returns the names of the halves of the {@code bytes32} member {@code name}; "" if unknown. */
+  static List<String> halfNames(String name) {
+    return switch (name) {
+      case "accountGasLimits" -> List.of("verificationGasLimit", "callGasLimit");
+      case "gasFees" -> List.of("maxPriorityFeePerGas", "maxFeePerGas");
+      default -> List.of("", "");
+    };
+  }
+
   /** Returns whether any value of {@code slot} is safe in {@code action}. */
   static boolean isHarmless(Action action, Slot slot) {
     return ALWAYS_HARMLESS.contains(slot.name())

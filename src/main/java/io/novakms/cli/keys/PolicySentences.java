@@ -95,11 +95,11 @@ final class PolicySentences {
             ? ""
             : " Its value and highest fee are charged, in wei, to " + names(rule.charge()) + ".";
     String count = rule.budgets().isEmpty() ? " The number of transactions is unlimited." : "";
-    return "On chain %s, it may %s%s.%s Each transaction sends %s and pays at most %s for gas.%s%s"
+    return "On %s, it may %s%s.%s Each transaction sends %s and pays at most %s for gas.%s%s"
         .formatted(
-            rule.chainId(),
+            rule.isAnyChain() ? "any chain" : "chain " + rule.chainId(),
             action,
-            alternatives(rule.to()),
+            rule.isAnyContract() ? "any contract" : alternatives(rule.to()),
             Action.of(rule).map(call -> slots(call.slots())).orElse(""),
             value(rule),
             Currency.amount(rule.chainId(), rule.maxFee()),
@@ -173,6 +173,17 @@ final class PolicySentences {
     List<String> conditions = new ArrayList<>();
     range.min().ifPresent(min -> conditions.add(" must be at least " + min));
     range.max().ifPresent(max -> conditions.add(" must be at most " + max));
+    range
+        .maxSecondsAhead()
+        .ifPresent(
+            seconds -> conditions.add(" must be a time at most " + duration(seconds) + " ahead"));
+    range
+        .minRatio()
+        .ifPresent(
+            ratio ->
+                conditions.add(
+                    " must be at least %s/%s of value %s in the same list"
+                        .formatted(ratio.times(), ratio.per(), ratio.of() + 1)));
     if (!range.charge().isEmpty()) {
       conditions.add(" is charged to " + names(range.charge()));
     }

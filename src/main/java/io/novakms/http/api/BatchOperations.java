@@ -117,19 +117,19 @@ final class BatchOperations {
   }
 
   private static ObjectNode result(Attempt<JsonNode> attempt, RequestAudit audit) {
-    Response error;
     try {
       JsonNode response = attempt.get();
       audit.handled();
       return result(Response.Status.OK.getStatusCode(), response);
     } catch (KmsException e) {
       audit.refused(e);
-      error = Errors.answer(e);
+      Response refusal = Errors.answer(e);
+      return result(refusal.getStatus(), Errors.bodyInEnvelope(refusal, e));
     } catch (RuntimeException e) {
       audit.failed();
-      error = Errors.fault(e);
+      Response fault = Errors.fault(e);
+      return result(fault.getStatus(), Json.tree(fault.getEntity()));
     }
-    return result(error.getStatus(), Json.tree(error.getEntity()));
   }
 
   private static ObjectNode result(int status, JsonNode fields) {

@@ -22,14 +22,18 @@ import io.novakms.model.Wallet;
 import io.novakms.policy.Charge;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyDeniedException;
+import io.novakms.policy.PolicyTime;
+import io.novakms.policy.StaleBlockException;
 import io.novakms.proof.AppKeyStatement;
 import io.novakms.registry.AppCaller;
 import io.novakms.registry.ChainFacts;
 import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;
+import io.novakms.sync.lookup.UndecidedException;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.math.BigInteger;
+import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +45,7 @@ import java.util.Optional;
 @Dependent
 public class KeyOperations {
   private final ChainFacts chain;
+  private final Clock clock;
   private final NodeMetrics metrics;
   private final CallerImages images;
   private final KeyBudgets budgets;
@@ -49,7 +54,12 @@ public class KeyOperations {
   /** Creates the operations of a node that reads {@code chain} and counts in {@code metrics}. */
   @Inject
   public KeyOperations(
-      ChainFacts chain, AttestedCallers attested, Ledgers ledgers, NodeMetrics metrics) {
+      ChainFacts chain,
+      AttestedCallers attested,
+      Ledgers ledgers,
+      NodeMetrics metrics,
+      Clock clock) {
+    this.clock = clock;
     this.budgets = new KeyBudgets(ledgers, metrics.signatures());
     this.chain = chain;
     this.images = new CallerImages(attested);
@@ -174,8 +184,10 @@ public class KeyOperations {
   private List<Charge> enforce(Policy policy, AppCaller caller, Signable signable, SigningKey key) {
     enforce(policy, caller);
     try {
-      return policy.checkSignable(
-          signable, () -> key.address().orElseThrow(), chain.newestBlockTime());
+      PolicyTime time = new PolicyTime(chain.newestBlockTime(), clock.instant());
+      return policy.checkSignable(signable, () -> key.address().orElseThrow(), time);
+    } catch (StaleBlockException e) {
+      throw new UndecidedException(e.getMessage());
     } catch (PolicyDeniedException e) {
       throw counted(e);
     }

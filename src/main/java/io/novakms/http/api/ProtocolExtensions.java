@@ -15,6 +15,7 @@ final class ProtocolExtensions {
           "key_policies",
           "key_proofs",
           "nested_policies",
+          "bounded_policies",
           "pinned_clusters",
           "attested_callers");
 

@@ -6,6 +6,7 @@ import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.http.message.Errors;
 import io.novakms.http.message.Json;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
@@ -100,8 +101,18 @@ public class Bindings {
    * @param field the name of the ciphertext
    */
   ResponseBuilder refusal(Binding binding, TeePublicKey key, String field, Response refusal) {
+    return refusal(binding, key, field, refusal, (ObjectNode) Json.tree(refusal.getEntity()));
+  }
+
+  /** Returns the refusal for {@code error}, whose sealed twin may say more than the plain body. */
+  ResponseBuilder refusal(Binding binding, TeePublicKey key, String field, KmsException error) {
+    Response refusal = Errors.answer(error);
+    return refusal(binding, key, field, refusal, Errors.bodyInEnvelope(refusal, error));
+  }
+
+  private ResponseBuilder refusal(
+      Binding binding, TeePublicKey key, String field, Response refusal, ObjectNode twin) {
     ObjectNode error = (ObjectNode) Json.tree(refusal.getEntity());
-    ObjectNode twin = error.deepCopy();
     twin.set(Binding.FIELD, binding.ofAnswer(refusal.getStatus(), clock.millis()));
     try {
       error.set("sealed", envelopes.seal(key, twin, field));

@@ -212,7 +212,7 @@ public class RequestGuard {
       } catch (KmsException e) {
         count(policy.kind(), step, e);
         audit.refused(e);
-        answer = bindings.refusal(binding, key, field, Errors.answer(e));
+        answer = bindings.refusal(binding, key, field, e);
       } catch (RuntimeException e) {
         audit.failed();
         answer = bindings.refusal(binding, key, field, Errors.fault(e));

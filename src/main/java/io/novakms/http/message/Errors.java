@@ -1,11 +1,13 @@
 package io.novakms.http.message;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.BusyException;
 import io.novakms.auth.RateLimitedException;
 import io.novakms.budget.BudgetExceededException;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.policy.PolicyDeniedException;
 import io.novakms.sync.lookup.UndecidedException;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
@@ -55,6 +57,14 @@ public final class Errors {
       answer.header(HttpHeaders.RETRY_AFTER, undecided.retryAfter().toSeconds());
     }
     return answer.build();
+  }
+
+  /** Returns the body of {@code response}, with the values that only the caller may read. */
+  public static ObjectNode bodyInEnvelope(Response response, KmsException error) {
+    ObjectNode body = (ObjectNode) Json.tree(response.getEntity());
+    return error instanceof PolicyDeniedException denial
+        ? body.put("message", denial.messageWithValues())
+        : body;
   }
 
   /** The answer to an unexpected failure: no detail, but in the log, under the request's id. */

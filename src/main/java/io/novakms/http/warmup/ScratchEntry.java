@@ -53,7 +53,8 @@ public record ScratchEntry(OwnCaller caller, Tee tee, DirectRoutes routes, NodeM
             node.catchUp(),
             config);
     KeyOperations keys =
-        new KeyOperations(node.chainFacts(), node.attested(), node.ledgers(), parts.metrics());
+        new KeyOperations(
+            node.chainFacts(), node.attested(), node.ledgers(), parts.metrics(), node.clock());
     return new ScratchEntry(
         caller,
         parts.tee(),
