@@ -1,5 +1,10 @@
 package io.novakms.cli;
 
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,19 +22,28 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Map;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
+import java.util.Optional;
+import java.net.URI;
+import java.io.ByteArrayOutputStream;
+import io.novakms.testing.ReleasedZip;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnerKeyFile;
+import io.novakms.dev.AppKeyFiles;
+import io.novakms.cli.setup.IdentityFile;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens the directories that {@code init} and {@code dev --data} of release 1.1.0 wrote. */
+/** Opens the files and directories that {@code nova-kms} of releases 1.1.0 and 1.2.0 wrote. */
 class ReleasedDirectoriesTest {
   @TempDir private Path directory;
 
-  @Test
-  void nodeDirectoryHasValidSettingsAndTheKeysThatWereRegistered()
+  @ParameterizedTest
+  @ValueSource(strings = {"init-1.1.0.zip", "init-1.2.0.zip"})
+  void nodeDirectoryHasValidSettingsAndTheKeysThatWereRegistered(String zip)
       throws IOException, GeneralSecurityException {
-    unpack("init-1.1.0.zip");
+    unpack(zip);
     Map<String, String> settings = SettingsFile.read(directory.resolve("node.env"));
     // The node runs in its directory, and this test does not.
     settings.compute("KMS_CA_FILE", (name, file) -> directory.resolve(file).toString());
@@ -68,14 +82,94 @@ class ReleasedDirectoriesTest {
     }
   }
 
-  private void unpack(String name) throws IOException {
-    try (ZipInputStream zip =
-        new ZipInputStream(getClass().getResourceAsStream("/released/directories/" + name))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path file = directory.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(zip, file);
-      }
+  @Test
+  void dataDirectoryWithLedgersKeepsItsValueSecretAndStoredObject() throws Exception {
+    unpack("dev-data-1.2.0.zip");
+
+    try (DevCluster cluster = DevCluster.start(DevOptions.defaults().withData(directory))) {
+      TestShell app =
+          DevApps.ownerShell(cluster).with("NOVA_KMS_APP_KEYS", directory.resolve("app-2"));
+      HttpRequest object =
+          HttpRequest.newBuilder(cluster.apps().get(0).capsuleUrl().resolve("/v1/s3/get"))
+              .POST(BodyPublishers.ofString("{\"key\":\"notes/a.txt\"}"))
+              .timeout(Duration.ofMinutes(1))
+              .build();
+
+      assertThat(app.run("kv", "get", "greeting").ok().out()).isEqualTo("kept by 1.2.0");
+      assertThat(app.run("secret", "list", "--app", 2).ok().out()).contains("TOKEN");
+      assertThat(HttpClient.newHttpClient().send(object, BodyHandlers.ofString()).body())
+          .isEqualTo("{\"value\":\"c3RvcmVkIGJ5IDEuMi4w\",\"content_type\":\"text/plain\"}");
     }
+  }
+
+  @Test
+  void keysOfAnOwnerAndOfAnAppOpen() throws IOException {
+    unpack("command-1.2.0.zip");
+    CryptoProviders crypto = CryptoProviders.available();
+
+    OwnerKeyFile owner = new OwnerKeyFile(directory.resolve("owner.json"), crypto);
+    TeeKeys app = new AppKeyFiles(directory.resolve("shop")).read(crypto);
+
+    assertThat(owner.read("written by 1.2.0"::toCharArray).wallet().address())
+        .isEqualTo("0xe4778f00fca87c8e5b04855c611b7011dea05876");
+    assertThat(IdentityFile.read(directory.resolve("shop")))
+        .isEqualTo(
+            new IdentityFile(
+                app.walletKey().wallet(), app.envelopeKeys().publicKey(), Optional.empty()));
+  }
+
+  @Test
+  void developmentCaIssuesAnotherCertificate() throws IOException {
+    unpack("command-1.2.0.zip");
+    String authority = Files.readString(directory.resolve("ca/ca.pem"));
+    TestShell shell =
+        new TestShell()
+            .with("NODE_URL", "https://rpc.example")
+            .with("NOVA_APP_REGISTRY_ADDRESS", "0x" + "11".repeat(20))
+            .with("KMS_REGISTRY_ADDRESS", "0x" + "22".repeat(20))
+            .with("KMS_APP_ID", 1);
+
+    shell.run("init", directory.resolve("node"), "--dev-ca", directory.resolve("ca")).ok();
+
+    assertThat(directory.resolve("node/ca.pem")).hasContent(authority);
+  }
+
+  @Test
+  void publishedProofVerifies() throws IOException {
+    unpack("command-1.2.0.zip");
+    String signer = "0x2df9a66da86fe10719c6eb39a8cb957dcf9a6bb9";
+
+    TestShell.Result result =
+        new TestShell().run("key", "verify", directory.resolve("proof.json"), "--cluster-key", signer, "--min-generation", 0);
+
+    assertThat(result.ok().out()).containsIgnoringCase("0x61dd9fda96f1fc4ba0ace6f6a0a2c92de62dc831");
+  }
+
+  @Test
+  void cachedNodesAreFoundForTheSameSettings() throws IOException {
+    unpack("command-1.2.0.zip");
+    ClusterSettings settings =
+        ClusterSettings.of(
+            Optional.empty(),
+            Optional.of(URI.create("http://127.0.0.1:19011")),
+            Map.of(
+                "NOVA_APP_REGISTRY_ADDRESS", "0x5fbdb2315678afecb367f032d93f642f64180aa3",
+                "KMS_APP_ID", "1"));
+    Shell shell =
+        new TestShell()
+            .with("XDG_CACHE_HOME", directory.resolve("cache"))
+            .shell(new ByteArrayOutputStream(), new ByteArrayOutputStream());
+
+    LastKnownNodes known =
+        LastKnownNodes.fileFor(settings, shell).flatMap(LastKnownNodes::read).orElseThrow();
+
+    assertThat(known.readAt()).isEqualTo("2026-12-28T04:18:33Z");
+    assertThat(known.nodes())
+        .extracting(node -> node.wallet().address())
+        .containsExactly("0xb3ddf442027098ff656f0ba93b96859ecc6412a8");
+  }
+
+  private void unpack(String name) throws IOException {
+    ReleasedZip.unpack(name, directory);
   }
 }
