@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import io.novakms.registry.rpc.RpcDouble;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -54,6 +56,7 @@ class InitCommandTest {
     Map<String, String> settings = SettingsFile.read(second.resolve("node.env"));
     assertThat(settings)
         .containsEntry("NODE_URL", PROVIDERS)
+        .containsEntry("CHAIN_MAX_AGE_SECONDS", "120")
         .containsEntry("HTTPS_PORT", "9442")
         .containsEntry("HEALTH_PORT", "8082");
     KeystoreFile keys =
@@ -72,6 +75,21 @@ class InitCommandTest {
             .endsWith("------");
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, , 120", "true, , ", "false, 0, 0", "true, 30, 30"})
+  void blocksGetAMaximumAgeUnlessTheChainMinesOnDemandOrTheUserChoosesOne(
+      boolean minesOnDemand, String chosen, String written) {
+    try (RpcDouble chain =
+        RpcDouble.answering(call -> RpcDouble.result(BooleanNode.valueOf(minesOnDemand)))) {
+      String setting = chosen == null ? "KMS_CONSOLE=true" : "CHAIN_MAX_AGE_SECONDS=" + chosen;
+
+      shell.with("NODE_URL", chain.url()).run("init", node, "--dev-ca", ca, "--set", setting).ok();
+    }
+
+    assertThat(SettingsFile.read(node.resolve("node.env")).get("CHAIN_MAX_AGE_SECONDS"))
+        .isEqualTo(written);
   }
 
   @Test

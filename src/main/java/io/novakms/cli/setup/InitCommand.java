@@ -30,7 +30,9 @@ import picocli.CommandLine.Parameters;
     name = "init",
     description = {
       "Create a node's directory, with its settings, keys and TLS key store.",
-      "Several directories get consecutive ports, for a cluster on one machine."
+      "Several directories get consecutive ports, for a cluster on one machine.",
+      "Unless the chain mines only on demand, nodes treat two minutes without a new block as an"
+          + " outage (CHAIN_MAX_AGE_SECONDS)."
     },
     footer = {
       "  nova-kms init node-1 node-2 node-3 --settings cluster.env --dev-ca ca",
@@ -162,6 +164,9 @@ public final class InitCommand extends Subcommand {
     }
     if (tls.developmentCa != null) {
       settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
+    }
+    if (!chosen.containsKey(BlockAgeLimit.SETTING) && BlockAgeLimit.suits(cluster.settings().rpc())) {
+      settings.put(BlockAgeLimit.SETTING, BlockAgeLimit.SECONDS);
     }
     settings.putAll(chosen);
     List<NodeDirectory> nodes = new ArrayList<>();
