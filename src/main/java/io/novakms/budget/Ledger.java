@@ -1,5 +1,7 @@
 package io.novakms.budget;
 
+import java.util.List;
+import io.novakms.model.NotServedException;
 import io.novakms.policy.Budget;
 import io.novakms.policy.Charge;
 import java.math.BigInteger;
@@ -17,8 +19,11 @@ import java.util.TreeMap;
  * within the same 24th of a window share a slot. Does no I/O. Not thread-safe.
  */
 final class Ledger {
-  /** As many as a batch has operations, so that a whole batch can be repeated for free. */
-  static final int MAX_IDENTITIES = 100;
+  /**
+   * Twice as many as a batch has operations, so that a whole batch can be repeated for free while
+   * others pay. With more, a ledger with one budget could exceed 16 KiB.
+   */
+  static final int MAX_IDENTITIES = 200;
 
   /** A budget needs more than 25 slots only while the newest block lags behind the clock. */
   static final int MAX_SLOTS = 128;
@@ -29,7 +34,10 @@ final class Ledger {
   /** For each budget, the sums of its charges by the time at which they end. */
   final SortedMap<String, NavigableMap<Long, BigInteger>> slots = new TreeMap<>();
 
-  /** The identities that were charged last, oldest first. */
+  /**
+   * The identities that were signed last, oldest first. None is dropped before the ledger is stored,
+   * because each operation of a repeated batch would otherwise drop the identity of the next.
+   */
   final Map<BigInteger, Charged> identities = new LinkedHashMap<>();
 
   /**
@@ -61,6 +69,26 @@ final class Ledger {
     return slots.values().stream().mapToLong(NavigableMap::lastKey).max().orElse(0);
   }
 
+  /** Returns the identities that are stored, oldest first. */
+  List<Map.Entry<BigInteger, Charged>> newestIdentities() {
+    return identities.entrySet().stream()
+        .skip(Math.max(0, identities.size() - MAX_IDENTITIES))
+        .toList();
+  }
+
+  /**
+   * Returns the total of the charges of {@code budget}, as the other nodes count it too.
+   *
+   * @throws NotServedException if it includes a charge only because this node's block is stale
+   */
+  BigInteger usage(Budget budget, LedgerTime now) {
+    NavigableMap<Long, BigInteger> sums = slotsOf(budget);
+    if (!sums.isEmpty()) {
+      now.requireBlockFor(sums.firstKey());
+    }
+    return used(budget);
+  }
+
   /** Returns the total of the charges of {@code budget}. */
   BigInteger used(Budget budget) {
     return slotsOf(budget).values().stream().reduce(BigInteger.ZERO, BigInteger::add);
@@ -71,6 +99,7 @@ final class Ledger {
    *
    * @return the amounts that were added, by budget, without amounts of zero
    * @throws BudgetExceededException for the budget that lacks room the longest
+   * @throws NotServedException if a budget lacks room only because this node's block is stale
    */
   SortedMap<String, BigInteger> charge(Spending spending, LedgerTime now) {
     Charged earlier = identities.getOrDefault(spending.identity(), Charged.NOTHING);
@@ -86,8 +115,10 @@ final class Ledger {
         largest.put(charge.budget().name(), charge.amount());
       }
     }
-    if (!added.isEmpty()) {
-      remember(spending.identity(), new Charged(endMs, largest));
+    if (!largest.isEmpty()) {
+      // A free repetition also becomes the newest, because the client may have to repeat it again.
+      identities.remove(spending.identity());
+      identities.put(spending.identity(), new Charged(endMs, largest));
     }
     return added;
   }
@@ -99,6 +130,7 @@ final class Ledger {
         .max(Comparator.comparingLong(Shortage::endMs))
         .ifPresent(
             shortage -> {
+              now.requireBlockFor(shortage.endMs());
               throw exceeded(shortage, now);
             });
   }
@@ -148,13 +180,5 @@ final class Ledger {
       sums.merge(sums.firstKey(), oldest, BigInteger::add);
     }
     return endMs;
-  }
-
-  private void remember(BigInteger identity, Charged charged) {
-    identities.remove(identity);
-    identities.put(identity, charged);
-    if (identities.size() > MAX_IDENTITIES) {
-      identities.remove(identities.keySet().iterator().next());
-    }
   }
 }

@@ -34,7 +34,8 @@ final class LedgerCodec {
 
   static byte[] encode(Ledger ledger) {
     SortedSet<String> budgets = new TreeSet<>(ledger.slots.keySet());
-    ledger.identities.values().forEach(charged -> budgets.addAll(charged.amounts().keySet()));
+    List<Map.Entry<BigInteger, Charged>> identities = ledger.newestIdentities();
+    identities.forEach(identity -> budgets.addAll(identity.getValue().amounts().keySet()));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.writeByte(FORMAT);
@@ -43,8 +44,8 @@ final class LedgerCodec {
         out.writeUTF(budget);
         writeSlots(out, ledger.slots.getOrDefault(budget, new TreeMap<>()));
       }
-      out.writeByte(ledger.identities.size());
-      for (Map.Entry<BigInteger, Charged> identity : ledger.identities.entrySet()) {
+      out.writeByte(identities.size());
+      for (Map.Entry<BigInteger, Charged> identity : identities) {
         writeNumber(out, identity.getKey());
         out.writeLong(identity.getValue().endMs());
         for (String budget : budgets) {

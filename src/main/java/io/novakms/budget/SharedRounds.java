@@ -147,6 +147,6 @@ final class SharedRounds<J, R> {
         : Attempt.failed(
             new UndecidedException(
                 "the members did not update the key's budgets in time. Nothing was signed. A charge"
-                    + " may have been made, and repeating the same request does not charge it again"));
+                    + " may have been made. Repeat the same request soon: the ledger does not charge its most recent payments again"));
   }
 }

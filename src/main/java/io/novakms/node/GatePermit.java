@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import io.novakms.model.NotServedException;
 import io.novakms.model.KmsException;
 import io.novakms.secret.VerifiedSecret;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,8 +60,8 @@ public final class GatePermit implements AutoCloseable {
 
   /** Returns the error with which a node in its grace period refuses {@code operation}. */
   public static KmsException refusalInGrace(String operation) {
-    return new KmsException(
-        KmsException.Kind.UNAVAILABLE,
+    return new NotServedException(
+        NotServedException.Why.CHAIN_UNREACHABLE,
         "this node can't read the chain (chain_unreachable), so it refuses "
             + operation
             + " and has changed nothing: try again when the chain is back");

@@ -1,5 +1,9 @@
 package io.novakms.budget;
 
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import io.novakms.model.NotServedException;
+import io.novakms.crypto.StoredValues;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -84,6 +88,67 @@ class LedgerTest {
 
     IntStream.range(0, 100)
         .forEach(identity -> assertThat(charge(identity, of(DAILY, 1))).isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "100, 0", "101, 1", "150, 50"})
+  void repeatedBatchIsChargedOnlyForIdentitiesThatOthersHaveDisplaced(int others, int again) {
+    assertThat(chargeBatch(0, 100)).isEqualTo(100);
+    assertThat(chargeBatch(1_000, others)).isEqualTo(others);
+
+    assertThat(chargeBatch(0, 100)).isEqualTo(again);
+  }
+
+  @Test
+  void batchCanBeRepeatedForFreeManyTimesWhileOthersPay() {
+    chargeBatch(0, 100);
+    for (int repetition = 1; repetition <= 5; repetition++) {
+      chargeBatch(1_000 * repetition, 100);
+
+      assertThat(chargeBatch(0, 100)).isZero();
+    }
+  }
+
+  @Test
+  void ledgerWithOneBudgetStaysUnder16KibWithTheLargestAmounts() {
+    Budget budget = new Budget("b".repeat(32), UINT256, Duration.ofMinutes(1));
+    Charge charge = new Charge(budget, UINT256.shiftRight(8));
+    BigInteger firstOnBase = BigInteger.valueOf(8_453).shiftLeft(257);
+    for (int i = 0; i < 1_000; i++) {
+      now = time(START + 250L * i, START + 250L * i);
+      Ledger ledger = open();
+      BigInteger identity = firstOnBase.add(BigInteger.valueOf(i));
+      ledger.charge(new Spending(Wallet.NOBODY, identity, List.of(charge)), now);
+      stored = LedgerCodec.encode(ledger);
+    }
+
+    assertThat(open().identities).hasSize(Ledger.MAX_IDENTITIES);
+    assertThat(stored.length + StoredValues.OVERHEAD_BYTES).isLessThan(16 << 10);
+  }
+
+  @Test
+  void staleBlockThatAloneKeepsAChargeAliveSendsTheClientElsewhere() {
+    charge(1, of(HOURLY, 20));
+    now = time(START + 2 * HOUR, START);
+
+    assertThatExceptionOfType(NotServedException.class)
+        .isThrownBy(() -> charge(2, of(HOURLY, 11)))
+        .matches(error -> error.reason().equals("stale_block"));
+    assertThatExceptionOfType(NotServedException.class).isThrownBy(() -> open().usage(HOURLY, now));
+    assertThat(refusal(2, of(HOURLY, 31)).retryAfterSeconds()).isEmpty();
+    assertThat(charge(2, of(HOURLY, 10))).isEqualTo(amounts("hourly", 10));
+  }
+
+  @Test
+  void staleBlockDoesNotLengthenTheWaitForAChargeThatStillCountsEverywhere() {
+    charge(1, of(HOURLY, 30));
+    now = time(START + HOUR / 2, START + HOUR / 2);
+    long seconds = refusal(2, of(HOURLY, 1)).retryAfterSeconds().orElseThrow();
+
+    now = time(START + HOUR / 2, START);
+
+    assertThat(refusal(2, of(HOURLY, 1)).retryAfterSeconds()).hasValue(seconds);
+    assertThat(open().usage(HOURLY, now)).isEqualTo(30);
   }
 
   @Test
@@ -188,6 +253,18 @@ class LedgerTest {
     Map<String, BigInteger> added = ledger.charge(spending(identity, charges), now);
     stored = LedgerCodec.encode(ledger);
     return added;
+  }
+
+  /** Charges 1 for each of {@code count} identities in one write, and returns the total. */
+  private int chargeBatch(int first, int count) {
+    Charge one = of(budget("large", 1_000_000, DAY), 1);
+    Ledger ledger = open();
+    int charged =
+        IntStream.range(first, first + count)
+            .map(identity -> ledger.charge(spending(identity, one), now).size())
+            .sum();
+    stored = LedgerCodec.encode(ledger);
+    return charged;
   }
 
   private BudgetExceededException refusal(long identity, Charge... charges) {

@@ -200,14 +200,16 @@ class BudgetsTest {
   }
 
   @Test
-  void nodeWithAStalledProviderRefillsNothing() {
+  void nodeWithAStalledProviderRefillsNothingAndSendsTheClientElsewhere() {
     start(Map.of());
     ok(sign(node(0), SHORT.pay(1, 100)));
     cluster.stall(node(1), Duration.ofMinutes(5));
 
     cluster.pass(Duration.ofSeconds(90));
 
-    assertThat(sign(node(1), SHORT.pay(2, 100)).code()).isEqualTo("budget_exceeded");
+    Reply refused = sign(node(1), SHORT.pay(2, 100));
+    assertThat(refused.status()).isEqualTo(503);
+    assertThat(refused.body().path("reason").asText()).isEqualTo("stale_block");
     ok(sign(node(0), SHORT.pay(2, 100)));
   }
 

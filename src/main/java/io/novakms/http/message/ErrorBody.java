@@ -1,5 +1,6 @@
 package io.novakms.http.message;
 
+import io.novakms.model.NotServedException;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.novakms.budget.BudgetExceededException;
 import java.util.OptionalLong;
@@ -13,7 +14,8 @@ public record ErrorBody(
     Long updatedAtMs,
     String budget,
     String remaining,
-    Long retryAfterSeconds) {
+    Long retryAfterSeconds,
+    String reason) {
   /** The body of an error without further members. */
   public ErrorBody(String code, String message) {
     this(code, message, null, null);
@@ -21,7 +23,11 @@ public record ErrorBody(
 
   /** The body of a conflict. */
   public ErrorBody(String code, String message, String version, Long updatedAtMs) {
-    this(code, message, version, updatedAtMs, null, null, null);
+    this(code, message, version, updatedAtMs, null, null, null, null);
+  }
+
+  static ErrorBody of(NotServedException error) {
+    return new ErrorBody(error.code(), error.getMessage(), null, null, null, null, null, error.reason());
   }
 
   static ErrorBody of(BudgetExceededException error) {
@@ -33,6 +39,7 @@ public record ErrorBody(
         null,
         error.budget(),
         error.remaining().toString(),
-        wait.isPresent() ? wait.getAsLong() : null);
+        wait.isPresent() ? wait.getAsLong() : null,
+        null);
   }
 }

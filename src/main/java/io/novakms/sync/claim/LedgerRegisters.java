@@ -158,7 +158,7 @@ public final class LedgerRegisters {
     return new UndecidedException(
         "the state of the key's budgets is unknown: "
             + why
-            + ". Nothing was signed. A charge may have been made, and repeating the same request"
-            + " does not charge it again");
+            + ". Nothing was signed. A charge may have been made. Repeat the same request soon: the"
+            + " ledger does not charge its most recent payments again");
   }
 }
