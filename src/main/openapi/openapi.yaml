@@ -1046,11 +1046,12 @@ paths:
       description: >-
         In the envelope of the request: `DeltaRequest` or `SnapshotRequest` or `SnapshotPageRequest`
         or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimPageRequest` or
-        `MembershipRequest` or `RotationRequest` or `OutageRequest` or `MasterSecretRequest`.
+        `MembershipRequest` or `RotationRequest` or `OutageRequest` or `CallersRequest` or
+        `MasterSecretRequest`.
         In that of the answer: `DeltaResponse` or `SnapshotResponse` or
         `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ClaimResponse` or
         `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or `OutageResponse` or
-        `MasterSecretResponse`.
+        `CallersResponse` or `MasterSecretResponse`.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
       parameters:
         - name: x-sync-signature
@@ -1080,6 +1081,7 @@ paths:
                 - {$ref: "#/components/schemas/MembershipRequest"}
                 - {$ref: "#/components/schemas/RotationRequest"}
                 - {$ref: "#/components/schemas/OutageRequest"}
+                - {$ref: "#/components/schemas/CallersRequest"}
                 - {$ref: "#/components/schemas/MasterSecretRequest"}
         required: true
       responses:
@@ -1100,6 +1102,7 @@ paths:
                   - {$ref: "#/components/schemas/MembershipResponse"}
                   - {$ref: "#/components/schemas/RotationResponse"}
                   - {$ref: "#/components/schemas/OutageResponse"}
+                  - {$ref: "#/components/schemas/CallersResponse"}
                   - {$ref: "#/components/schemas/MasterSecretResponse"}
           headers:
             <<: *always
@@ -2965,6 +2968,7 @@ components:
           type: integer
           format: int64
           minimum: 1
+        reason: {$ref: "#/components/schemas/NotServedReason", description: Why it was not served}
         version: {description: "Of a `conflict` with a value: its `version`", type: string}
         updated_at_ms:
           description: "Of a `conflict` with a value: when it was written, in Unix milliseconds"
@@ -3813,9 +3817,48 @@ components:
           type: integer
           format: int64
           minimum: 0
+        registry_digest:
+          description: A digest of the members and the secret's hash at that reading
+          type: string
+        permissions_digest:
+          description: A digest of the permissions of apps that it would accept in an outage
+          type: string
+        withdrawal_age_ms:
+          description: How long ago it last found a permission revoked or changed; missing if never
+          type: integer
+          format: int64
+          minimum: 0
         bound:
           $ref: "#/components/schemas/BoundAnswer"
           description: What the message belongs to.
+    CallersRequest:
+      description: >-
+        Names the app instances that called recently, so that the receiver reads their permissions
+        before an outage. Sent only to a node that lists `recent_callers` under `node.protocol`.
+      type: object
+      required: [type, idle_ms]
+      properties:
+        type: {description: "`callers`", type: string, const: callers}
+        idle_ms: {$ref: "#/components/schemas/IdleTimes", description: The sender's callers}
+        sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    CallersResponse:
+      description: The app instances that the receiver knows to have called recently.
+      type: object
+      required: [status, idle_ms]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        idle_ms: {$ref: "#/components/schemas/IdleTimes", description: The receiver's callers}
+        bound:
+          $ref: "#/components/schemas/BoundAnswer"
+          description: What the message belongs to.
+    IdleTimes:
+      description: For each instance's wallet, the milliseconds since its last call at any member.
+      type: object
+      maxProperties: 500
+      additionalProperties: {type: integer, format: int64, minimum: 0}
     RotationRequest:
       description: >-
         One step of a rotation of the master secret. Sent only to a node that lists `generations`
@@ -3870,6 +3913,14 @@ components:
         bound:
           $ref: "#/components/schemas/BoundAnswer"
           description: What the message belongs to.
+    NotServedReason:
+      description: >-
+        Of some `service_unavailable`, after which nothing has changed. `chain_unreachable`: the
+        node is in its grace period, and a majority of the members can't read the chain.
+        `stale_block`: the node's newest block is too old to decide on a budget, so another node
+        may serve the request. Clients ignore other values.
+      type: string
+      examples: [chain_unreachable, stale_block]
     SealedErrorBody:
       description: >-
         An error to a caller that may be known (protocol, section 6). One without `sealed` is a
@@ -3890,6 +3941,7 @@ components:
           type: integer
           format: int64
           minimum: 1
+        reason: {$ref: "#/components/schemas/NotServedReason", description: Why it was not served}
         version: {description: "Of a `conflict` with a value: its `version`", type: string}
         updated_at_ms:
           description: "Of a `conflict` with a value: when it was written, in Unix milliseconds"
@@ -3918,6 +3970,7 @@ components:
           type: integer
           format: int64
           minimum: 1
+        reason: {$ref: "#/components/schemas/NotServedReason", description: Why it was not served}
         version: {description: "Of a `conflict` with a value: its `version`", type: string}
         updated_at_ms:
           description: "Of a `conflict` with a value: when it was written, in Unix milliseconds"

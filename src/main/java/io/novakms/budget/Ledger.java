@@ -1,6 +1,5 @@
 package io.novakms.budget;
 
-import java.util.List;
 import io.novakms.model.NotServedException;
 import io.novakms.policy.Budget;
 import io.novakms.policy.Charge;
@@ -8,6 +7,7 @@ import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
@@ -35,8 +35,9 @@ final class Ledger {
   final SortedMap<String, NavigableMap<Long, BigInteger>> slots = new TreeMap<>();
 
   /**
-   * The identities that were signed last, oldest first. None is dropped before the ledger is stored,
-   * because each operation of a repeated batch would otherwise drop the identity of the next.
+   * The identities that were signed last, oldest first. None is dropped before the ledger is
+   * stored, because each operation of a repeated batch would otherwise drop the identity of the
+   * next.
    */
   final Map<BigInteger, Charged> identities = new LinkedHashMap<>();
 

@@ -79,8 +79,8 @@ public final class Ledgers {
    *
    * @return for each spending, the amounts that were charged by budget, without amounts of zero. An
    *     attempt fails with {@link BudgetExceededException} if a budget lacks room, with {@link
-   *     UndecidedException} if no majority is known to hold the charge, with UNAVAILABLE if this node's block is too old to tell, and with STORAGE_FULL if
-   *     the app has too many ledgers
+   *     UndecidedException} if no majority is known to hold the charge, with UNAVAILABLE if this
+   *     node's block is too old to tell, and with STORAGE_FULL if the app has too many ledgers
    */
   public List<Attempt<Map<String, BigInteger>>> charge(
       VerifiedSecret secret, AppId app, List<Spending> spendings) {
@@ -121,7 +121,11 @@ public final class Ledgers {
   public Map<String, BigInteger> used(
       VerifiedSecret secret, AppId app, Wallet address, List<Budget> budgets) {
     Job read =
-        draft -> budgets.stream().collect(Collectors.toMap(Budget::name, budget -> draft.ledger.usage(budget, draft.now)));
+        draft ->
+            budgets.stream()
+                .collect(
+                    Collectors.toMap(
+                        Budget::name, budget -> draft.ledger.usage(budget, draft.now)));
     return run(secret, LedgerKeys.of(app, address), List.of(read)).get(0).get();
   }
 

@@ -1,7 +1,7 @@
 package io.novakms.node;
 
-import io.novakms.model.NotServedException;
 import io.novakms.model.KmsException;
+import io.novakms.model.NotServedException;
 import io.novakms.secret.VerifiedSecret;
 import java.util.concurrent.atomic.AtomicBoolean;
 

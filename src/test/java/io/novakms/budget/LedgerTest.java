@@ -1,13 +1,12 @@
 package io.novakms.budget;
 
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import io.novakms.model.NotServedException;
-import io.novakms.crypto.StoredValues;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.novakms.crypto.StoredValues;
+import io.novakms.model.NotServedException;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Budget;
 import io.novakms.policy.Charge;
@@ -22,6 +21,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of extensions, section 16. Every step goes through the stored form. */

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ReleasedLedgersTest {
   private static final MasterSecret SECRET =
-      MasterSecret.of(Hex.decode("bc0223289ffab075c9dbffe06e801de865ebb7bcc7cb8949f7ad74e804d44d50"));
+      MasterSecret.of(
+          Hex.decode("bc0223289ffab075c9dbffe06e801de865ebb7bcc7cb8949f7ad74e804d44d50"));
   private static final Wallet NODE = Wallet.parse("0xb3ddf442027098ff656f0ba93b96859ecc6412a8");
   private static final Wallet PAYER = Wallet.parse("0x61dd9fda96f1fc4ba0ace6f6a0a2c92de62dc831");
   private static final String DIGEST =
@@ -42,7 +43,8 @@ class ReleasedLedgersTest {
 
   private static final Duration YEAR = Duration.ofDays(366);
   private static final Budget ETHER = new Budget("ether", BigInteger.valueOf(1_000), YEAR);
-  private static final Budget DAILY = new Budget("daily", BigInteger.TEN.pow(30), Duration.ofDays(1));
+  private static final Budget DAILY =
+      new Budget("daily", BigInteger.TEN.pow(30), Duration.ofDays(1));
   private static final Budget YEARLY = new Budget("yearly", BigInteger.TEN.pow(31), YEAR);
 
   @TempDir private Path directory;

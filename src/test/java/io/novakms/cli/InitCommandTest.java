@@ -1,14 +1,14 @@
 package io.novakms.cli;
 
-import io.novakms.registry.rpc.RpcDouble;
-import com.fasterxml.jackson.databind.node.BooleanNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.tee.KeystoreFile;
 import io.novakms.tool.SettingsFile;
 import java.io.IOException;

@@ -1,39 +1,39 @@
 package io.novakms.cli;
 
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.setup.IdentityFile;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
+import io.novakms.dev.AppKeyFiles;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.dev.NodeSettings;
 import io.novakms.tee.KeystoreFile;
 import io.novakms.tee.TeeKeys;
+import io.novakms.testing.ReleasedZip;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.SettingsFile;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.net.URI;
-import java.io.ByteArrayOutputStream;
-import io.novakms.testing.ReleasedZip;
-import io.novakms.tool.ClusterSettings;
-import io.novakms.tool.OwnerKeyFile;
-import io.novakms.dev.AppKeyFiles;
-import io.novakms.cli.setup.IdentityFile;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Opens the files and directories that {@code nova-kms} of releases 1.1.0 and 1.2.0 wrote. */
 class ReleasedDirectoriesTest {
@@ -140,9 +140,18 @@ class ReleasedDirectoriesTest {
     String signer = "0x2df9a66da86fe10719c6eb39a8cb957dcf9a6bb9";
 
     TestShell.Result result =
-        new TestShell().run("key", "verify", directory.resolve("proof.json"), "--cluster-key", signer, "--min-generation", 0);
+        new TestShell()
+            .run(
+                "key",
+                "verify",
+                directory.resolve("proof.json"),
+                "--cluster-key",
+                signer,
+                "--min-generation",
+                0);
 
-    assertThat(result.ok().out()).containsIgnoringCase("0x61dd9fda96f1fc4ba0ace6f6a0a2c92de62dc831");
+    assertThat(result.ok().out())
+        .containsIgnoringCase("0x61dd9fda96f1fc4ba0ace6f6a0a2c92de62dc831");
   }
 
   @Test

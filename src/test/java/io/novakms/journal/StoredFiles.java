@@ -13,7 +13,8 @@ public final class StoredFiles {
   private StoredFiles() {}
 
   /** Returns the records in the order in which they were written. Changes the directory. */
-  public static List<Change> ofJournal(Path directory, Wallet node, MasterSecret secret) throws IOException {
+  public static List<Change> ofJournal(Path directory, Wallet node, MasterSecret secret)
+      throws IOException {
     List<Change> records = new ArrayList<>();
     JournalSetup setup = Fixtures.setup(new FileDisk(directory), Runnable::run, 1);
     Journal.open(setup, node, secret, records::add).close().join();

@@ -147,6 +147,7 @@ class ChainOutageTest {
     JsonNode results = DataCalls.ok(call(() -> cluster.app().call(a, "POST", "/kms/batch", batch)));
 
     assertThat(results.path("results").findValuesAsText("status")).containsExactly("200", "503");
+    assertThat(results.at("/results/1/reason").asText()).isEqualTo("chain_unreachable");
   }
 
   @ParameterizedTest
@@ -389,6 +390,7 @@ class ChainOutageTest {
               Reply reply = request.get();
               assertThat(reply.status()).as(reply.toString()).isEqualTo(503);
               assertThat(reply.message()).contains("chain_unreachable");
+              assertThat(reply.body().path("reason").asText()).isEqualTo("chain_unreachable");
               assertThat(Duration.ofNanos(now() - sent)).isLessThan(SECOND);
               return reply;
             });

@@ -165,7 +165,8 @@ public final class InitCommand extends Subcommand {
     if (tls.developmentCa != null) {
       settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     }
-    if (!chosen.containsKey(BlockAgeLimit.SETTING) && BlockAgeLimit.suits(cluster.settings().rpc())) {
+    if (!chosen.containsKey(BlockAgeLimit.SETTING)
+        && BlockAgeLimit.suits(cluster.settings().rpc())) {
       settings.put(BlockAgeLimit.SETTING, BlockAgeLimit.SECONDS);
     }
     settings.putAll(chosen);

@@ -1,8 +1,8 @@
 package io.novakms.http.message;
 
-import io.novakms.model.NotServedException;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.novakms.budget.BudgetExceededException;
+import io.novakms.model.NotServedException;
 import java.util.OptionalLong;
 
 /** Every error's body (protocol, section 6). */
@@ -27,7 +27,8 @@ public record ErrorBody(
   }
 
   static ErrorBody of(NotServedException error) {
-    return new ErrorBody(error.code(), error.getMessage(), null, null, null, null, null, error.reason());
+    return new ErrorBody(
+        error.code(), error.getMessage(), null, null, null, null, null, error.reason());
   }
 
   static ErrorBody of(BudgetExceededException error) {

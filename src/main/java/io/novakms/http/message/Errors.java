@@ -7,6 +7,7 @@ import io.novakms.budget.BudgetExceededException;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
+import io.novakms.model.NotServedException;
 import io.novakms.policy.PolicyDeniedException;
 import io.novakms.sync.lookup.UndecidedException;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -76,6 +77,9 @@ public final class Errors {
   private static ErrorBody body(KmsException error) {
     if (error instanceof BudgetExceededException exceeded) {
       return ErrorBody.of(exceeded);
+    }
+    if (error instanceof NotServedException notServed) {
+      return ErrorBody.of(notServed);
     }
     return error instanceof ConflictException conflict
         ? conflict.body()
