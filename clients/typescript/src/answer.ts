@@ -66,6 +66,22 @@ export function isFinal(answer: Answer): boolean {
   return kinds.some((kind) => error instanceof kind);
 }
 
+/** Returns whether a node has sealed that it refuses because it can't read the chain. */
+export function isOutage({ status, fields, isProven }: Answer): boolean {
+  // Nodes of release 1.2.0 give the reason only in the message.
+  const isReason =
+    fields.reason === 'chain_unreachable' ||
+    (optionalText(fields.message) ?? '').includes('(chain_unreachable)');
+  return isProven === true && status === 503 && fields.code === 'service_unavailable' && isReason;
+}
+
+/** Returns whether the answer proves what the attempt did. Anyone can write one without a seal. */
+export function provesOutcome(answer: Answer): boolean {
+  const { status, fields, isProven } = answer;
+  const isRefusal = status === 507 || fields.reason === 'stale_block' || isOutage(answer);
+  return isProven === true && (status < 500 || isRefusal);
+}
+
 /** Returns the error for a response that lacks a field. */
 export function malformed(name: string): Unavailable {
   return new Unavailable(`the node's response has no valid '${name}'`);

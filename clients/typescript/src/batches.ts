@@ -1,5 +1,6 @@
-import { errorOf, isFinal, malformed, type Answer } from './answer.js';
+import { errorOf, isFinal, malformed, provesOutcome, type Answer } from './answer.js';
 import type { Deadline } from './deadline.js';
+import { unlessInDoubt } from './doubt.js';
 import { NotReplicated, NovaKmsError, Unavailable, Undecided } from './errors.js';
 import { isObject, type Json } from './json.js';
 import type { Operation } from './operations.js';
@@ -9,6 +10,7 @@ import {
   extensionsOf,
   ignored,
   isEchoed,
+  isInDoubt,
   isWrite,
   mayBeAbsent,
   NoBatches,
@@ -134,8 +136,10 @@ function outcomeOf(request: Request, answer: Answer): Entry['outcome'] {
   if (status === 404 && mayBeAbsent(request)) return { response: undefined };
   // The node may be too old for the policy. A single request finds out, and tries the others.
   if (status === 400 && extensionsOf(request).length > 0) return undefined;
-  if (isFinal(answer) && !(status === 507 && request.once?.mayHaveActed)) return errorOf(answer);
-  if (request.once && status >= 500) request.once.mayHaveActed = true;
+  // A retry may still learn that an earlier attempt took the last free space.
+  if (isFinal(answer) && !(status === 507 && isInDoubt(request)))
+    return unlessInDoubt(isInDoubt(request), errorOf(answer));
+  if (!provesOutcome(answer)) request.doubt?.raise();
   return undefined;
 }
 

@@ -1,14 +1,16 @@
+import { IN_DOUBT, unlessInDoubt } from './doubt.js';
 import { NotReplicated, Unavailable, Undecided, type NovaKmsError } from './errors.js';
-import { isWrite, writesOf, type Request } from './request.js';
-
-const IN_DOUBT = 'the outcome is unknown, and the write may still take effect';
+import { isInDoubt, type Request } from './request.js';
 
 /** Why one node did not help, although another one may. */
 export interface Failure {
   error: Error;
   status?: number;
   waitMs?: number;
-  mayHaveActed?: boolean;
+  /** Whether the node sealed its refusal. */
+  isProven?: boolean;
+  /** Whether the node sealed that it can't read the chain. */
+  isOutage?: boolean;
   isLate?: boolean;
   isPermanent?: boolean;
   /** If this node can't do the request at all: the code of the refusal if no node can. */
@@ -21,18 +23,22 @@ export class Call {
   readonly withoutValue = new Set<string>();
   readonly #errors: Error[] = [];
   readonly #reasons = new Map<string, string>();
-  #mayHaveActed = false;
+  readonly #withoutChain = new Set<string>();
 
   constructor(readonly request: Request) {}
 
-  add(url: string, { error, mayHaveActed, isLate }: Failure): void {
+  add(url: string, { error, isLate, isOutage }: Failure): void {
     this.#errors.push(error);
     // The last attempt has little time, so its time-out says less than the earlier reason.
     if (!isLate || !this.#reasons.has(url)) this.#reasons.set(url, error.message);
-    if (mayHaveActed) {
-      this.#mayHaveActed = true;
-      writesOf(this.request).forEach((write) => (write.mayHaveActed = true));
-    }
+    if (isOutage) this.#withoutChain.add(url);
+  }
+
+  /** Returns whether so many nodes can't read the chain that the others can't form a majority. */
+  lacksMajority(members: number): boolean {
+    const { op, fields } = this.request;
+    // One node that holds the value is enough for a plain read.
+    return (op !== 'get' || 'consistent' in fields) && 2 * this.#withoutChain.size > members;
   }
 
   /** Returns each node's last reason. */
@@ -42,22 +48,21 @@ export class Call {
 
   /** Returns `error`, unless its promise that nothing has changed may be false. */
   refusal(error: NovaKmsError): NovaKmsError {
-    return this.#isInDoubt() ? new Undecided(`${error.message}; ${IN_DOUBT}`) : error;
+    return unlessInDoubt(isInDoubt(this.request), error);
+  }
+
+  /** Returns the error for a call that has to wait until the nodes can read the chain again. */
+  outage(): NovaKmsError {
+    return this.refusal(new Unavailable(`the cluster can't read the chain: ${this.reasons()}`));
   }
 
   /** Returns the error for a call that no node has answered. */
   error(): NovaKmsError {
+    const isOpen = isInDoubt(this.request);
     const reasons = this.reasons() || 'the time-out passed before a node was asked';
-    const message = this.#isInDoubt() ? `${reasons}; ${IN_DOUBT}` : reasons;
+    const message = isOpen ? `${reasons}; ${IN_DOUBT}` : reasons;
     const kind = [NotReplicated, Undecided].find((k) => this.#errors.some((e) => e instanceof k));
     const isConditional = 'id' in this.request.fields;
-    return new (kind ?? (isConditional && this.#isInDoubt() ? Undecided : Unavailable))(message);
-  }
-
-  #isInDoubt(): boolean {
-    const { request } = this;
-    return (
-      isWrite(request) && (this.#mayHaveActed || writesOf(request).some((w) => w.mayHaveActed))
-    );
+    return new (kind ?? (isConditional && isOpen ? Undecided : Unavailable))(message);
   }
 }

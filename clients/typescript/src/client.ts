@@ -1,17 +1,15 @@
 import { kmsAccount, type KmsAccount } from './account.js';
 import { Batches } from './batches.js';
 import { usage } from './budgets.js';
-import { Capsule } from './capsule.js';
-import { Cluster } from './cluster.js';
 import { Deadline, Session } from './deadline.js';
-import { listed, type Directory, type Node } from './directory.js';
+import type { Directory, Node } from './directory.js';
 import { ciphertextGeneration, copyBytes, ROOT_KEY_PATH, seal, unseal } from './encryption.js';
+import { pinOf, type Environment } from './environment.js';
 import { InvalidCiphertext, NovaKmsError, UnexpectedKey } from './errors.js';
 import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
 import { readGeneration } from './generations.js';
-import { Http } from './http.js';
 import { readText } from './json.js';
-import { CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
+import { CAPSULE_URL } from './keys.js';
 import { LatestKeys } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator } from './listing.js';
 import {
@@ -30,7 +28,7 @@ import { checkOptions } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { PROBE_PATH, type Way } from './request.js';
 import { ADMINS, awaitSecret, secretKey } from './secrets.js';
-import { Settings, type Environment } from './settings.js';
+import { capsuleWay, clusterWay, configuredWay, type ClusterOptions } from './settings.js';
 import { base58 } from './solana.js';
 import type {
   BudgetUsage,
@@ -42,21 +40,19 @@ import type {
   Written,
 } from './values.js';
 
-export interface CallOptions {
+export interface TimeLimit {
   /** The time limit of a call, including its wait in the client's queue. The default is 30 s. */
   timeoutMs?: number;
 }
 
-export interface NodesOptions extends CallOptions {
-  /** This instance's keys. By default the Capsule runtime has them. */
-  keys?: Keys;
-  /** A PEM file with the nodes' certificate authority, if it is not a public one. */
-  caFile?: string;
-  /** The address of a cluster key. Only nodes that it has certified are used. */
-  clusterKey?: string;
+export interface CallOptions extends TimeLimit {
+  /** Ends the call, which rejects with the signal's reason. A write may still take effect. */
+  signal?: AbortSignal;
 }
 
-export interface CapsuleOptions extends CallOptions {
+export interface NodesOptions extends ClusterOptions, TimeLimit {}
+
+export interface CapsuleOptions extends TimeLimit {
   url?: string;
   /** Whether to believe the runtime when it finds no value. Otherwise that is `Undecided`. */
   trustsAbsence?: boolean;
@@ -111,30 +107,18 @@ export class NovaKms {
 
   /** Returns the client that the `NOVA_KMS_CLIENT_*` variables describe. */
   static configured(environment: Environment = process.env): NovaKms {
-    const settings = new Settings(environment);
-    return new NovaKms(settings.way(), settings.timeoutMs());
+    return new NovaKms(...configuredWay(environment));
   }
 
   /** Returns a client that calls the nodes directly and accepts only proven responses. */
-  static nodes(
-    nodes: readonly Node[] | Directory,
-    { keys, caFile, clusterKey, timeoutMs }: NodesOptions = {},
-  ): NovaKms {
-    const pin = clusterKey === undefined ? undefined : readAddress('clusterKey', clusterKey);
-    const directory = 'nodes' in nodes ? nodes : listed(nodes);
-    return new NovaKms(
-      new Cluster(directory, keys ?? new CapsuleKeys(), new Http(caFile), pin),
-      timeoutMs,
-    );
+  static nodes(nodes: readonly Node[] | Directory, options: NodesOptions = {}): NovaKms {
+    return new NovaKms(clusterWay(nodes, options), options.timeoutMs);
   }
 
   /** Returns a client that calls the Capsule runtime, which has no conditions, lists or signing. */
-  static capsule({
-    url = CAPSULE_URL,
-    trustsAbsence = false,
-    timeoutMs,
-  }: CapsuleOptions = {}): NovaKms {
-    return new NovaKms(new Capsule(url, trustsAbsence), timeoutMs);
+  static capsule(options: CapsuleOptions = {}): NovaKms {
+    const { url = CAPSULE_URL, trustsAbsence = false, timeoutMs } = options;
+    return new NovaKms(capsuleWay(url, trustsAbsence, pinOf(options as object)), timeoutMs);
   }
 
   /** Ends the calls in progress and closes all connections. Later calls open new ones. */
@@ -161,13 +145,16 @@ export class NovaKms {
    */
   async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Uint8Array> {
     checkOptions(options, 'associatedData', 'policy', 'generation');
-    const { associatedData = '', policy, generation, timeoutMs } = options;
+    const { associatedData = '', policy, generation, timeoutMs, signal } = options;
     const data = copyBytes('plaintext', plaintext);
     const associated = copyBytes('associatedData', associatedData);
     const root =
       generation === undefined
         ? await this.#latest.derive(ROOT_KEY_PATH, policy, this.#deadline(options))
-        : { generation, key: await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs }) };
+        : {
+            generation,
+            key: await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs, signal }),
+          };
     return seal(root.key, root.generation, data, associated);
   }
 
@@ -177,7 +164,7 @@ export class NovaKms {
    */
   async decrypt(ciphertext: Uint8Array, options: DecryptOptions = {}): Promise<Secret> {
     checkOptions(options, 'associatedData', 'policy', 'minGeneration');
-    const { associatedData = '', policy, minGeneration = 0, timeoutMs } = options;
+    const { associatedData = '', policy, minGeneration = 0, timeoutMs, signal } = options;
     const generation = ciphertextGeneration(ciphertext);
     if (generation < readGeneration('minGeneration', minGeneration)) {
       throw new InvalidCiphertext(
@@ -186,7 +173,7 @@ export class NovaKms {
     }
     const data = copyBytes('ciphertext', ciphertext);
     const associated = copyBytes('associatedData', associatedData);
-    const key = await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs });
+    const key = await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs, signal });
     return unseal(key, data, associated);
   }
 
@@ -321,13 +308,13 @@ export class NovaKms {
   /** Returns a viem account. `KmsSigner` from `nova-kms/ethers` turns it into an ethers signer. */
   async account(key: string, options?: AccountOptions): Promise<KmsAccount> {
     checkOptions(options, 'policy', 'generation', 'address', 'unsafeSignHash');
-    const { address: given, unsafeSignHash, ...rest } = options ?? {};
+    const { address: given, unsafeSignHash, signal, ...rest } = options ?? {};
     const pin =
       given === undefined
         ? undefined
         : checksummed(readAddress('address', prefixed(readText('address', given).trim())));
     const fixed = { ...rest, policy: asPolicy(rest.policy) };
-    const { address, publicKey } = await this.publicKey(key, fixed);
+    const { address, publicKey } = await this.publicKey(key, { ...fixed, signal });
     if (pin !== undefined && pin !== address) {
       throw new UnexpectedKey(
         `the key '${key}' has the address ${address}, but ${pin} is expected; check the key's name, policy and generation, the app and the cluster`,
@@ -341,6 +328,7 @@ export class NovaKms {
     return new Deadline(
       milliseconds('timeoutMs', options?.timeoutMs ?? this.#timeoutMs),
       this.#session,
+      options?.signal,
     );
   }
 

@@ -1,8 +1,8 @@
-import { ATTESTATION_REQUIRED, errorOf, isFinal, UNKNOWN_GENERATION } from './answer.js';
+import { ATTESTATION_REQUIRED, errorOf, isFinal, isOutage, UNKNOWN_GENERATION } from './answer.js';
 import { Call, type Failure } from './call.js';
 import { TimeUp, type Deadline } from './deadline.js';
 import { areSame, identity, type Directory, type Node } from './directory.js';
-import { Refused, StorageFull, Undecided } from './errors.js';
+import { Refused, Undecided } from './errors.js';
 import type { Hex } from './ethereum.js';
 import { NodeClient } from './exchange.js';
 import { NoAnswer, type Http } from './http.js';
@@ -73,7 +73,10 @@ export class Cluster implements Way {
         }
         call.add(client.node.url, outcome);
         failures.push(outcome);
+        if (call.lacksMajority(nodes.length)) throw call.outage();
       }
+      const proven = failures.filter((failure) => failure.isProven);
+      if (proven.length > 0 && proven.every((failure) => failure.isOutage)) throw call.outage();
       if (failures.every((failure) => failure.status === 403)) {
         // A restarted node has new keys, and refuses requests for its old ones.
         if (!areSame(nodes, await this.#directory.nodes(deadline, 0))) continue;
@@ -124,12 +127,11 @@ async function attempt(
   try {
     return await share.run((signal) => ask(client, call, members, signal));
   } catch (error) {
-    if (error instanceof TimeUp) return { error, mayHaveActed: true, isLate: true };
+    if (error instanceof TimeUp) return { error, isLate: true };
     // As after a 403, the listed keys may be those of a node that has restarted since.
     if (error instanceof NotCertified) return { error, status: 403, code: NOT_CERTIFIED };
-    if (error instanceof NoAnswer)
-      return { error, mayHaveActed: error.mayHaveActed, isPermanent: error.isPermanent };
-    throw error instanceof StorageFull ? call.refusal(error) : error;
+    if (error instanceof NoAnswer) return { error, isPermanent: error.isPermanent };
+    throw error;
   }
 }
 
@@ -150,7 +152,8 @@ async function ask(
   }
   const missing = status === 400 ? await client.lacks(extensionsOf(request), signal) : [];
   if (missing.length > 0) {
-    const reason = `the policy needs ${missing.join(' and ')}; upgrade the node to 1.2.0 or later`;
+    const release = missing.includes('bounded_policies') ? '1.3.0' : '1.2.0';
+    const reason = `the policy needs ${missing.join(' and ')}; upgrade the node to ${release} or later`;
     return { error: new Refused(reason), code: 'unsupported' };
   }
   if (request.path === BATCH && [404, 405, 413].includes(status)) throw new NoBatches();
@@ -165,11 +168,10 @@ async function ask(
   const error = errorOf(answer);
   const { code } = answer.fields;
   if (isProven && (code === UNKNOWN_GENERATION || code === ATTESTATION_REQUIRED)) {
-    return { error, code };
+    return { error, code, isProven };
   }
   // An older node tries to return its whole list. Another one may have pages.
   if (status === 413 && 'limit' in request.fields) return { error, isPermanent: true };
-  if (isProven && isFinal(answer)) throw error;
-  const isEarly = status === 403 || status === 429 || (status === 503 && !isProven);
-  return { error, status, waitMs: answer.retryAfterMs, mayHaveActed: !isEarly };
+  if (isProven && isFinal(answer)) throw call.refusal(error);
+  return { error, status, waitMs: answer.retryAfterMs, isProven, isOutage: isOutage(answer) };
 }

@@ -1,4 +1,5 @@
 import { Unavailable } from './errors.js';
+import { onAbort } from './signals.js';
 
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
@@ -24,8 +25,15 @@ export class Session {
 export class Deadline {
   readonly #end: number;
   readonly #session: Session;
+  readonly #signal?: AbortSignal;
 
-  constructor(ms: number, session = new Session()) {
+  /** @param signal the caller's, which ends the call early. Its reason is thrown if it has already */
+  constructor(ms: number, session = new Session(), signal?: AbortSignal) {
+    if (signal != null && typeof signal.addEventListener !== 'function') {
+      throw new TypeError("'signal' must be an AbortSignal, such as an AbortController's 'signal'");
+    }
+    if (signal?.aborted) throw signal.reason;
+    this.#signal = signal;
     this.#end = performance.now() + ms;
     this.#session = session;
   }
@@ -37,7 +45,7 @@ export class Deadline {
 
   /** Returns a deadline that is at most `ms` away. */
   atMost(ms: number): Deadline {
-    return new Deadline(Math.min(ms, this.remaining()), this.#session);
+    return new Deadline(Math.min(ms, this.remaining()), this.#session, this.#signal);
   }
 
   /** Runs `work`. At the deadline, it aborts the signal and rejects with `TimeUp`. */
@@ -52,11 +60,14 @@ export class Deadline {
     });
   }
 
-  #run<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async #run<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const session = this.#session;
-    const reason = () =>
-      session.isClosed ? new Unavailable('the client was closed') : new TimeUp();
-    if (session.isClosed || ms <= 0) return Promise.reject(reason());
+    const signal = this.#signal;
+    const reason = () => {
+      if (signal?.aborted) return signal.reason as Error;
+      return session.isClosed ? new Unavailable('the client was closed') : new TimeUp();
+    };
+    if (signal?.aborted || session.isClosed || ms <= 0) throw reason();
     const abort = new AbortController();
     let stop = () => {};
     const stopped = new Promise<never>((_, reject) => {
@@ -66,10 +77,18 @@ export class Deadline {
       };
     });
     const timer = setTimeout(stop, Math.min(Math.ceil(ms), MAX_TIMER_MS));
+    const forget = signal && onAbort(signal, stop);
     session.waits.add(stop);
-    return Promise.race([stopped, (async () => work(abort.signal))()]).finally(() => {
+    try {
+      return await Promise.race([stopped, (async () => work(abort.signal))()]);
+    } catch (error) {
+      // If one of several requests has failed, nothing else would limit the others.
+      abort.abort();
+      throw error;
+    } finally {
       clearTimeout(timer);
+      forget?.();
       session.waits.delete(stop);
-    });
+    }
   }
 }

@@ -19,16 +19,22 @@ export interface Directory {
   close?(): Promise<void>;
 }
 
+/** Checks a node's URL and returns it in one spelling. */
+export function readNodeUrl(name: string, text: string): string {
+  const url = readUrl(name, text);
+  if (url.username || url.password || url.search || url.hash) {
+    throw new TypeError(`${name} must not have a user, a query or a fragment`);
+  }
+  return url.href.replace(/\/+$/, '');
+}
+
 /** Checks a node and returns it in one spelling. Throws a TypeError that names the field. */
 export function readNode(node: Node): Node {
-  const url = readUrl("a node's url", node.url);
-  if (url.username || url.password || url.search || url.hash) {
-    throw new TypeError("a node's url must not have a user, a query or a fragment");
-  }
+  const url = readNodeUrl("a node's url", node.url);
   const wallet = readAddress('wallet', String(node.wallet).toLowerCase());
   try {
     const teePubkey = toHex(p384PublicKey(fromHex('teePubkey', node.teePubkey))).slice(2);
-    return { url: url.href.replace(/\/+$/, ''), wallet, teePubkey };
+    return { url, wallet, teePubkey };
   } catch {
     throw new TypeError("'teePubkey' must be a P-384 public key (DER) in hex");
   }
@@ -42,6 +48,12 @@ export function identity({ url, wallet, teePubkey }: Node): string {
 /** Returns whether two lists have the same nodes, in any order. */
 export function areSame(a: readonly Node[], b: readonly Node[]): boolean {
   return a.map(identity).sort().join() === b.map(identity).sort().join();
+}
+
+/** Returns the nodes from a random one on, so that not all instances start with the same node. */
+export function rotated(nodes: readonly Node[]): Node[] {
+  const first = Math.floor(Math.random() * nodes.length);
+  return [...nodes.slice(first), ...nodes.slice(0, first)];
 }
 
 /** Returns a directory of fixed nodes. */

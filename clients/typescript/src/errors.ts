@@ -53,7 +53,7 @@ export class PolicyDenied extends Refused {
   }
 }
 
-/** The signature would exceed a budget of the key's policy. Nothing was charged. */
+/** The signature would exceed a budget of the key's policy. This attempt charged nothing. */
 export class BudgetExceeded extends PolicyDenied {
   /**
    * @param budget the budget's name

@@ -1,15 +1,17 @@
 // One request to one node: its proof and its envelope, and the checks of the response.
 import { createHash } from 'node:crypto';
-import { ATTESTATION_REQUIRED, type Answer } from './answer.js';
+import { ATTESTATION_REQUIRED, provesOutcome, type Answer } from './answer.js';
 import { readNode, type Node } from './directory.js';
 import { fromHex, messageHash, recover, toHex, type Hex } from './ethereum.js';
 import { NoAnswer, type Http, type Response } from './http.js';
 import { isObject, parseObject, type Json } from './json.js';
 import type { Keys } from './keys.js';
 import { requireCertificate } from './pin.js';
-import { isEchoed, nextAttempt, PROBE_PATH, routeOf, type Request } from './request.js';
+import { doubtsOf, isEchoed, nextAttempt, PROBE, routeOf, type Request } from './request.js';
 
 const KEPT_NONCES = 64;
+// The refusal of an expired nonce has no seal, so it would leave a write in doubt.
+const NONCE_LIFE_MS = 30_000;
 const KEPT_ENVELOPES = 100_000;
 const ANOTHER_REQUEST = 'its response belongs to another request';
 const NO_ENCLAVE =
@@ -23,12 +25,14 @@ export class NodeClient {
   readonly #keys: Keys;
   readonly #http: Http;
   /** Each response brings a nonce for a later request. They expire, so the newest is used first. */
-  readonly #nonces: string[] = [];
+  readonly #nonces: { nonce: string; expires: number }[] = [];
   /** An older node's envelopes do not name their request, so none may count twice. */
   readonly #opened = new Set<string>();
   readonly #clusterKey?: Hex;
   #isCertified = false;
   #isOlder?: boolean;
+  /** Whether the node has sealed a response, and has not turned this instance away since. */
+  #admits = false;
 
   constructor(node: Node, keys: Keys, http: Http, clusterKey?: Hex) {
     this.node = readNode(node);
@@ -45,6 +49,11 @@ export class NodeClient {
       await requireCertificate(this.#http, this.node, this.#clusterKey, signal);
       this.#isCertified = true;
     }
+    if (!this.#admits && doubtsOf(request).length > 0) {
+      // A node can't seal its refusal of an unknown instance. Only a read can take that for a no.
+      const probed = await this.#ask(PROBE, signal);
+      if (!probed.isProven) return { ...probed, isSigned: false };
+    }
     const answer = await this.#ask(request, signal);
     if (!answer.isProven || answer.fields.code !== ATTESTATION_REQUIRED) return answer;
     const attestation = await this.#keys.attest?.(signal);
@@ -55,8 +64,8 @@ export class NodeClient {
 
   async #ask(request: Request, signal: AbortSignal): Promise<Answer> {
     const kept = this.#nonces.pop();
-    if (kept) {
-      const answer = await this.#send(request, kept, signal);
+    if (kept && performance.now() < kept.expires) {
+      const answer = await this.#send(request, kept.nonce, signal);
       const isStale =
         answer.status === 403 && answer.fields.code === 'unauthorized' && !answer.isProven;
       if (!isStale) return answer;
@@ -66,10 +75,7 @@ export class NodeClient {
 
   /** Returns whether the node is one that seals no refusals. Its own envelopes prove that. */
   async isOlder(signal: AbortSignal): Promise<boolean> {
-    if (this.#isOlder === undefined) {
-      const fields = { path: PROBE_PATH, context: '', length: 32 };
-      await this.ask({ method: 'POST', path: '/kms/derive', fields, echo: 'path' }, signal);
-    }
+    if (this.#isOlder === undefined) await this.ask(PROBE, signal);
     return this.#isOlder === true;
   }
 
@@ -113,30 +119,54 @@ export class NodeClient {
       'x-app-nonce': nonce,
       'x-app-timestamp': timestamp,
     };
-    const body = method === 'GET' ? undefined : await this.#seal(request, route, signal);
-    const response = await this.#http.send(this.#url, { method, route, headers, body, signal });
+    const bound = { method, route, request: createHash('sha256').update(signature).digest('hex') };
+    const body = method === 'GET' ? undefined : await this.#seal(request, bound, signal);
 
+    signal.throwIfAborted();
+    const doubts = doubtsOf(request);
+    doubts.forEach((doubt) => doubt.raise());
+    const response = await this.#http
+      .send(this.#url, { method, route, headers, body, signal })
+      .catch((error: NoAnswer) => {
+        if (!error.mayHaveActed) doubts.forEach((doubt) => doubt.settle());
+        throw error;
+      });
+    const answer = await this.#answer(response, signature, bound, signal);
+    if (answer.status === 200 && !isEchoed(request, answer.fields))
+      throw new NoAnswer(ANOTHER_REQUEST);
+    // After a time-out, the call has gone on without this answer.
+    signal.throwIfAborted();
+    if (provesOutcome(answer)) doubts.forEach((doubt) => doubt.settle());
+    if (answer.isProven) this.#admits = true;
+    else if (answer.status === 403 || answer.status === 503) this.#admits = false;
+    return answer;
+  }
+
+  async #answer(
+    response: Response,
+    signature: string,
+    bound: Json,
+    signal: AbortSignal,
+  ): Promise<Answer> {
+    const { wallet } = this.node;
     const receipt = messageHash(`NovaKMS:Response:${signature}:${wallet}`);
     const isSigned = recover(receipt, response.headers['x-kms-response-signature']) === wallet;
-    const next = response.headers['x-kms-next-nonce'];
-    if (isSigned && isNonce(next) && this.#nonces.push(next) > KEPT_NONCES) this.#nonces.shift();
+    const nonce = response.headers['x-kms-next-nonce'];
+    if (isSigned && isNonce(nonce)) {
+      this.#nonces.push({ nonce, expires: performance.now() + NONCE_LIFE_MS });
+      if (this.#nonces.length > KEPT_NONCES) this.#nonces.shift();
+    }
     const { status } = response;
-    const asked = {
-      method,
-      route,
-      status,
-      request: createHash('sha256').update(signature).digest('hex'),
-    };
+    const asked = { ...bound, status };
     if (status !== 200) return { ...(await this.#refusal(response, asked, signal)), isSigned };
     if (!isSigned) throw new NoAnswer('its response is not signed by its wallet');
     const fields = await this.#open(response.json, asked, signal);
-    if (!isEchoed(request, fields)) throw new NoAnswer(ANOTHER_REQUEST);
     return { status, fields, isProven: true, isSigned };
   }
 
-  async #seal(request: Request, route: string, signal: AbortSignal): Promise<Json> {
-    // A node accepts the body for no other route or time.
-    const bound = { method: request.method, route, at_ms: Date.now() };
+  async #seal(request: Request, attempt: Json, signal: AbortSignal): Promise<Json> {
+    // A node accepts the body with no other route, signature or time.
+    const bound = { ...attempt, at_ms: Date.now() };
     const text = JSON.stringify({ ...nextAttempt(request), bound });
     const { sender, nonce, ciphertext } = await this.#keys.seal(this.#publicKey, text, signal);
     const bare = (data: Uint8Array) => toHex(data).slice(2);

@@ -1,5 +1,6 @@
 // The operations that a client performs, alone or in a batch.
 import { malformed } from './answer.js';
+import { Doubt } from './doubt.js';
 import { Refused } from './errors.js';
 import {
   checksummed,
@@ -11,7 +12,7 @@ import {
   type Hex,
 } from './ethereum.js';
 import { generationsOf, readGeneration } from './generations.js';
-import { defined, optionalNumber, optionalText, readText, type Json } from './json.js';
+import { defined, isObject, optionalNumber, optionalText, readText, type Json } from './json.js';
 import { checkOptions } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { DATA, Once, type Request } from './request.js';
@@ -163,8 +164,9 @@ export const op = {
       options,
     );
     const delegation = converted.authorization as Delegation | undefined;
+    const mayCharge = isObject(request.fields.policy) && 'budgets' in request.fields.policy;
     return {
-      request: () => request,
+      request: () => (mayCharge ? { ...request, doubt: new Doubt() } : request),
       result: (response = {}) => ({
         signature: hex(response, 'signature'),
         digest: optionalHex(response, 'digest'),
@@ -258,11 +260,12 @@ function write(
     echo: 'key',
   };
   return () => {
-    if ('id' in fields) return request;
+    const doubt = new Doubt();
+    if ('id' in fields) return { ...request, doubt };
     const once = new Once();
     // Nodes of release 1.0.0 recognize a repeated conditional write by its `id`.
     const isConditional = 'if_absent' in fields || 'if_version' in fields;
-    return { ...request, once, fields: isConditional ? { ...fields, id: once.id } : fields };
+    return { ...request, doubt, once, fields: isConditional ? { ...fields, id: once.id } : fields };
   };
 }
 

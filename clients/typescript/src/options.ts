@@ -8,7 +8,7 @@ export function checkOptions(options: object | undefined, ...names: string[]): v
   if (options != null && !isObject(options)) {
     throw new TypeError('the options of a call must be an object');
   }
-  const known = [...names, 'timeoutMs'];
+  const known = [...names, 'timeoutMs', 'signal'];
   for (const [name, value] of Object.entries(options ?? {})) {
     if (value !== undefined && !known.includes(name)) {
       throw new TypeError(`'${name}' is not an option of this call, which has ${known.join(', ')}`);

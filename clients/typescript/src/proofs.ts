@@ -60,6 +60,7 @@ export interface VerifyOptions {
   /** A PEM file with the nodes' certificate authority, if it is not a public one. */
   caFile?: string;
   timeoutMs?: number;
+  signal?: AbortSignal;
 }
 
 /**
@@ -84,7 +85,7 @@ export async function verifyKeyProof(
   if (!registry && (!pin || minGeneration === undefined)) {
     throw new TypeError('without a registry, both clusterKey and minGeneration are required');
   }
-  const deadline = new Deadline(timeoutMs);
+  const deadline = new Deadline(timeoutMs, undefined, options.signal);
   let claim;
   try {
     claim = readClaim(typeof proof === 'string' ? parseObject(proof.trim()) : proof);
@@ -127,8 +128,9 @@ async function collectVotes(
   // The endorsed text names the proof's KMSRegistry, so a majority also vouches for that address.
   const expected = { cluster: `${chainId}:${kmsRegistry}`, hash: state.masterSecretHash, signer };
   const http = new Http(caFile);
-  const votes = await mapLimited(state.members, (node) => vote(http, node, expected, deadline));
-  await http.close();
+  const votes = await mapLimited(state.members, (node) =>
+    vote(http, node, expected, deadline),
+  ).finally(() => http.close());
   const unreachable = state.unreachable ?? [];
   return [
     ...votes,

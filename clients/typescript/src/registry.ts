@@ -1,6 +1,6 @@
 import { Abi } from './abi.js';
 import { TimeUp, type Deadline } from './deadline.js';
-import { areSame, readNode, type Directory, type Node } from './directory.js';
+import { areSame, readNode, rotated, type Directory, type Node } from './directory.js';
 import { InvalidProof, Unavailable } from './errors.js';
 import {
   keccak256,
@@ -87,6 +87,19 @@ export class Registry implements Directory {
     });
   }
 
+  /**
+   * Returns the known nodes, or reads the chain once. The result is empty if the provider reports no
+   * node or no registry, and an error if it does not answer.
+   */
+  async tryNodes(deadline: Deadline): Promise<readonly Node[] | Unavailable> {
+    try {
+      if (this.#nodes.length === 0) await this.#read(deadline);
+    } catch (error) {
+      if (!(error instanceof Reverted)) return this.#failure(error);
+    }
+    return this.#nodes;
+  }
+
   /** Reads what a key proof is checked against. Nothing comes from a cache. */
   async clusterState(kmsRegistry: Hex, deadline: Deadline): Promise<ClusterState> {
     const read = async (signal: AbortSignal) => {
@@ -117,18 +130,11 @@ export class Registry implements Directory {
 
   async #refresh(deadline: Deadline): Promise<void> {
     for (;;) {
-      this.#readAt = performance.now();
       let failure = new Unavailable(`the registry has no node of the app ${this.#appId}`);
       let isPermanent = false;
       try {
         // A silent chain leaves time for the nodes that are already known.
-        const share = deadline.atMost(deadline.remaining() / (this.#nodes.length > 0 ? 4 : 1));
-        const members = await share.run((signal) => this.#members(signal));
-        const found = [...members.values()].flatMap((node) => node ?? []);
-        // In the registry's order, all instances would start with the same node.
-        const first = Math.floor(Math.random() * found.length);
-        if (!areSame(found, this.#nodes))
-          this.#nodes = [...found.slice(first), ...found.slice(0, first)];
+        await this.#read(deadline.atMost(deadline.remaining() / (this.#nodes.length > 0 ? 4 : 1)));
       } catch (error) {
         failure = this.#failure(error);
         isPermanent = error instanceof NoAnswer && error.isPermanent;
@@ -137,6 +143,13 @@ export class Registry implements Directory {
       if (isPermanent || deadline.remaining() <= PAUSE_MS) throw failure;
       await deadline.sleep(PAUSE_MS);
     }
+  }
+
+  async #read(deadline: Deadline): Promise<void> {
+    this.#readAt = performance.now();
+    const members = await deadline.run((signal) => this.#members(signal));
+    const found = [...members.values()].flatMap((node) => node ?? []);
+    if (!areSame(found, this.#nodes)) this.#nodes = rotated(found);
   }
 
   /** Names the provider by its origin only, because the rest of its URL may be an API key. */

@@ -1,5 +1,6 @@
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import type { Deadline } from './deadline.js';
+import type { Doubt } from './doubt.js';
 import { isObject, type Json } from './json.js';
 import { Policy } from './policy.js';
 
@@ -9,13 +10,20 @@ export const DATA = '/kms/data';
 /** A path that the client derives only to learn about the node. */
 export const PROBE_PATH = 'nova-kms/version';
 
+/** A request that changes nothing, and that every node answers without its peers. */
+export const PROBE: Request = {
+  method: 'POST',
+  path: '/kms/derive',
+  fields: { path: PROBE_PATH, context: '', length: 32 },
+  echo: 'path',
+};
+
 /** How long a write may be repeated. Nodes remember it for twice as long. */
 const MAX_RETRY_MS = 300_000;
 
 /** The identity that all attempts of one write share, so that it takes effect at most once. */
 export class Once {
   readonly id: string = randomUUID();
-  mayHaveActed = false;
   #first?: { sentAtMs: number; started: number };
 
   /** Returns the `once` field for the attempt that is about to be sent. */
@@ -44,6 +52,8 @@ export interface Request {
   policyHash?: string;
   /** The identity of a write, unless the caller gave it an `id`. */
   once?: Once;
+  /** Present if the request may change a value or charge a budget. */
+  doubt?: Doubt;
   /** The operations of a batch. */
   entries?: Request[];
 }
@@ -58,7 +68,10 @@ export interface Way {
 /** The batch must be sent as single requests. */
 export class NoBatches extends Error {}
 
-/** Returns the path and query exactly as they are sent, and as the response must name them. */
+/**
+ * Returns the path and query of one attempt exactly as they are sent, and as the response must name
+ * them. The random `r` tells attempts apart even if a repeated nonce gives them the same signature.
+ */
 export function routeOf({ method, path, fields }: Request): string {
   const escape = (value: unknown) =>
     encodeURIComponent(String(value)).replace(
@@ -66,7 +79,7 @@ export function routeOf({ method, path, fields }: Request): string {
       (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`,
     );
   const query = method === 'GET' ? Object.entries(fields).map(([k, v]) => `${k}=${escape(v)}`) : [];
-  return query.length > 0 ? `${path}?${query.join('&')}` : path;
+  return `${path}?${[...query, `r=${randomBytes(16).toString('hex')}`].join('&')}`;
 }
 
 /** Returns the body of the attempt that is about to be sent. */
@@ -88,6 +101,16 @@ export function mayBeAbsent({ op }: Request): boolean {
 /** Returns the identities of the writes in a request. */
 export function writesOf(request: Request): Once[] {
   return [request, ...(request.entries ?? [])].flatMap((entry) => entry.once ?? []);
+}
+
+/** Returns the doubts of the writes and charges in a request. */
+export function doubtsOf(request: Request): Doubt[] {
+  return [request, ...(request.entries ?? [])].flatMap((entry) => entry.doubt ?? []);
+}
+
+/** Returns whether an attempt of a write or a charge in the request has an unknown outcome. */
+export function isInDoubt(request: Request): boolean {
+  return doubtsOf(request).some((doubt) => doubt.exists);
 }
 
 /** Returns what a node must list in its status to accept the policies in a request. */

@@ -1,99 +1,130 @@
-// Reads the NOVA_KMS_CLIENT_* variables, which all clients of Nova KMS share.
+// Builds the way to the cluster from options and variables.
 import { readFileSync } from 'node:fs';
 import { Capsule } from './capsule.js';
 import { Cluster } from './cluster.js';
-import { prefixed, readAddress, readUnsigned, type Hex } from './ethereum.js';
+import { listed, readNodeUrl, type Directory, type Node } from './directory.js';
+import {
+  address,
+  PIN,
+  pinOf,
+  PREFIX,
+  unusable,
+  Variables,
+  type Environment,
+} from './environment.js';
+import { readUnsigned, type Hex } from './ethereum.js';
+import { Fallback } from './fallback.js';
 import { Http, readUrl } from './http.js';
 import { AppKeys, CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
 import { Registry } from './registry.js';
 import type { Way } from './request.js';
 
-const PREFIX = 'NOVA_KMS_CLIENT_';
 const DURATION = /^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/i;
 
-/** Environment variables by name. */
-export type Environment = Readonly<Record<string, string | undefined>>;
+/** How a client reaches the nodes and knows them. */
+export interface ClusterOptions {
+  /** This instance's keys. By default the Capsule runtime has them. */
+  keys?: Keys;
+  /** A PEM file with the nodes' certificate authority, if it is not a public one. */
+  caFile?: string;
+  /**
+   * The address of a cluster key. Only nodes that it has certified are used. The default is
+   * `NOVA_KMS_CLIENT_CLUSTER_KEY`.
+   */
+  clusterKey?: string;
+  /**
+   * URLs of nodes to use while the `Registry` can't be read and has never been read. It requires a
+   * cluster key. The default is `NOVA_KMS_CLIENT_FALLBACK_NODES`.
+   */
+  fallbackNodes?: readonly string[];
+}
 
-/** The variables of one environment. Each error is a TypeError that names the variable. */
-export class Settings {
-  readonly #environment: Environment;
-
-  constructor(environment: Environment) {
-    this.#environment = environment;
+/** Returns the way and the time limit that the variables describe. */
+export function configuredWay(environment: Environment): [way: Way, timeoutMs?: number] {
+  const variables = new Variables(environment);
+  const pin = pinOf({}, variables);
+  const timeoutMs = variables.optional('DEADLINE', duration);
+  const via = variables.required('VIA', (text) => text.toLowerCase());
+  const capsule = variables.optional('CAPSULE_URL', url) ?? CAPSULE_URL;
+  if (via === 'capsule') {
+    const trustsAbsence = variables.optional('TRUSTS_ABSENCE', boolean) ?? false;
+    return [capsuleWay(capsule, trustsAbsence, pin, variables), timeoutMs];
   }
+  if (via !== 'nodes') throw new TypeError(`${PREFIX}VIA must be 'nodes' or 'capsule'`);
+  const registry = new Registry({
+    address: variables.required('REGISTRY', address),
+    kmsAppId: variables.required('KMS_APP_ID', (text) => readUnsigned('value', text)),
+    rpcUrl: variables.required('RPC_URL', url),
+  });
+  const http = variables.optional('CA_FILE', (path) => new Http(path)) ?? new Http();
+  const directory = withFallback(registry, variables.optional('FALLBACK_NODES', urls), http, pin);
+  return [new Cluster(directory, keysOf(variables, capsule), http, pin), timeoutMs];
+}
 
-  timeoutMs(): number | undefined {
-    return this.#optional('DEADLINE', duration);
+/** Returns the way that calls the nodes directly. */
+export function clusterWay(nodes: readonly Node[] | Directory, options: ClusterOptions): Way {
+  const { keys = new CapsuleKeys(), caFile, fallbackNodes } = options;
+  const pin = pinOf(options);
+  const http = new Http(caFile);
+  const given: unknown = fallbackNodes;
+  if (given !== undefined && !(Array.isArray(given) && nodes instanceof Registry)) {
+    throw new TypeError("'fallbackNodes' must be an array of URLs, and needs a Registry");
   }
-
-  way(): Way {
-    const via = this.#required('VIA', (text) => text.toLowerCase());
-    const capsule = this.#optional('CAPSULE_URL', url) ?? CAPSULE_URL;
-    const clusterKey = this.#optional('CLUSTER_KEY', address);
-    if (via === 'capsule' && clusterKey) {
-      throw new TypeError(
-        `${PREFIX}CLUSTER_KEY needs ${PREFIX}VIA=nodes, because in Capsule mode the runtime chooses the nodes`,
-      );
-    }
-    if (via === 'capsule')
-      return new Capsule(capsule, this.#optional('TRUSTS_ABSENCE', boolean) ?? false);
-    if (via !== 'nodes') throw new TypeError(`${PREFIX}VIA must be 'nodes' or 'capsule'`);
-    const registry = new Registry({
-      address: this.#required('REGISTRY', address),
-      kmsAppId: this.#required('KMS_APP_ID', (text) => readUnsigned('value', text)),
-      rpcUrl: this.#required('RPC_URL', url),
-    });
-    const http = this.#optional('CA_FILE', (path) => new Http(path)) ?? new Http();
-    return new Cluster(registry, this.#keys(capsule), http, clusterKey);
+  if (!(nodes instanceof Registry)) {
+    return new Cluster('nodes' in nodes ? nodes : listed(nodes), keys, http, pin);
   }
+  const fallbacks =
+    fallbackNodes?.map((text) => readNodeUrl("each of 'fallbackNodes'", text)) ??
+    new Variables(process.env).optional('FALLBACK_NODES', urls);
+  return new Cluster(withFallback(nodes, fallbacks, http, pin), keys, http, pin);
+}
 
-  #keys(capsule: string): Keys {
-    if (!this.#text('WALLET_KEY_FILE') && !this.#text('TEE_KEY_FILE'))
-      return new CapsuleKeys(capsule);
-    const wallet = this.#required('WALLET_KEY_FILE', file);
-    const tee = this.#required('TEE_KEY_FILE', file);
-    try {
-      return new AppKeys(wallet, tee);
-    } catch (error) {
-      const isWallet = (error as Error).message.startsWith('wallet');
-      throw unusable(isWallet ? 'WALLET_KEY_FILE' : 'TEE_KEY_FILE', error);
-    }
+/** Returns the way through the Capsule runtime, unless a setting needs the client to choose nodes. */
+export function capsuleWay(
+  url: string,
+  trustsAbsence: boolean,
+  pin: Hex | undefined,
+  variables = new Variables(process.env),
+): Way {
+  if (pin || variables.has('FALLBACK_NODES')) {
+    throw new TypeError(
+      `${pin ? PIN : `${PREFIX}FALLBACK_NODES`} needs ${PREFIX}VIA=nodes or NovaKms.nodes(), because in Capsule mode the runtime chooses the nodes`,
+    );
   }
+  return new Capsule(url, trustsAbsence);
+}
 
-  #text(name: string): string {
-    // Docker's --env-file keeps the quotes that a shell would remove.
-    return (this.#environment[PREFIX + name] ?? '')
-      .trim()
-      .replace(/^(["'])(.*)\1$/, '$2')
-      .trim();
+function withFallback(
+  registry: Registry,
+  fallbacks: readonly string[] | undefined,
+  http: Http,
+  pin: Hex | undefined,
+): Directory {
+  if (!fallbacks?.length) return registry;
+  if (!pin) {
+    throw new TypeError(
+      `${PREFIX}FALLBACK_NODES and 'fallbackNodes' need ${PIN} or 'clusterKey', because nothing else shows that those nodes belong to the cluster`,
+    );
   }
+  return new Fallback(registry, fallbacks, http, pin);
+}
 
-  #optional<T>(name: string, read: (text: string) => T): T | undefined {
-    try {
-      return this.#text(name) ? read(this.#text(name)) : undefined;
-    } catch (error) {
-      throw unusable(name, error);
-    }
-  }
-
-  #required<T>(name: string, read: (text: string) => T): T {
-    const value = this.#optional(name, read);
-    if (value === undefined)
-      throw new TypeError(`${PREFIX}${name} is not set; 'nova-kms dev' prints local settings`);
-    return value;
+function keysOf(variables: Variables, capsule: string): Keys {
+  if (!variables.has('WALLET_KEY_FILE') && !variables.has('TEE_KEY_FILE'))
+    return new CapsuleKeys(capsule);
+  const wallet = variables.required('WALLET_KEY_FILE', file);
+  const tee = variables.required('TEE_KEY_FILE', file);
+  try {
+    return new AppKeys(wallet, tee);
+  } catch (error) {
+    const isWallet = (error as Error).message.startsWith('wallet');
+    throw unusable(isWallet ? 'WALLET_KEY_FILE' : 'TEE_KEY_FILE', error);
   }
 }
 
-/** Leaves out a file's path, because someone may have put the key itself into the variable. */
-function unusable(name: string, error: unknown): TypeError {
-  const { syscall, code, message } = error as NodeJS.ErrnoException;
-  return new TypeError(
-    `${PREFIX}${name} is not usable: ${syscall ? `the file can't be read (${code})` : message}`,
-  );
-}
-
-function address(text: string): Hex {
-  return readAddress('value', prefixed(text));
+function urls(text: string): string[] {
+  const entries = text.split(/[\s,"']+/).filter((entry) => entry !== '');
+  return entries.map((entry) => readNodeUrl('each entry', entry));
 }
 
 function url(text: string): string {

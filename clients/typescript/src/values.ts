@@ -1,6 +1,6 @@
 // What the client's methods return.
 import type { Hex } from './ethereum.js';
-import { standIn, warnOnce } from './fingerprints.js';
+import { standIn, warnOfConversion } from './fingerprints.js';
 import type { Json } from './json.js';
 
 /** An encoding of `Buffer`. */
@@ -38,13 +38,13 @@ export class Secret extends Uint8Array {
   /** With an encoding, returns the bytes as a `Buffer` does. Otherwise returns a fingerprint. */
   override toString(encoding?: Encoding, start?: number, end?: number): string {
     if (encoding) return Buffer.from(this).toString(encoding, start, end);
-    warnOnce();
+    warnOfConversion();
     return standIn(this, 'string');
   }
 
   // Each purpose has its own fingerprint, so that a log does not show what a library took for a key.
   toJSON(): string {
-    warnOnce();
+    warnOfConversion();
     return standIn(this, 'json');
   }
 

@@ -1,19 +1,19 @@
 // Budgets as an app sees them: on a real node, through viem and ethers, and in the fake.
 import assert from 'node:assert/strict';
-import { request as forward } from 'node:http';
 import type { TestContext } from 'node:test';
 import * as ethers from 'ethers';
-import { AppKeys, BudgetExceeded, NovaKms, op, PolicyDenied } from 'nova-kms';
+import { BudgetExceeded, NovaKms, op, PolicyDenied } from 'nova-kms';
 import { KmsSigner } from 'nova-kms/ethers';
 import { FakeKms } from 'nova-kms/testing';
 import * as viem from 'viem';
 import { foundry } from 'viem/chains';
-import { serve, type Dev } from './programs.js';
+import { front, keysOf } from './front.js';
+import type { Dev } from './programs.js';
 
 const ETHER = 10n ** 18n;
 const DAY_MS = 86_400_000;
 const to = `0x${'1a'.repeat(20)}` as const;
-const policy = {
+export const policy = {
   policy: 1,
   budgets: { ether: { max: 3n * ETHER, seconds: DAY_MS / 1000 } },
   allow: [
@@ -29,7 +29,7 @@ const policy = {
   ],
 };
 
-const payment = (nonce: number, value: bigint) => ({
+export const payment = (nonce: number, value: bigint) => ({
   transaction: { chainId: 31337, nonce, to, value, gas: 21_000n, gasPrice: 0n },
 });
 
@@ -87,17 +87,12 @@ export async function budgets(
   });
 
   await t.test('a node that refuses the policy and does not list budgets is skipped', async (t) => {
-    const url = await serve(t, (request, response) => {
-      const { method, headers } = request;
-      if (request.url === '/status')
-        return void response.end('{"node": {"protocol": ["key_policies"]}}');
-      request.pipe(
-        forward(dev.url + request.url, { method, headers }, (answer) =>
-          answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers)),
-        ),
-      );
-    });
-    const keys = new AppKeys(dev.apps[0].wallet_private_key, dev.apps[0].tee_private_key);
+    const url = await front(t, dev.url, (asked, pass) =>
+      asked.url === '/status'
+        ? { status: 200, body: '{"node": {"protocol": ["key_policies"]}}' }
+        : pass(asked),
+    );
+    const keys = keysOf(dev);
     const older = { ...dev.nodes[0], url };
     // The real node answers this with a 400, as an older one answers any policy with a budget.
     const derive = (...nodes: (typeof older)[]) =>

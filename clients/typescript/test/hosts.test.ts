@@ -1,6 +1,7 @@
 // The client among servers that fail: the Capsule runtime, providers, proxies and TLS.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { getEventListeners, once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -9,8 +10,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { AbiCoder, id, ZeroAddress, ZeroHash } from 'ethers';
 import { AppKeys, NovaKms, Registry, Unavailable, Undecided } from 'nova-kms';
+import { FakeKms } from 'nova-kms/testing';
 import { Deadline } from '../dist/deadline.js';
 import { serve, vectors } from './programs.js';
 
@@ -104,6 +107,64 @@ test('calls to a silent server end at their time limit or when the client closes
   await burst(50, /in time|time-out/);
   await Promise.all([burst(HOUR, /closed/), kms.close()]);
 });
+
+test('a signal ends every kind of call with its reason, and keeps no listener', async (t) => {
+  const url = await serve(t, () => {});
+  const registry = new Registry({ address: ZeroAddress, kmsAppId: 1, rpcUrl: url });
+  const reason = new Error('the user left');
+  const warn = t.mock.method(process, 'emitWarning');
+  for (const kms of [
+    NovaKms.nodes(nodeAt(url), { keys }),
+    NovaKms.nodes(registry, { keys }),
+    NovaKms.nodes(registry, { keys, clusterKey: ZeroAddress, fallbackNodes: [url] }),
+    NovaKms.capsule({ url }),
+  ]) {
+    const controller = new AbortController();
+    const options = { signal: controller.signal, timeoutMs: HOUR };
+    const calls = () =>
+      [
+        ...Array.from({ length: 12 }, () => kms.derive('p', options)),
+        kms.putMany({ a: '1', b: '2' }, options),
+        kms.secret('s', { ...options, waitMs: HOUR }),
+        kms.encrypt('data', { ...options, generation: 0 }),
+      ].map((call) => assert.rejects(call, (error) => error === reason));
+    const waiting = calls();
+    await setImmediate();
+    controller.abort(reason);
+    await Promise.all([...waiting, ...calls()]);
+    assert.deepEqual(getEventListeners(controller.signal, 'abort'), []);
+  }
+  assert.equal(warn.mock.callCount(), 0);
+});
+
+test("an account outlives its lookup's signal, and a controller is not a signal", async () => {
+  const kms = new FakeKms();
+  const controller = new AbortController();
+  const account = await kms.account('k', { signal: controller.signal });
+  controller.abort();
+  await assert.doesNotReject(account.signMessage({ message: 'a' }));
+  await assert.rejects(kms.put('k', 'v', { signal: controller.signal }), { name: 'AbortError' });
+  assert.equal(await kms.get('k'), undefined);
+  await assert.rejects(kms.get('k', { signal: controller as never }), /must be an AbortSignal/);
+});
+
+test(
+  'a failed read of the registry leaves no other request waiting',
+  { timeout: 60_000 },
+  async (t) => {
+    const closed: Promise<unknown>[] = [];
+    const wallets = AbiCoder.defaultAbiCoder().encode(['address[]'], [[ZeroAddress, keys.address]]);
+    let requests = 0;
+    const rpcUrl = await serve(t, (_, response) => {
+      if (++requests === 1) response.end(JSON.stringify({ result: wallets }));
+      else if (requests === 2) closed.push(once(response, 'close'));
+      else response.writeHead(503).end();
+    });
+    const registry = new Registry({ address: ZeroAddress, kmsAppId: 1, rpcUrl });
+    assert.ok((await registry.tryNodes(new Deadline(HOUR))) instanceof Unavailable);
+    assert.equal((await Promise.all(closed)).length, 1);
+  },
+);
 
 test('certificates are checked, also through a proxy, and a missing authority is named', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'nova-kms-'));

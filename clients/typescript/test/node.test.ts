@@ -1,31 +1,28 @@
 // Everything that needs a real node or a chain, so that each starts once.
 import assert from 'node:assert/strict';
-import { request as forward, type IncomingMessage, type ServerResponse } from 'node:http';
 import { test, type TestContext } from 'node:test';
-import { AppKeys, NovaKms, Policy, Registry, verifyKeyProof, type Keys } from 'nova-kms';
+import { NovaKms, Policy, Registry, verifyKeyProof, type Keys } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
+import { binding } from './binding.js';
 import { budgets } from './budgets.js';
 import { contract } from './contract.js';
+import { fallback } from './fallback.js';
+import { front, keysOf, type Asked } from './front.js';
 import { generations } from './generations.js';
 import { libraries } from './libraries.js';
 import { installedPackage } from './package.js';
-import { serve, startAnvil, startDev, type Dev } from './programs.js';
+import { startAnvil, startDev, type Dev } from './programs.js';
 
 /** Returns a client behind a proxy, which loses the responses that `loses` picks, and what it sealed. */
-async function behindProxy(t: TestContext, dev: Dev, loses: (request: IncomingMessage) => boolean) {
+async function behindProxy(t: TestContext, dev: Dev, loses: (request: Asked) => boolean) {
   const seen = { inFlight: 0, peak: 0, bodies: [] as Record<string, Record<string, unknown>>[] };
-  const url = await serve(t, (request: IncomingMessage, response: ServerResponse) => {
+  const url = await front(t, dev.url, async (asked, pass) => {
     seen.peak = Math.max(seen.peak, ++seen.inFlight);
-    const { method, headers } = request;
-    request.pipe(
-      forward(dev.url + request.url, { method, headers }, (answer) => {
-        seen.inFlight--;
-        if (loses(request)) answer.resume().on('end', () => response.destroy());
-        else answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
-      }),
-    );
+    const told = await pass(asked);
+    seen.inFlight--;
+    return loses(asked) ? undefined : told;
   });
-  const own = new AppKeys(dev.apps[0].wallet_private_key, dev.apps[0].tee_private_key);
+  const own = keysOf(dev);
   const keys: Keys = {
     sign: (text) => own.sign(text),
     open: (envelope) => own.open(envelope),
@@ -58,6 +55,10 @@ test('with a real node and anvil', async (t) => {
 
   await t.test('budgets', (t) => budgets(t, real, dev, anvil));
 
+  await t.test('a hostile front', (t) => binding(t, real, dev));
+
+  await t.test('fallback nodes', (t) => fallback(t, real, dev));
+
   await t.test('generations', (t) => generations(t, dev, rotated));
 
   await t.test('the runtime serves values, batches and secrets', async () => {
@@ -85,7 +86,7 @@ test('with a real node and anvil', async (t) => {
     );
     await kms.put('once', 'v', { ifAbsent: true });
     await kms.put('once', 'w');
-    const [first, retry, plain] = seen.bodies;
+    const [first, retry, plain] = seen.bodies.filter((body) => body.once);
     assert.deepEqual([first?.id, first?.once?.retry], [first?.once?.id, undefined]);
     assert.deepEqual(retry?.once, { ...first?.once, retry: true });
     assert.equal(plain?.id, undefined);

@@ -59,6 +59,13 @@ async function pins(t: TestContext, dev: Dev): Promise<void> {
     await assert.rejects(closed.derive('p', { timeoutMs: 300 }), { name: 'Unavailable' });
   });
 
+  await t.test("the process's pin applies however the client is built", async (t) => {
+    t.after(() => delete process.env.NOVA_KMS_CLIENT_CLUSTER_KEY);
+    process.env.NOVA_KMS_CLIENT_CLUSTER_KEY = OTHER;
+    await assert.rejects(NovaKms.nodes([node], { keys, timeoutMs }).derive('p'), NOT_CERTIFIED);
+    await assert.rejects(NovaKms.configured(dev.env).derive('p'), NOT_CERTIFIED);
+  });
+
   await t.test('the setting pins the cluster, and Capsule mode refuses it', async () => {
     const configured = (pin: string, via = 'nodes') =>
       NovaKms.configured({

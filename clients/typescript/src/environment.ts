@@ -1,0 +1,122 @@
+// The NOVA_KMS_CLIENT_* variables, which all clients of Nova KMS share.
+import { prefixed, readAddress, type Hex } from './ethereum.js';
+import { closest, resembles } from './spelling.js';
+import { warnOnce } from './warnings.js';
+
+export const PREFIX = 'NOVA_KMS_CLIENT_';
+export const PIN = `${PREFIX}CLUSTER_KEY`;
+
+const KNOWN = [
+  'VIA',
+  'RPC_URL',
+  'REGISTRY',
+  'KMS_APP_ID',
+  'CLUSTER_KEY',
+  'FALLBACK_NODES',
+  'CAPSULE_URL',
+  'WALLET_KEY_FILE',
+  'TEE_KEY_FILE',
+  'CA_FILE',
+  'DEADLINE',
+  'TRUSTS_ABSENCE',
+  // Only the Java client reads this one, but apps may share an environment.
+  'OLDER_NODES',
+].map((name) => PREFIX + name);
+
+/** Environment variables by name. */
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Removes spaces, and the quotes that a shell would remove but Docker's --env-file keeps. */
+export function unquoted(text = ''): string {
+  return text
+    .trim()
+    .replace(/^(["'])(.*)\1$/, '$2')
+    .trim();
+}
+
+/** The variables of one environment. Each error is a TypeError that names the variable. */
+export class Variables {
+  readonly #environment: Environment;
+
+  constructor(environment: Environment) {
+    this.#environment = environment;
+  }
+
+  has(name: string): boolean {
+    return this.#text(name) !== '';
+  }
+
+  optional<T>(name: string, read: (text: string) => T): T | undefined {
+    try {
+      return this.has(name) ? read(this.#text(name)) : undefined;
+    } catch (error) {
+      throw unusable(name, error);
+    }
+  }
+
+  required<T>(name: string, read: (text: string) => T): T {
+    const value = this.optional(name, read);
+    if (value === undefined)
+      throw new TypeError(`${PREFIX}${name} is not set; 'nova-kms dev' prints local settings`);
+    return value;
+  }
+
+  /** Warns of each unknown variable, and refuses one that may be meant as the missing pin. */
+  checkNames(isPinned: boolean): void {
+    for (const [name, value] of Object.entries(this.#environment)) {
+      if (value === undefined || KNOWN.includes(name)) continue;
+      const isLikePin = resembles(name, PIN);
+      if (isLikePin && !isPinned) {
+        throw new TypeError(`${name} is not a setting, so nothing is pinned; rename it to ${PIN}`);
+      }
+      if (isLikePin || name.toUpperCase().startsWith(PREFIX)) {
+        const message = `${name} is not a setting and is ignored; did you mean ${closest(name, KNOWN)}?`;
+        warnOnce('NOVA_KMS_SETTING', message);
+      }
+    }
+  }
+
+  #text(name: string): string {
+    return unquoted(this.#environment[PREFIX + name]);
+  }
+}
+
+/**
+ * Returns the pin of a new client: the one in its options, in its settings, or in the process's
+ * environment. Every way of building a client calls this, so none drops a pin silently.
+ */
+export function pinOf(options: { clusterKey?: string }, settings?: Variables): Hex | undefined {
+  const sources = [settings ?? [], new Variables(process.env)].flat();
+  const { clusterKey } = options;
+  const pins = [
+    clusterKey === undefined ? undefined : readAddress('clusterKey', clusterKey),
+    ...sources.map((variables) => variables.optional('CLUSTER_KEY', address)),
+  ].flatMap((pin) => pin ?? []);
+  const [pin] = pins;
+  sources.forEach((variables) => variables.checkNames(pin !== undefined));
+  const misspelled = Object.entries(options).find(
+    ([name, value]) => value !== undefined && resembles(name, 'clusterKey'),
+  );
+  if (misspelled && !pin) {
+    throw new TypeError(
+      `'${misspelled[0]}' is not an option, so nothing is pinned; rename it to 'clusterKey'`,
+    );
+  }
+  if (pins.some((other) => other !== pin)) {
+    warnOnce('NOVA_KMS_SETTING', `a client is pinned to ${pin}, and not to the key in ${PIN}`);
+  }
+  return pin;
+}
+
+/** Reads an address with or without `0x`. */
+export function address(text: string): Hex {
+  return readAddress('value', prefixed(text));
+}
+
+/** Leaves out a file's path, because someone may have put the key itself into the variable. */
+export function unusable(name: string, error: unknown): TypeError {
+  const { syscall, code, message } = error as NodeJS.ErrnoException;
+  return new TypeError(
+    `${PREFIX}${name} is not usable: ${syscall ? `the file can't be read (${code})` : message}`,
+  );
+}
