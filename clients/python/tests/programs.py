@@ -73,7 +73,9 @@ def client_of(dev: Any) -> NovaKms:
 
 
 @contextlib.contextmanager
-def anvil_url() -> Iterator[str]:
+def anvil_url(*options: str) -> Iterator[str]:
     anvil = command("NOVA_KMS_ANVIL", "target/npm/node_modules/.bin/anvil")
-    with _running([*anvil, "--port", "0", "--hardfork", "prague"], "Listening on") as line:
+    with _running(
+        [*anvil, "--port", "0", *(options or ("--hardfork", "prague"))], "Listening on"
+    ) as line:
         yield "http://" + line.split()[-1]

@@ -10,14 +10,18 @@ from typing import Any
 import pytest
 from eth_account import Account
 from programs import REPOSITORY, nova_kms
+from safe_eth.eth.contracts import get_example_erc20_contract
 from web3 import Web3
 from web3.middleware import SignAndSendRawMiddlewareBuilder
 from x402 import x402ClientSync, x402FacilitatorSync
+from x402.extensions.erc20_approval_gas_sponsoring import ERC20_APPROVAL_GAS_SPONSORING_KEY
 from x402.mechanisms.evm import EthAccountSigner, FacilitatorWeb3Signer
+from x402.mechanisms.evm.constants import PERMIT2_ADDRESS
 from x402.mechanisms.evm.exact import ExactEvmClientScheme, ExactEvmFacilitatorScheme
 from x402.schemas import PaymentRequired, PaymentRequirements
 
 from nova_kms import BudgetExceeded, NovaKms
+from nova_kms.x402 import KmsSigner
 
 CHAIN_ID = 31337
 NETWORK = f"eip155:{CHAIN_ID}"
@@ -117,3 +121,35 @@ def test_agent_pays_within_its_budget_and_can_always_recover_its_funds(
     sent = token.functions.transfer(RECOVERY, everything).transact({"from": agent.address})
     w3.eth.wait_for_transaction_receipt(sent)
     assert (balance(agent.address).call(), balance(RECOVERY).call()) == (0, 44_300_000)
+
+
+def test_agent_signs_the_permit2_approval_that_a_seller_sponsors(
+    real: NovaKms, anvil: str, name: str
+) -> None:
+    w3 = Web3(Web3.HTTPProvider(anvil))
+    w3.eth.default_account = w3.eth.accounts[0]
+    deploy = get_example_erc20_contract(w3).constructor("Test", "T", 6, SELLER, 0)
+    receipt = w3.eth.wait_for_transaction_receipt(deploy.transact())
+    token = get_example_erc20_contract(w3, receipt["contractAddress"])
+    policy = policy_for(token.address)
+    agent = real.account(name, policy=policy)
+    invoice = PaymentRequirements(
+        scheme="exact",
+        network=NETWORK,
+        asset=token.address,
+        amount=str(DOLLAR),
+        pay_to=SELLER,
+        max_timeout_seconds=300,
+        extra={"assetTransferMethod": "permit2"},
+    )
+
+    paid = ExactEvmClientScheme(KmsSigner(agent, anvil)).create_payment_payload(
+        invoice, {ERC20_APPROVAL_GAS_SPONSORING_KEY: {}}
+    )
+
+    approval = paid["__extensions"][ERC20_APPROVAL_GAS_SPONSORING_KEY]["info"]["signedTransaction"]
+    assert Account.recover_transaction(approval) == agent.address
+    fund(w3, agent.address)
+    w3.eth.wait_for_transaction_receipt(w3.eth.send_raw_transaction(approval))
+    assert token.functions.allowance(agent.address, PERMIT2_ADDRESS).call() == 2**256 - 1
+    assert real.usage(name, policy=policy)["daily"].used == DOLLAR

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any, NoReturn
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from eth_account.datastructures import SignedMessage, SignedSetCodeAuthorization, SignedTransaction
 from eth_account.messages import SignableMessage
@@ -17,9 +17,15 @@ from .eip191 import recover
 from .errors import Refused, UnexpectedKey
 from .ethereum import checksummed, keccak256, prefixed, read_address
 from .operations import malformed
+from .policy import Policy
+from .recovery import recovery_address
 from .transactions import authorization_fields, transaction_fields
 from .typed_data import DOMAIN, hash_parts, typed_data_fields
 from .values import Signature
+
+if TYPE_CHECKING:
+    from web3 import Web3
+    from web3.types import TxReceipt
 
 _PERSONAL_MESSAGE = b"E"
 _TYPED_DATA = b"\x01"
@@ -37,11 +43,17 @@ class KmsAccount(LocalAccount):
     """
 
     def __init__(
-        self, address: str, sign: Callable[..., Signature], *, unsafe_sign_hash: bool = False
+        self,
+        address: str,
+        sign: Callable[..., Signature],
+        *,
+        unsafe_sign_hash: bool = False,
+        policy: Policy | None = None,
     ) -> None:
         self._address = ChecksumAddress(HexAddress(HexStr(checksummed(address))))
         self._request_signature = sign
         self._signs_hashes = unsafe_sign_hash
+        self._policy = policy
 
     def __repr__(self) -> str:
         return f"KmsAccount({self.address})"
@@ -140,6 +152,34 @@ class KmsAccount(LocalAccount):
             signature=RecoverableSignature(vrs=(parity, r, s)),
             authorization_hash=HexBytes(signed.digest or ""),
         )
+
+    def sweep(
+        self, w3: Web3, token: str | None = None, *, to: str | None = None, timeout: float = 120
+    ) -> TxReceipt | None:
+        """Sends the whole balance of a token, or all ether less the fee, to the recovery address.
+
+        Sweep tokens first, because their transfers cost ether. A little ether stays behind if the
+        recipient is a contract or the chain is a rollup, where the fee is not known in advance.
+
+        Args:
+            w3: The connection to the chain. It needs no signing middleware.
+            token: The address of an ERC-20 token; ether if left out.
+            to: The recipient; if left out, the one to which the key's policy allows any amount.
+            timeout: Seconds to wait for the receipt.
+
+        Returns:
+            The receipt, or None if the balance is zero, or for ether no more than the fee.
+
+        Raises:
+            ValueError: If the recipient is not clear, ``token`` is not a token, or the account
+                can't pay the fee of a token's transfer.
+        """
+        from .sweep import sweep  # noqa: PLC0415
+
+        contract = None if token is None else read_address("token", prefixed(token))
+        if to is None:
+            to = recovery_address(self._policy, w3.eth.chain_id, contract)
+        return sweep(w3, self, contract, read_address("to", prefixed(to)), timeout)
 
     def _sign(self, *message: bytes, **content: Any) -> Signature:
         signed = self._request_signature(*message, **content)

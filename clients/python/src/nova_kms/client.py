@@ -435,7 +435,7 @@ class AsyncNovaKms:
                 "expected; check the key's name, policy and generation, the app and the cluster"
             )
         sign = self._signer(key, policy=policy, generation=generation, timeout=timeout)
-        return KmsAccount(found, sign, unsafe_sign_hash=unsafe_sign_hash)
+        return KmsAccount(found, sign, unsafe_sign_hash=unsafe_sign_hash, policy=policy)
 
     @overload
     async def signing_key(

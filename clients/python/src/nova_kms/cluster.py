@@ -22,6 +22,7 @@ from .answer import (
     UNKNOWN_GENERATION,
     Answer,
 )
+from .constraints import BOUNDED
 from .errors import (
     NotReplicated,
     NovaKmsError,
@@ -281,7 +282,7 @@ class Cluster:
         if answer.is_proven and answer.code in (UNKNOWN_GENERATION, ATTESTATION_REQUIRED):
             return _Failure(node, Refused, str(answer.error()), code=answer.code)
         if answer.status == BAD_REQUEST and (missing := await client.lacks(request.extensions())):
-            release = "1.3.0" if "bounded_policies" in missing else "1.2.0"
+            release = "1.3.0" if BOUNDED in missing else "1.2.0"
             needs = " and ".join(missing)
             words = f"the policy needs {needs}; upgrade the node to {release} or later"
             return _Failure(node, Refused, words, code="unsupported")

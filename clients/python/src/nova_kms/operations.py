@@ -232,7 +232,7 @@ def _key_request(
 ) -> Request:
     policy = as_policy(key.policy)
     if policy is not None:
-        fields["policy"] = policy.to_dict()
+        fields["policy"] = policy.to_request()
     if check_generation("generation", key.generation) != 0:
         fields["generation"] = key.generation
     return Request("POST", path, fields, echo, policy_hash=policy.hash if policy else None)

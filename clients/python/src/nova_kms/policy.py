@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from . import policy_values as read
-from .constraints import NESTED, Constraints, budget_name
+from .constraints import BOUNDED, NESTED, Constraints, budget_name
 from .ethereum import WORD_BYTES, keccak256, read_address, to_hex
 from .signatures import struct_types
 
@@ -18,6 +18,8 @@ _MAX_JSON_INTEGER = 2**53
 _MAX_BUDGETS = 8
 _WINDOW_SECONDS = range(60, 31_622_400 + 1)
 _PCR_BYTES = 48
+
+ANY = "any"
 
 
 class Policy:
@@ -30,7 +32,7 @@ class Policy:
             of release 1.1.0 accept it.
     """
 
-    __slots__ = ("extensions", "hash", "normal_form")
+    __slots__ = ("_as_written", "extensions", "hash", "normal_form")
 
     def __init__(self, policy: Policy | Mapping[str, Any] | str) -> None:
         """Checks and normalizes a policy, given as a mapping or as JSON text.
@@ -38,20 +40,25 @@ class Policy:
         Raises:
             ValueError: If the policy is invalid. The message names the member.
         """
-        given = policy.normal_form if isinstance(policy, Policy) else policy
+        given = policy.to_request() if isinstance(policy, Policy) else policy
         constraints = Constraints()
         try:
             members = _policy(_parse(given) if isinstance(given, str) else given, constraints)
-            normal = read.canonical(members)
+            rules = {"allow": read.as_set(members["allow"])} if "allow" in members else {}
+            normal = read.canonical({**members, **rules})
             encoded = normal.encode()
         except UnicodeError:
             raise ValueError("'policy' must not contain lone surrogates") from None
+        if len(rules.get("allow", ())) > _MAX_RULES:
+            raise ValueError(f"'policy.allow' must have at most {_MAX_RULES} rules")
         if len(encoded) > _MAX_BYTES:
             raise ValueError(f"'policy' must have at most {_MAX_BYTES} bytes in normal form")
+        self._as_written = read.canonical(members)
         self.normal_form: str = normal
         self.hash: str = to_hex(keccak256(encoded))
         needs = {
             NESTED: constraints.is_nested,
+            BOUNDED: constraints.is_bounded,
             "budgets": "budgets" in members,
             "attested_callers": "attested" in members.get("callers", {}),
         }
@@ -60,6 +67,10 @@ class Policy:
     def to_dict(self) -> dict[str, Any]:
         """Returns the normal form as a new dictionary."""
         return dict(json.loads(self.normal_form))
+
+    def to_request(self) -> dict[str, Any]:
+        """Returns the policy with its rules in their written order, by which denials name them."""
+        return dict(json.loads(self._as_written))
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Policy) and other.hash == self.hash
@@ -98,19 +109,17 @@ def _parse(text: str) -> Any:
 
 
 def _policy(value: Any, constraints: Constraints) -> dict[str, Any]:
-    rules = read.set_of(partial(_rule, constraints=constraints))
+    rules = read.list_of(partial(_rule, constraints=constraints))
     optional = {"callers": _callers, "allow": rules, "budgets": _budgets}
     policy = read.members("policy", value, {"policy": read.integer}, optional)
     if policy["policy"] != "1":
         raise ValueError("'policy.policy' must be 1")
     if "callers" not in policy and "allow" not in policy:
         raise ValueError("'policy' needs 'callers', 'allow' or both")
-    if len(policy.get("allow", ())) > _MAX_RULES:
-        raise ValueError(f"'policy.allow' must have at most {_MAX_RULES} rules")
     defined = set(policy.get("budgets", ()))
-    if undefined := constraints.charged - defined:
+    if undefined := set(constraints.charged) - defined:
         raise ValueError(f"'policy.budgets.{min(undefined)}' is charged, but not defined")
-    if unused := defined - constraints.charged:
+    if unused := defined - set(constraints.charged):
         raise ValueError(f"'policy.budgets.{min(unused)}' limits nothing: name it in a 'charge'")
     return policy
 
@@ -160,12 +169,13 @@ def _message(path: str, value: Any) -> dict[str, Any]:
 
 
 def _transaction(path: str, value: Any, constraints: Constraints) -> dict[str, Any]:
+    charges = len(constraints.charged)
     rule = read.members(
         path,
         value,
         {
-            "chain_id": read.positive,
-            "to": read.set_of(read_address),
+            "chain_id": _or_any(read.positive),
+            "to": _or_any(read.set_of(read_address)),
             "max_value": read.integer,
             "max_fee": read.integer,
         },
@@ -176,7 +186,25 @@ def _transaction(path: str, value: Any, constraints: Constraints) -> dict[str, A
             "charge": constraints.charge,
         },
     )
-    return constraints.call(path, rule, depth=1)
+    rule = constraints.call(path, rule, depth=1)
+    if rule["to"] == ANY and ("function" not in rule or rule["max_value"] != "0"):
+        raise ValueError(
+            f"'{path}.to' can be \"any\" only with a 'function' and a 'max_value' of 0"
+        )
+    if ANY in (rule["to"], rule["chain_id"]):
+        constraints.is_bounded = True
+        if len(constraints.charged) > charges:
+            raise ValueError(
+                f"'{path}' must not have both \"any\" and a 'charge', because amounts of different "
+                "tokens or chains do not add up"
+            )
+    return rule
+
+
+def _or_any(reader: read.Reader) -> read.Reader:
+    return lambda path, value: (
+        ANY if isinstance(value, str) and value == ANY else reader(path, value)
+    )
 
 
 def _nonce_limit(path: str, value: Any) -> dict[str, Any]:

@@ -53,16 +53,25 @@ def elements(path: str, value: Any) -> Sequence[Any]:
     return value
 
 
-def set_of(read: Reader) -> Reader:
-    """Returns a reader of sets, which drops duplicates and sorts the rest."""
+def list_of(read: Reader) -> Reader:
+    """Returns a reader of lists, which keeps their order."""
 
-    def read_set(path: str, value: Any) -> list[Any]:
+    def read_list(path: str, value: Any) -> list[Any]:
         given = elements(path, list(value) if isinstance(value, (set, frozenset)) else value)
-        normal = [read(f"{path}[{i}]", element) for i, element in enumerate(given)]
-        by_bytes = {canonical(element).encode(): element for element in normal}
-        return [by_bytes[key] for key in sorted(by_bytes)]
+        return [read(f"{path}[{i}]", element) for i, element in enumerate(given)]
 
-    return read_set
+    return read_list
+
+
+def as_set(normal: Sequence[Any]) -> list[Any]:
+    """Drops duplicates and sorts the rest."""
+    by_bytes = {canonical(element).encode(): element for element in normal}
+    return [by_bytes[key] for key in sorted(by_bytes)]
+
+
+def set_of(read: Reader) -> Reader:
+    """Returns a reader of sets."""
+    return lambda path, value: as_set(list_of(read)(path, value))
 
 
 def integer(path: str, value: Any, bits: int = 256) -> str:

@@ -57,7 +57,7 @@ def components(kind: str) -> list[str]:
     return _split(kind[1:-1])
 
 
-def _static_bytes(kind: str, depth: int = 0) -> int | None:
+def static_bytes(kind: str, depth: int = 0) -> int | None:
     """Returns the encoded size of a static ABI type, and None for a dynamic one."""
     match = _PARAMETER.fullmatch(kind)
     if match is None or depth > _MAX_DEPTH:
@@ -66,7 +66,7 @@ def _static_bytes(kind: str, depth: int = 0) -> int | None:
     is_dynamic = base in ("string", "bytes") or "[]" in match[2]
     fixed = _FIXED.fullmatch(base)
     if base.startswith("("):
-        sizes = [_static_bytes(part, depth + 1) for part in components(base)]
+        sizes = [static_bytes(part, depth + 1) for part in components(base)]
         is_dynamic |= None in sizes
         size = sum(part or 0 for part in sizes)
     elif not (_is_atomic(base) or base == "function" or (fixed and sized("int" + fixed[1]))):
@@ -85,7 +85,7 @@ def function_parameters(name: str, signature: str) -> list[tuple[str, int]]:
         parameters, offset = [], 0
         for kind in _split(match[1]):
             parameters.append((kind, offset))
-            offset += _static_bytes(kind) or WORD_BYTES
+            offset += static_bytes(kind) or WORD_BYTES
     except ValueError:
         raise ValueError(
             f"'{name}' must be a canonical ABI signature such as transfer(address,uint256)"

@@ -84,7 +84,8 @@ class Keyring:
         if isinstance(key, secp256k1.PrivateKey):
             response["address"] = key.address
         if "policy" in fields:
-            response.update(policy=fields["policy"], policy_hash=Policy(fields["policy"]).hash)
+            policy = Policy(fields["policy"])
+            response.update(policy=policy.to_dict(), policy_hash=policy.hash)
         if fields.get("proof"):
             signer = secp256k1.PrivateKey(
                 word(_scalar(self._generations[-1], "nova-kms:cluster", "proofs"))

@@ -1,0 +1,43 @@
+"""Finds the way out in a policy: the address that may receive everything, without a budget."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from .policy import ANY, Policy
+
+_EVERYTHING = str(2**256 - 1)
+_TRANSFER = "transfer(address,uint256)"
+
+
+def recovery_address(policy: Policy | None, chain_id: int, token: str | None) -> str:
+    """Returns the one address to which a key may send all of a token, or all its ether.
+
+    Raises:
+        ValueError: If the policy names no such address, or several.
+    """
+    rules = policy.to_dict().get("allow", ()) if policy else ()
+    found = {
+        address
+        for rule in (rule["transaction"] for rule in rules if "transaction" in rule)
+        if rule["chain_id"] in (ANY, str(chain_id)) and not rule.keys() & {"charge", "nonce_limit"}
+        for address in _recipients(rule, token)
+    }
+    if len(found) != 1:
+        raise ValueError(
+            f"the key's policy names {len(found) or 'no'} recovery addresses for "
+            f"{token or 'ether'} on chain {chain_id}; pass the recipient as 'to'"
+        )
+    return found.pop()
+
+
+def _recipients(rule: Mapping[str, Any], token: str | None) -> list[str]:
+    if token is None:
+        is_free = "function" not in rule and rule["max_value"] == _EVERYTHING
+        return rule["to"] if is_free else []
+    if rule.get("function") != _TRANSFER or (rule["to"] != ANY and token not in rule["to"]):
+        return []
+    recipient, amount = rule.get("arguments", ({}, {}))
+    is_free = amount in ({}, {"max": _EVERYTHING})
+    return [a for a in recipient.get("one_of", ()) if a != "self"] if is_free else []
