@@ -96,6 +96,18 @@ class BoundRequestTest extends ServedApp {
   }
 
   @Test
+  void randomParameterIsIgnoredButBoundInBothDirections() {
+    String route = DATA + "?r=" + "ab".repeat(16);
+
+    assertNotTaken("PUT", DATA + "?r=" + "cd".repeat(16), bound(value("k", "1"), "PUT", route));
+    assertNotTaken("PUT", DATA, bound(value("k", "1"), "PUT", route));
+    app.call("PUT", route, bound(value("k", "1"), "PUT", route));
+    String read = DATA + "?key=k&r=" + "ef".repeat(16);
+    assertThat(app.caller().open(app.get(read).answer().body()).at("/bound/route").asText())
+        .isEqualTo(read);
+  }
+
+  @Test
   void bodyForAnotherRequestIsRefused() {
     ObjectNode body = bound(value("k", "1"), "PUT", DATA);
     ((ObjectNode) body.path("bound")).put("request", "0".repeat(64));

@@ -236,6 +236,18 @@ class WalletRoutesTest extends ServedApp {
   }
 
   @Test
+  void envelopeIsAcceptedOnlyWithItsRandomParameter() {
+    String route = SET + "?r=" + "ab".repeat(16);
+    for (String other : List.of(SET, SET + "?r=" + "cd".repeat(16))) {
+      String body = seal(owner, route, secret("a"));
+      assertRefusedAndAudited(post(other, sign(owner, SET, body), body), "secret.set");
+    }
+
+    String body = seal(owner, route, secret("a"));
+    assertThat(post(route, sign(owner, SET, body), body).status()).isEqualTo(200);
+  }
+
+  @Test
   void envelopeThatWasHeldBackIsRefused() {
     String body = seal(OPERATOR, "/admin/tick", object());
     time.advance(node.config.auth().popTimeout().plus(Duration.ofSeconds(1)));
