@@ -233,7 +233,7 @@ function keyRequest(name: string, fields: Json, echo: string, options: PolicyOpt
     op: name,
     method: 'POST',
     path,
-    fields: defined({ ...fields, policy: policy?.toJSON(), generation }),
+    fields: defined({ ...fields, policy: policy?.asWritten(), generation }),
     echo,
     policyHash: policy?.hash,
   };

@@ -77,6 +77,19 @@ export function integer(path: string, value: unknown, bits = 256): string {
   return readUnsigned(path, short, bits).toString();
 }
 
+/** The longest time that a policy can name: 366 days. */
+const MAX_SECONDS = 31_622_400;
+
+/** Returns a reader of a number of seconds. */
+export function seconds(min: number): Reader {
+  return (path, value) => {
+    const read = integer(path, value);
+    return Number(read) >= min && Number(read) <= MAX_SECONDS
+      ? read
+      : fail(path, `be from ${min} to ${MAX_SECONDS}`);
+  };
+}
+
 export const positive: Reader = (path, value) =>
   integer(path, value) === '0' ? fail(path, 'be at least 1') : integer(path, value);
 export const text: Reader = (path, value) => readText(path, value) || fail(path, 'not be empty');

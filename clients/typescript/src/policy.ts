@@ -1,7 +1,7 @@
 // Key policies: their normal form and hash, which are inputs of the key derivation.
 import { budgetName, Constraints } from './constraints.js';
 import { keccak256, readAddress, toHex, type Hex } from './ethereum.js';
-import { isObject, type Json } from './json.js';
+import { defined, isObject, type Json } from './json.js';
 import {
   canonical,
   fail,
@@ -11,6 +11,7 @@ import {
   list,
   object,
   positive,
+  seconds,
   setOf,
   someOf,
   text,
@@ -22,7 +23,7 @@ const MAX_BYTES = 8192;
 const MAX_RULES = 32;
 const MAX_BUDGETS = 8;
 const MIN_WINDOW_SECONDS = 60;
-const MAX_WINDOW_SECONDS = 31_622_400;
+const ANY = 'any';
 
 /** A `Policy`, a policy as an object, or its JSON text. */
 export type PolicyLike = Policy | object | string;
@@ -34,13 +35,19 @@ export class Policy {
   /** The keccak256 hash of the normal form. */
   readonly hash: Hex;
   readonly #extensions: readonly string[];
+  readonly #asWritten: string;
 
   /** Checks and normalizes a policy. Throws a TypeError that names the invalid member. */
   constructor(policy: PolicyLike) {
-    const given = policy instanceof Policy ? policy.normalForm : policy;
+    const given = policy instanceof Policy ? policy.asWritten() : policy;
     const constraints = new Constraints();
     const members = readPolicy(typeof given === 'string' ? parse(given) : given, constraints);
-    this.normalForm = canonical(members);
+    const allow = members.allow && setOf(later)('policy.allow', members.allow);
+    if (Array.isArray(allow) && allow.length > MAX_RULES) {
+      fail('policy.allow', `have at most ${MAX_RULES} rules`);
+    }
+    this.#asWritten = canonical(members);
+    this.normalForm = canonical(defined({ ...members, allow }));
     if (Buffer.byteLength(this.normalForm) > MAX_BYTES) {
       throw new TypeError(`'policy' must have at most ${MAX_BYTES} bytes in normal form`);
     }
@@ -49,6 +56,7 @@ export class Policy {
       nested_policies: constraints.isNested,
       budgets: 'budgets' in members,
       attested_callers: isObject(members.callers) && 'attested' in members.callers,
+      bounded_policies: constraints.isBounded,
     }).flatMap(([name, isNeeded]) => (isNeeded ? [name] : []));
     Object.freeze(this);
   }
@@ -56,6 +64,14 @@ export class Policy {
   /** What a node must list in its status to accept the policy. Empty if release 1.1.0 accepts it. */
   get extensions(): readonly string[] {
     return this.#extensions;
+  }
+
+  /**
+   * Returns the policy with normalized rules in the order in which they were given. Nodes get this
+   * form, so that a denial numbers a rule as its author did.
+   */
+  asWritten(): Json {
+    return JSON.parse(this.#asWritten) as Json;
   }
 
   /** Returns the normal form as a new object. */
@@ -95,17 +111,14 @@ function parse(given: string): unknown {
 }
 
 function readPolicy(value: unknown, constraints: Constraints): Json {
-  const allow = setOf((path, given) => rule(path, given, constraints));
+  const allow: Reader = (path, given) =>
+    list(path, given).map((entry, i) => rule(`${path}[${i}]`, entry, constraints));
   const policy = object('policy', value, { policy: integer }, { callers, allow, budgets });
   if (policy.policy !== '1') fail('policy.policy', 'be 1');
   if (!policy.callers && !policy.allow) fail('policy', "have 'callers', 'allow' or both");
-  if (Array.isArray(policy.allow) && policy.allow.length > MAX_RULES) {
-    fail('policy.allow', `have at most ${MAX_RULES} rules`);
-  }
-  const defined = Object.keys(policy.budgets ?? {});
-  for (const name of [...defined, ...constraints.charged]) {
-    if (!defined.includes(name))
-      fail(`policy.budgets.${name}`, 'be defined, because it is charged');
+  const names = Object.keys(policy.budgets ?? {});
+  for (const name of [...names, ...constraints.charged]) {
+    if (!names.includes(name)) fail(`policy.budgets.${name}`, 'be defined, because it is charged');
     if (!constraints.charged.has(name)) fail(`policy.budgets.${name}`, "be named in a 'charge'");
   }
   return policy;
@@ -133,11 +146,7 @@ function budgets(path: string, value: unknown): Json {
 }
 
 function budget(path: string, value: unknown): Json {
-  const read = object(path, value, { max: positive, seconds: integer });
-  const seconds = Number(read.seconds);
-  return seconds >= MIN_WINDOW_SECONDS && seconds <= MAX_WINDOW_SECONDS
-    ? read
-    : fail(`${path}.seconds`, `be from ${MIN_WINDOW_SECONDS} to ${MAX_WINDOW_SECONDS}`);
+  return object(path, value, { max: positive, seconds: seconds(MIN_WINDOW_SECONDS) });
 }
 
 function rule(path: string, value: unknown, constraints: Constraints): Json {
@@ -153,13 +162,34 @@ function rule(path: string, value: unknown, constraints: Constraints): Json {
 }
 
 function transaction(path: string, value: unknown, constraints: Constraints): Json {
+  const chargesBefore = constraints.charges;
   const read = object(
     path,
     value,
-    { chain_id: positive, to: setOf(readAddress), max_value: integer, max_fee: integer },
+    {
+      chain_id: orAny(positive),
+      to: orAny(setOf(readAddress)),
+      max_value: integer,
+      max_fee: integer,
+    },
     { function: text, arguments: list, nonce_limit: nonceLimit, charge: constraints.charge },
   );
-  return constraints.call(path, read, 1);
+  const normal = constraints.call(path, read, 1);
+  if (read.to === ANY && (!read.function || read.max_value !== '0'))
+    fail(path, `have a 'function' and a 'max_value' of 0, because its 'to' is "any"`);
+  if (read.to === ANY || read.chain_id === ANY) {
+    constraints.isBounded = true;
+    if (constraints.charges > chargesBefore)
+      fail(
+        path,
+        `not have both "any" and a 'charge', because amounts of different tokens or chains do not add up`,
+      );
+  }
+  return normal;
+}
+
+function orAny(read: Reader): Reader {
+  return (path, value) => (value === ANY ? value : read(path, value));
 }
 
 function nonceLimit(path: string, value: unknown): Json {

@@ -60,6 +60,11 @@ function staticBytes(type: string, depth: number, problem: Error): number {
   return lengths.reduce((total, length) => total * parseInt(length.slice(1)), size);
 }
 
+/** Returns the encoded size of a valid ABI type, or NaN if it is dynamic. */
+export function sizeOf(type: string): number {
+  return staticBytes(type, 0, new TypeError(`${type} is not an ABI type`));
+}
+
 /** Returns each parameter's type and its offset in the call data, after the selector. */
 export function functionParameters(
   name: string,

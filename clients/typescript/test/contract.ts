@@ -171,6 +171,23 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     await assert.rejects(kms.sign('k', misplaced), /exactly one member/);
   });
 
+  await t.test('a denial numbers the rule as it was written, and gives both numbers', async () => {
+    const to = `0x${'1a'.repeat(20)}`;
+    const pays = { transaction: { chain_id: 1, to: [to], max_value: 1_000_000, max_fee: 1 } };
+    const transaction = { chainId: 1, nonce: 0, gas: 1, gasPrice: 1, to, value: 2_500_000 };
+    const greets = policy.allow[0];
+    for (const allow of [
+      [pays, greets],
+      [greets, greets, pays],
+    ]) {
+      const written = new Policy(new Policy({ policy: 1, allow }));
+      const message = new RegExp(`allow\\[${allow.indexOf(pays)}\\].*2500000.*limit is 1000000`);
+      await assert.rejects(kms.sign('k', { transaction }, { policy: written }), { message });
+      const batch = [0, 1].map(() => op.sign('k', { transaction }, { policy: written }));
+      assert.match(String((await kms.batch(batch))[1]), message);
+    }
+  });
+
   await t.test('an invalid request is refused', async () => {
     for (const call of [
       () => kms.derive(''),

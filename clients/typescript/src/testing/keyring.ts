@@ -122,7 +122,8 @@ export class Keyring {
       ...this.generations(fields),
     };
     if (algorithm === 'secp256k1') response.address = addressOf(point);
-    if (policy) Object.assign(response, { policy, policy_hash: asPolicy(policy)?.hash });
+    const normal = asPolicy(policy);
+    if (normal) Object.assign(response, { policy: normal.toJSON(), policy_hash: normal.hash });
     if (fields.proof) {
       const signer = scalar(this.#secret(this.#latest), 'nova-kms:cluster', 'proofs', 'secp256k1');
       response.proof = {
@@ -150,9 +151,9 @@ export class Keyring {
     }
     if (algorithm !== 'secp256k1')
       throw new Refused(`a ${algorithm} key can't sign this kind of content`);
-    if (transaction)
-      checkTransaction(transaction, addressOf(secp256k1.getPublicKey(secret, false)));
-    checkContent(policy, { ...fields, message }, now);
+    const self = addressOf(secp256k1.getPublicKey(secret, false));
+    if (transaction) checkTransaction(transaction, self);
+    if (checkContent(policy, { ...fields, message }, self, now)) throw notEvaluated('budgets');
     const digest = message ? messageHash(message) : ethereumDigest(fields);
     const signature = signDigest(secret, digest, 27);
     const raw = transaction && encodeTransaction(transaction, signature);
@@ -186,6 +187,15 @@ export class Keyring {
     }
     return this.#masterSecret.subarray(GENERATION_BYTES * generation).subarray(0, GENERATION_BYTES);
   }
+}
+
+/** Returns the refusal of a request whose outcome depends on an extension that the fake lacks. */
+export function notEvaluated(extension: string): Refused {
+  return new Refused(
+    `the fake does not evaluate ${extension}. Test this policy against ` +
+      '`nova-kms dev`, or inject a refusal with failNext({ error: new BudgetExceeded() })',
+    'unsupported',
+  );
 }
 
 function scalar(secret: Uint8Array, salt: string, info: string, algorithm: string): Uint8Array {

@@ -1,7 +1,7 @@
 import { Refused, type NovaKmsError } from '../errors.js';
 import type { Json } from '../json.js';
 import { BATCH, extensionsOf, NoBatches, type Request, type Way } from '../request.js';
-import { Keyring, type DeriveFields, type KeyFields } from './keyring.js';
+import { Keyring, notEvaluated, type DeriveFields, type KeyFields } from './keyring.js';
 import type { Caller } from './rules.js';
 import { Store, type PageFields, type WriteFields } from './store.js';
 
@@ -36,14 +36,9 @@ export class FakeNode implements Way {
   /** The client has built the fields, so they have the types that the operation needs. */
   #perform(request: Request): Json | undefined {
     const { op, fields } = request;
-    const unsupported = op !== 'public_key' || fields.usage ? extensionsOf(request) : [];
-    if (unsupported.length > 0) {
-      throw new Refused(
-        `the fake does not evaluate ${unsupported.join(' or ')}. Test this policy against ` +
-          '`nova-kms dev`, or inject a refusal with failNext({ error: new BudgetExceeded() })',
-        'unsupported',
-      );
-    }
+    if (fields.usage) throw notEvaluated('budgets');
+    if (op !== 'public_key' && extensionsOf(request).includes('attested_callers'))
+      throw notEvaluated('attested_callers');
     const { key } = fields;
     if (typeof key === 'string' && (!key || Buffer.byteLength(key) > MAX_KEY_BYTES)) {
       throw new Refused(`'key' must have 1 to ${MAX_KEY_BYTES} bytes`);

@@ -1,18 +1,23 @@
-// Evaluates a policy in normal form against a converted request, as a node does.
+// Evaluates a policy with normalized rules against a converted request, as a node does.
 import { PolicyDenied } from '../errors.js';
-import { fromHex, keccak256, toHex, toNumber } from '../ethereum.js';
-import { functionParameters } from '../signatures.js';
+import { toHex, type Hex } from '../ethereum.js';
 import type { WireTransaction } from '../transactions.js';
-import { DOMAIN, encodeType, encodeValue, type WireTypedData } from '../typed-data.js';
-
-type Constraint = { max?: string; one_of?: unknown[] };
-type Checks = Generator<[field: string, holds: boolean]>;
+import { DOMAIN, encodeType, type WireTypedData } from '../typed-data.js';
+import {
+  atMost,
+  checkCall,
+  checkFields,
+  type Checks,
+  type Constraint,
+  type Context,
+} from './constraints.js';
 
 interface TransactionRule {
   chain_id: string;
-  to: string[];
+  to: string[] | 'any';
   max_value: string;
   max_fee: string;
+  charge?: string[];
   function?: string;
   arguments?: Constraint[];
   nonce_limit?: { base: string; since?: string; every_seconds?: string };
@@ -25,7 +30,7 @@ interface TypedDataRule {
   fields?: Record<string, Constraint>;
 }
 
-/** A policy in normal form. */
+/** A policy with normalized rules, in the order of its author. */
 export interface Rules {
   callers?: { min_version?: string; min_version_age_seconds?: string; measurements?: string[] };
   allow?: {
@@ -65,22 +70,38 @@ export function checkCaller(
   if (failed) throw new PolicyDenied(`the calling version does not meet 'callers.${failed[0]}'`);
 }
 
-/** Throws `PolicyDenied` unless a rule of `allow` matches, or there is no `allow`. */
-export function checkContent({ allow }: Rules, content: Matchable, now: bigint): void {
-  if (!allow) return;
+/**
+ * Returns whether the content would charge a budget. Throws `PolicyDenied` unless a rule of `allow`
+ * matches, or there is no `allow`.
+ */
+export function checkContent(
+  { allow }: Rules,
+  content: Matchable,
+  self: Hex,
+  now: bigint,
+): boolean {
+  if (!allow) return false;
   let closest: { position: number; failed: string[] } | undefined;
+  let isAllowed = false;
   for (const [position, rule] of allow.entries()) {
+    const context: Context = { self, now, charges: [] };
     const checks =
       (rule.message && content.message && message(rule.message.prefix, content.message)) ??
       (rule.transaction &&
         content.transaction &&
-        transaction(rule.transaction, content.transaction, now)) ??
-      (rule.typed_data && content.typed_data && typedData(rule.typed_data, content.typed_data));
+        transaction(rule.transaction, content.transaction, context)) ??
+      (rule.typed_data &&
+        content.typed_data &&
+        typedData(rule.typed_data, content.typed_data, context));
     if (!checks) continue;
-    const failed = [...checks].filter(([, holds]) => !holds).map(([field]) => field);
-    if (failed.length === 0) return;
+    const failed = [...checks].flatMap(([field, holds, numbers]) =>
+      holds ? [] : [numbers ? `${field}: ${numbers}` : field],
+    );
+    if (failed.length === 0 && context.charges.every((amount) => amount === 0n)) return false;
+    isAllowed ||= failed.length === 0;
     if (!closest || failed.length < closest.failed.length) closest = { position, failed };
   }
+  if (isAllowed) return true;
   throw new PolicyDenied(
     closest
       ? `the closest rule, allow[${closest.position}], fails at ${closest.failed[0]}`
@@ -93,37 +114,28 @@ function* message(prefix: string, bytes: Uint8Array): Checks {
   yield ["'prefix'", toHex(bytes).startsWith(toHex(Buffer.from(prefix)))];
 }
 
-function* transaction(rule: TransactionRule, tx: WireTransaction, now: bigint): Checks {
+function* transaction(rule: TransactionRule, tx: WireTransaction, context: Context): Checks {
   yield ["'type': an authorization list is never allowed", !tx.authorization_list];
-  yield ["'chain_id'", tx.chain_id === rule.chain_id];
-  yield ["'to'", tx.to !== null && rule.to.includes(tx.to)];
-  yield ["'max_value'", BigInt(tx.value) <= BigInt(rule.max_value)];
-  yield [
-    "'max_fee'",
-    BigInt(tx.gas_limit) * BigInt(tx.gas_price ?? tx.max_fee_per_gas ?? 0) <= BigInt(rule.max_fee),
-  ];
+  yield ["'chain_id'", rule.chain_id === 'any' || tx.chain_id === rule.chain_id];
+  yield ["'to'", tx.to !== null && (rule.to === 'any' || rule.to.includes(tx.to))];
+  yield* atMost('max_value', BigInt(tx.value), BigInt(rule.max_value));
+  const fee = BigInt(tx.gas_limit) * BigInt(tx.gas_price ?? tx.max_fee_per_gas ?? 0);
+  yield* atMost('max_fee', fee, BigInt(rule.max_fee));
+  if (rule.charge) context.charges.push(BigInt(tx.value) + fee);
   if (rule.nonce_limit) {
+    const { now } = context;
     const { base, since = now, every_seconds = 1 } = rule.nonce_limit;
     const earned = now > BigInt(since) ? (now - BigInt(since)) / BigInt(every_seconds) : 0n;
-    yield ["'nonce_limit'", BigInt(tx.nonce) <= BigInt(base) + earned];
+    yield* atMost('nonce_limit', BigInt(tx.nonce), BigInt(base) + earned);
   }
-  if (!rule.function) {
-    yield ["'data', which must be empty without a 'function'", tx.data === '0x'];
-    return;
-  }
-  yield ["'function'", tx.data.startsWith(toHex(keccak256(rule.function).subarray(0, 4)))];
-  const data = fromHex('data', tx.data).subarray(4);
-  for (const [i, { type, offset }] of functionParameters('function', rule.function).entries()) {
-    yield [
-      `'arguments[${i}]'`,
-      meets(rule.arguments?.[i] ?? {}, type, data.subarray(offset, offset + 32)),
-    ];
-  }
+  if (rule.function) yield* checkCall('', { ...rule, function: rule.function }, tx.data, context);
+  else yield ["'data', which must be empty without a 'function'", tx.data === '0x'];
 }
 
 function* typedData(
   rule: TypedDataRule,
   { types, primaryType, domain, message }: WireTypedData,
+  context: Context,
 ): Checks {
   const signed = (name: string, type: string) =>
     types[DOMAIN]?.some((m) => m.name === name && m.type === type) && domain[name];
@@ -134,18 +146,6 @@ function* typedData(
   ];
   const isSameType = encodeType(types, primaryType) === rule.type;
   yield ["'type'", isSameType];
-  const constraints = new Map(Object.entries(rule.fields ?? {}));
-  for (const { name, type } of isSameType ? (types[primaryType] ?? []) : []) {
-    yield [
-      `'fields.${name}'`,
-      meets(constraints.get(name) ?? {}, type, encodeValue(types, type, message[name])),
-    ];
-  }
-}
-
-function meets({ max, one_of }: Constraint, type: string, value: Uint8Array): boolean {
-  if (max !== undefined) return value.length === 32 && toNumber(value) <= BigInt(max);
-  return (
-    one_of?.some((allowed) => Buffer.compare(encodeValue({}, type, allowed), value) === 0) ?? true
-  );
+  if (isSameType && rule.fields)
+    yield* checkFields('fields', rule.fields, primaryType, message, { ...context, structs: types });
 }
