@@ -12,7 +12,10 @@ import {
   type Hex,
 } from './ethereum.js';
 import { isObject, type Json } from './json.js';
+import { NonceTurns, type NonceManager } from './nonces.js';
 import type { Content } from './operations.js';
+import type { Policy } from './policy.js';
+import { sweep, type SweepOptions, type Swept } from './sweep.js';
 import { libraryFields } from './transactions.js';
 import type { TypedData } from './typed-data.js';
 import type { Signature, SignedAuthorization } from './values.js';
@@ -33,6 +36,27 @@ export interface KmsAccount {
   signAuthorization: (authorization: object) => Promise<SignedAuthorization>;
   /** Signs a bare hash. It exists only with the option `unsafeSignHash`. */
   sign?: (parameters: { hash: Hex }) => Promise<Hex>;
+  /** It exists only with the option `nonceManager`. */
+  nonceManager?: NonceManager;
+}
+
+/** What `NovaKms.account` returns. */
+export interface SweepingAccount extends KmsAccount {
+  /**
+   * Sends the whole balance of a token, or all ether less the fee, to the recovery address, and waits
+   * until that is mined. Send the tokens first, because they need ether for their fees. A contract as
+   * the recipient or an OP Stack chain leaves the fee's safety margin in the account.
+   *
+   * @returns undefined if there is nothing to send, or less ether than its fee
+   */
+  sweep: (options: SweepOptions) => Promise<Swept | undefined>;
+}
+
+/** What an account does beyond signing. */
+interface Extras {
+  signsHashes: boolean;
+  policy?: Policy;
+  nonceManager?: NonceManager;
 }
 
 type Serializer = (transaction: object, signature: object) => Hex | Promise<Hex>;
@@ -42,15 +66,18 @@ export function kmsAccount(
   address: Hex,
   publicKey: Hex,
   requestSignature: (content: Content) => Promise<Signature>,
-  signsHashes: boolean,
-): KmsAccount {
+  { signsHashes, policy, nonceManager }: Extras,
+): SweepingAccount {
   const sign = async (content: Content) => checkSigner(address, await requestSignature(content));
-  return {
+  const turns = nonceManager === undefined ? undefined : new NonceTurns(nonceManager);
+  const account: SweepingAccount = {
     type: 'local',
     source: 'novaKms',
     address,
     publicKey,
     ...(signsHashes && { sign: async ({ hash }) => (await sign({ digest: hash })).signature }),
+    ...(turns && { nonceManager: turns }),
+    sweep: (options) => sweep(account, policy, options),
 
     async signMessage({ message }) {
       const content = typeof message === 'string' ? message : readBytes('message.raw', message.raw);
@@ -68,38 +95,47 @@ export function kmsAccount(
       return (await sign({ typedData: given })).signature;
     },
 
-    async signTransaction(transaction, options) {
-      const { from, ...fields }: Json = { ...libraryFields(transaction), account: address };
-      if (from != null && readAddress('from', prefixed(from)) !== address.toLowerCase()) {
-        throw new Refused(`'from' must be this account's address, ${address}`);
-      }
-      const signed = await sign({ transaction: fields });
-      const raw = signed.rawTransaction as Hex;
-      if (typeof options?.serializer === 'function') {
-        // A chain's own serializer may use fields that the node has not seen, such as a fee token.
-        const { r, s, yParity } = splitSignature(signed.signature);
-        const signature = {
-          r: toHex(word(r)),
-          s: toHex(word(s)),
-          v: BigInt(27 + yParity),
-          yParity,
-        };
-        if (
-          (await (options.serializer as Serializer)(transaction, signature)).toLowerCase() !== raw
-        ) {
-          throw new Refused(
-            'only Ethereum transactions of types 0, 1, 2 and 4 can be signed',
-            'unsupported',
-          );
-        }
-      }
-      return raw;
+    signTransaction(transaction, options) {
+      const signed = () => signTransaction(address, sign, transaction, options?.serializer);
+      return turns ? turns.signing(transaction, signed) : signed();
     },
 
     async signAuthorization(authorization) {
       return (await sign({ authorization })).authorization as SignedAuthorization;
     },
   };
+  return account;
+}
+
+async function signTransaction(
+  address: Hex,
+  sign: (content: Content) => Promise<Signature>,
+  transaction: object,
+  serializer: unknown,
+): Promise<Hex> {
+  const { from, ...fields }: Json = { ...libraryFields(transaction), account: address };
+  if (from != null && readAddress('from', prefixed(from)) !== address.toLowerCase()) {
+    throw new Refused(`'from' must be this account's address, ${address}`);
+  }
+  const signed = await sign({ transaction: fields });
+  const raw = signed.rawTransaction as Hex;
+  if (typeof serializer === 'function') {
+    // A chain's own serializer may use fields that the node has not seen, such as a fee token.
+    const { r, s, yParity } = splitSignature(signed.signature);
+    const signature = {
+      r: toHex(word(r)),
+      s: toHex(word(s)),
+      v: BigInt(27 + yParity),
+      yParity,
+    };
+    if ((await (serializer as Serializer)(transaction, signature)).toLowerCase() !== raw) {
+      throw new Refused(
+        'only Ethereum transactions of types 0, 1, 2 and 4 can be signed',
+        'unsupported',
+      );
+    }
+  }
+  return raw;
 }
 
 function checkSigner(address: Hex, signed: Signature): Signature {

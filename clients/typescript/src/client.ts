@@ -1,4 +1,4 @@
-import { kmsAccount, type KmsAccount } from './account.js';
+import { kmsAccount, type SweepingAccount } from './account.js';
 import { Batches } from './batches.js';
 import { usage } from './budgets.js';
 import { Deadline, Session } from './deadline.js';
@@ -12,6 +12,7 @@ import { readText } from './json.js';
 import { CAPSULE_URL } from './keys.js';
 import { LatestKeys } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator } from './listing.js';
+import type { NonceManager } from './nonces.js';
 import {
   op,
   type Content,
@@ -24,7 +25,7 @@ import {
   type PublicKeyOptions,
   type PutOptions,
 } from './operations.js';
-import { checkOptions } from './options.js';
+import { checkOptions, milliseconds } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { PROBE_PATH, type Way } from './request.js';
 import { ADMINS, awaitSecret, secretKey } from './secrets.js';
@@ -80,6 +81,11 @@ export interface AccountOptions extends PolicyOptions, CallOptions {
    * what a hash stands for, and a key with rules refuses it.
    */
   unsafeSignHash?: boolean;
+  /**
+   * viem's `nonceManager`, for concurrent transactions. They are signed one at a time, and the nonce
+   * of a denied one goes to the next.
+   */
+  nonceManager?: NonceManager;
 }
 
 /** For each operation of a batch, its result or its error. */
@@ -306,9 +312,9 @@ export class NovaKms {
   }
 
   /** Returns a viem account. `KmsSigner` from `nova-kms/ethers` turns it into an ethers signer. */
-  async account(key: string, options?: AccountOptions): Promise<KmsAccount> {
-    checkOptions(options, 'policy', 'generation', 'address', 'unsafeSignHash');
-    const { address: given, unsafeSignHash, signal, ...rest } = options ?? {};
+  async account(key: string, options?: AccountOptions): Promise<SweepingAccount> {
+    checkOptions(options, 'policy', 'generation', 'address', 'unsafeSignHash', 'nonceManager');
+    const { address: given, unsafeSignHash, nonceManager, signal, ...rest } = options ?? {};
     const pin =
       given === undefined
         ? undefined
@@ -321,7 +327,11 @@ export class NovaKms {
       );
     }
     const sign = (content: Content) => this.sign(key, content, fixed);
-    return kmsAccount(address as Hex, publicKey, sign, unsafeSignHash === true);
+    return kmsAccount(address as Hex, publicKey, sign, {
+      signsHashes: unsafeSignHash === true,
+      policy: fixed.policy,
+      nonceManager,
+    });
   }
 
   #deadline(options?: CallOptions): Deadline {
@@ -345,10 +355,4 @@ export class NovaKms {
     if (error) throw error;
     return new Map([...operations.keys()].map((key, i) => [key, results[i] as T]));
   }
-}
-
-function milliseconds(name: string, value: number): number {
-  if (!Number.isFinite(value) || value < 0)
-    throw new TypeError(`${name} must be a finite number of milliseconds`);
-  return value;
 }

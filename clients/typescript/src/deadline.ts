@@ -1,3 +1,4 @@
+import { brand } from './brands.js';
 import { Unavailable } from './errors.js';
 import { onAbort } from './signals.js';
 
@@ -5,6 +6,10 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** The time for one step has run out. */
 export class TimeUp extends Error {
+  static {
+    brand(this, 'TimeUp');
+  }
+
   constructor() {
     super('no response in time');
   }

@@ -1,5 +1,11 @@
+import { brand } from './brands.js';
+
 /** The base of all errors that the service or the way to it can cause. */
 export class NovaKmsError extends Error {
+  static {
+    brand(this, 'NovaKmsError');
+  }
+
   constructor(message: string) {
     super(message);
     this.name = new.target.name;
@@ -10,19 +16,39 @@ export class NovaKmsError extends Error {
  * The cluster can't tell now whether a value exists or a write happened. It never means that there
  * is no value, so do not create a new one. Ask again.
  */
-export class Undecided extends NovaKmsError {}
+export class Undecided extends NovaKmsError {
+  static {
+    brand(this, 'Undecided');
+  }
+}
 
 /** Too few nodes hold the write so far. It may survive. */
-export class NotReplicated extends NovaKmsError {}
+export class NotReplicated extends NovaKmsError {
+  static {
+    brand(this, 'NotReplicated');
+  }
+}
 
 /** No trustworthy response came in time. A write may still take effect. */
-export class Unavailable extends NovaKmsError {}
+export class Unavailable extends NovaKmsError {
+  static {
+    brand(this, 'Unavailable');
+  }
+}
 
 /** The app's storage is full. Nothing has changed. */
-export class StorageFull extends NovaKmsError {}
+export class StorageFull extends NovaKmsError {
+  static {
+    brand(this, 'StorageFull');
+  }
+}
 
 /** The write's condition does not hold. The fields describe the present value, if there is one. */
 export class Conflict extends NovaKmsError {
+  static {
+    brand(this, 'Conflict');
+  }
+
   constructor(
     message: string,
     readonly version?: string,
@@ -33,10 +59,18 @@ export class Conflict extends NovaKmsError {
 }
 
 /** An earlier attempt of a conditional put took effect, but its value (such as a lock) is gone. */
-export class Expired extends Conflict {}
+export class Expired extends Conflict {
+  static {
+    brand(this, 'Expired');
+  }
+}
 
 /** No node will perform this request. Nothing has changed. */
 export class Refused extends NovaKmsError {
+  static {
+    brand(this, 'Refused');
+  }
+
   /** @param code the reason, such as `bad_request`, `unknown_generation` or `unsupported` */
   constructor(
     message: string,
@@ -48,6 +82,10 @@ export class Refused extends NovaKmsError {
 
 /** The key's policy forbids the request. The message names the closest rule and the field. */
 export class PolicyDenied extends Refused {
+  static {
+    brand(this, 'PolicyDenied');
+  }
+
   constructor(message: string, code = 'policy_denied') {
     super(message, code);
   }
@@ -55,6 +93,10 @@ export class PolicyDenied extends Refused {
 
 /** The signature would exceed a budget of the key's policy. This attempt charged nothing. */
 export class BudgetExceeded extends PolicyDenied {
+  static {
+    brand(this, 'BudgetExceeded');
+  }
+
   /**
    * @param budget the budget's name
    * @param remaining what the budget still allows, in the unit of the charged values
@@ -73,16 +115,32 @@ export class BudgetExceeded extends PolicyDenied {
 
 /** The cluster's key is not the one that an account expects. The message names both addresses. */
 export class UnexpectedKey extends Refused {
+  static {
+    brand(this, 'UnexpectedKey');
+  }
+
   constructor(message: string) {
     super(message, 'unexpected_key');
   }
 }
 
 /** The app's secret has no value. An admin sets it with `nova-kms secret set`. */
-export class SecretNotSet extends NovaKmsError {}
+export class SecretNotSet extends NovaKmsError {
+  static {
+    brand(this, 'SecretNotSet');
+  }
+}
 
 /** The bytes are not a result of `encrypt` for this app, policy and associated data. */
-export class InvalidCiphertext extends NovaKmsError {}
+export class InvalidCiphertext extends NovaKmsError {
+  static {
+    brand(this, 'InvalidCiphertext');
+  }
+}
 
 /** A key proof does not show that the key belongs to the app. Do not trust the key. */
-export class InvalidProof extends NovaKmsError {}
+export class InvalidProof extends NovaKmsError {
+  static {
+    brand(this, 'InvalidProof');
+  }
+}

@@ -83,6 +83,11 @@ export function word(number: bigint): Uint8Array {
   return Buffer.from(BigInt.asUintN(256, number).toString(16).padStart(64, '0'), 'hex');
 }
 
+/** Returns the call data of a function whose arguments have one word each. */
+export function callData(signature: string, ...values: bigint[]): Hex {
+  return toHex(Buffer.concat([keccak256(signature).subarray(0, 4), ...values.map(word)]));
+}
+
 /** Reads bytes as an unsigned big-endian number. */
 export function toNumber(data: Uint8Array): bigint {
   return BigInt('0x0' + toHex(data).slice(2));

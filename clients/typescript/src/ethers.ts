@@ -8,13 +8,16 @@ import {
   TypedDataEncoder,
   type Authorization,
   type AuthorizationRequest,
+  type JsonRpcProvider,
   type Provider,
   type TransactionRequest,
+  type TransactionResponse,
   type TypedDataDomain,
   type TypedDataField,
 } from 'ethers';
 import type { KmsAccount } from './account.js';
 import { libraryFields } from './transactions.js';
+import { inTurn } from './turns.js';
 
 /** A signer whose key stays in the cluster: `new KmsSigner(await kms.account(name), provider)`. */
 export class KmsSigner extends AbstractSigner {
@@ -34,6 +37,22 @@ export class KmsSigner extends AbstractSigner {
 
   override connect(provider: Provider | null): KmsSigner {
     return new KmsSigner(this.#account, provider);
+  }
+
+  /**
+   * Concurrent calls take their nonces in turn, so a denial delays no other transaction. Do not add
+   * ethers' `NonceManager`, which leaves a gap after each denial.
+   */
+  override async sendTransaction(request: TransactionRequest): Promise<TransactionResponse> {
+    if (request.nonce != null || !this.provider) return super.sendTransaction(request);
+    const copy = copyRequest(request);
+    const { chainId } = await this.provider.getNetwork();
+    return inTurn(
+      this.address,
+      chainId,
+      () => this.#pendingCount(),
+      (nonce) => super.sendTransaction({ ...copy, nonce }),
+    );
   }
 
   override async signTransaction(request: TransactionRequest): Promise<string> {
@@ -90,5 +109,15 @@ export class KmsSigner extends AbstractSigner {
       nonce: BigInt(signed.nonce),
       signature,
     };
+  }
+
+  /** ethers caches the count for 250 ms, which is longer than a transaction can take. */
+  async #pendingCount(): Promise<number> {
+    const provider = this.provider as Partial<JsonRpcProvider>;
+    const counts: unknown[] = await Promise.all([
+      this.getNonce('pending'),
+      provider.send?.('eth_getTransactionCount', [this.address, 'pending']) ?? 0,
+    ]);
+    return Math.max(...counts.map(Number));
   }
 }

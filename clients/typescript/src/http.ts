@@ -4,6 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { Agent, IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
+import { brand } from './brands.js';
 import { basic, connect, endpointOf, NotConnected, protocolOf } from './connections.js';
 import { parseObject, type Json } from './json.js';
 
@@ -15,6 +16,10 @@ const BAD_CERTIFICATE = /CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA/;
 
 /** No trustworthy response came from one server. */
 export class NoAnswer extends Error {
+  static {
+    brand(this, 'NoAnswer');
+  }
+
   /**
    * @param mayHaveActed whether the server may have performed the request
    * @param isPermanent whether a retry will fail too, because the client is misconfigured

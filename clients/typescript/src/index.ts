@@ -1,5 +1,5 @@
 // A client of Nova KMS: keys, secrets, values and signatures for apps that run in TEEs.
-export type { KmsAccount } from './account.js';
+export type { KmsAccount, SweepingAccount } from './account.js';
 export {
   NovaKms,
   type AccountOptions,
@@ -19,9 +19,13 @@ export * from './errors.js';
 export type { Hex } from './ethereum.js';
 export { AppKeys, CapsuleKeys, type Keys } from './keys.js';
 export type { KeyIterator } from './listing.js';
+export type { NonceManager } from './nonces.js';
 export * from './operations.js';
 export { Policy, type PolicyLike } from './policy.js';
 export { verifyKeyProof, type VerifiedKey, type VerifyOptions } from './proofs.js';
+export { eip1193Provider, type Eip1193Provider } from './provider.js';
 export { Registry, type ClusterState, type RegistryOptions } from './registry.js';
+export { ProviderRpcError, type Rpc } from './rpc.js';
+export type { SweepOptions, Swept } from './sweep.js';
 export type { TypedData } from './typed-data.js';
 export * from './values.js';

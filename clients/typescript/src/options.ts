@@ -15,3 +15,10 @@ export function checkOptions(options: object | undefined, ...names: string[]): v
     }
   }
 }
+
+/** Checks a duration. */
+export function milliseconds(name: string, value: number): number {
+  if (!Number.isFinite(value) || value < 0)
+    throw new TypeError(`${name} must be a finite number of milliseconds`);
+  return value;
+}

@@ -1,4 +1,5 @@
 // Key policies: their normal form and hash, which are inputs of the key derivation.
+import { brand } from './brands.js';
 import { budgetName, Constraints } from './constraints.js';
 import { keccak256, readAddress, toHex, type Hex } from './ethereum.js';
 import { defined, isObject, type Json } from './json.js';
@@ -30,6 +31,10 @@ export type PolicyLike = Policy | object | string;
 
 /** A restriction that is part of a key: a different policy gives a different key. */
 export class Policy {
+  static {
+    brand(this, 'Policy');
+  }
+
   /** The canonical JSON text, which is the same for all spellings of the policy. */
   readonly normalForm: string;
   /** The keccak256 hash of the normal form. */

@@ -1,9 +1,10 @@
 import { Abi } from './abi.js';
+import { brand } from './brands.js';
 import { TimeUp, type Deadline } from './deadline.js';
 import { areSame, readNode, rotated, type Directory, type Node } from './directory.js';
 import { InvalidProof, Unavailable } from './errors.js';
 import {
-  keccak256,
+  callData,
   readAddress,
   readBytes,
   readUnsigned,
@@ -61,6 +62,10 @@ class Reverted extends NoAnswer {}
 
 /** Finds the nodes on the chain. It reads them again after five minutes, or if none answers. */
 export class Registry implements Directory {
+  static {
+    brand(this, 'Registry');
+  }
+
   readonly #address: Hex;
   readonly #appId: bigint;
   readonly #url: URL;
@@ -210,7 +215,7 @@ export class Registry implements Directory {
     signal: AbortSignal,
     to = this.#address,
   ): Promise<Abi> {
-    const data = toHex(Buffer.concat([keccak256(signature).subarray(0, 4), ...values.map(word)]));
+    const data = callData(signature, ...values);
     const result = await this.#rpc('eth_call', [{ to, data }, 'latest'], signal);
     if (result === '0x') throw this.#reverted();
     return new Abi(readBytes('result', result.length % 2 === 0 ? result : '0x'));

@@ -1,4 +1,5 @@
 // What the client's methods return.
+import { brand } from './brands.js';
 import type { Hex } from './ethereum.js';
 import { standIn, warnOfConversion } from './fingerprints.js';
 import type { Json } from './json.js';
@@ -22,6 +23,10 @@ export type Encoding =
  * changes with each process. For a library that needs a key as text, use `toString('hex')`.
  */
 export class Secret extends Uint8Array {
+  static {
+    brand(this, 'Secret');
+  }
+
   /** Returns the bytes as UTF-8 text. */
   text(): string {
     return Buffer.from(this).toString();
@@ -55,6 +60,10 @@ export class Secret extends Uint8Array {
 
 /** A stored value. In Capsule mode it has no version and no time. */
 export class Value extends Secret {
+  static {
+    brand(this, 'Value');
+  }
+
   /** Names this write, for `ifVersion`. */
   version?: string;
   updatedAtMs?: number;

@@ -11,6 +11,7 @@ import { front, keysOf, type Asked } from './front.js';
 import { generations } from './generations.js';
 import { libraries } from './libraries.js';
 import { installedPackage } from './package.js';
+import { sending } from './sending.js';
 import { startAnvil, startDev, type Dev } from './programs.js';
 
 /** Returns a client behind a proxy, which loses the responses that `loses` picks, and what it sealed. */
@@ -54,6 +55,8 @@ test('with a real node and anvil', async (t) => {
   }
 
   await t.test('budgets', (t) => budgets(t, real, dev, anvil));
+
+  await t.test('sending', (t) => sending(t, real, anvil));
 
   await t.test('a hostile front', (t) => binding(t, real, dev));
 

@@ -68,9 +68,10 @@ export async function startDev(t: TestContext, ...more: string[]): Promise<Dev> 
   return JSON.parse(await start(t, [...novaKms(), ...options], '{'));
 }
 
-export async function startAnvil(t: TestContext): Promise<string> {
+export async function startAnvil(t: TestContext, ...more: string[]): Promise<string> {
   const anvil = command('NOVA_KMS_ANVIL', 'target/npm/node_modules/.bin/anvil');
-  const line = await start(t, [...anvil, '--port', '0', '--hardfork', 'prague'], 'Listening on');
+  const options = more.length > 0 ? more : ['--hardfork', 'prague'];
+  const line = await start(t, [...anvil, '--port', '0', ...options], 'Listening on');
   return `http://${line.split(' ').at(-1)}`;
 }
 

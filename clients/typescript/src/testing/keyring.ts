@@ -22,7 +22,7 @@ import { asPolicy } from '../policy.js';
 import { proofDigest } from '../proofs.js';
 import type { Delegation, WireTransaction } from '../transactions.js';
 import { typedDataDigest, type WireTypedData } from '../typed-data.js';
-import { authorizationDigest, checkTransaction, encodeTransaction } from './encoding.js';
+import { authorizationDigest, checkTransaction, encodeTransaction } from '../encoding.js';
 import { checkCaller, checkContent, type Caller, type Rules } from './rules.js';
 
 const GENERATION_BYTES = 32;

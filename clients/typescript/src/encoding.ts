@@ -1,7 +1,7 @@
 // Encodes converted transactions and authorizations.
-import { Refused } from '../errors.js';
-import { fromHex, keccak256, splitSignature, type Hex } from '../ethereum.js';
-import type { Delegation, WireTransaction } from '../transactions.js';
+import { Refused } from './errors.js';
+import { fromHex, keccak256, splitSignature, type Hex } from './ethereum.js';
+import type { Delegation, WireTransaction } from './transactions.js';
 
 /** Text with `0x` stands for bytes, and other text for a decimal number. */
 type Item = string | number | bigint | undefined | Item[];

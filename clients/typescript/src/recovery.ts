@@ -1,0 +1,38 @@
+// Finds the recovery address in a policy: the recipient that any amount may reach at no charge.
+import type { Hex } from './ethereum.js';
+import type { Policy } from './policy.js';
+
+export const TRANSFER = 'transfer(address,uint256)';
+const UNLIMITED = (2n ** 256n - 1n).toString();
+
+interface Rule {
+  to: Hex[] | 'any';
+  max_value: string;
+  function?: string;
+  arguments?: { one_of?: Hex[] }[];
+}
+
+/** Returns the recovery address for a token or for ether, or throws unless there is exactly one. */
+export function recoveryAddress(policy: Policy | undefined, token: Hex | undefined): Hex {
+  const allow = (policy?.toJSON().allow ?? []) as { transaction?: Rule }[];
+  const free = allow
+    .flatMap((rule) => rule.transaction ?? [])
+    .filter((rule) => !('charge' in rule || 'nonce_limit' in rule));
+  const found = new Set(free.flatMap((rule) => (token ? ofToken(rule, token) : ofEther(rule))));
+  const [only] = found;
+  if (only && found.size === 1) return only;
+  throw new TypeError(
+    `the key's policy has ${only ? 'several recovery addresses' : 'no recovery address'} for ${token ?? 'ether'}; name the recipient with 'to'`,
+  );
+}
+
+function ofEther({ to, max_value, function: called }: Rule): Hex[] {
+  return !called && max_value === UNLIMITED && to !== 'any' ? to : [];
+}
+
+function ofToken(rule: Rule, token: Hex): Hex[] {
+  const [recipient, amount = {}] = rule.arguments ?? [];
+  const covers = rule.function === TRANSFER && (rule.to === 'any' || rule.to.includes(token));
+  const recipients = covers && Object.keys(amount).length === 0 ? (recipient?.one_of ?? []) : [];
+  return recipients.filter((address) => address.startsWith('0x'));
+}
