@@ -94,9 +94,16 @@ export function newApp() {
 
 /** What a node answered where it did not do what was asked. */
 export class Refused extends Error {
-  constructor(status, { code, message }, retryAfter = null) {
+  constructor(status, { code, message }, retryAfter = null, isSealed = false) {
     super(`${status} ${code}: ${message}`);
-    Object.assign(this, { status, code, retryAfterMs: 1000 * (Number(retryAfter) || 0) });
+    Object.assign(this, { status, code, isSealed, retryAfterMs: 1000 * (Number(retryAfter) || 0) });
+  }
+}
+
+/** No sealed response says whether a write took effect. It may have, or still may. */
+export class OutcomeUnknown extends Error {
+  constructor(cause) {
+    super(`the outcome of the write is unknown; the likely cause is: ${cause.message}`, { cause });
   }
 }
 
@@ -113,6 +120,7 @@ const mayKnowMore = (e) => !(e instanceof Refused) || UNSEALED.includes(e.status
 const mayPass = (e) => e instanceof NoAnswer || (UNSEALED.includes(e.status) && e.status !== 403);
 
 const LONGEST_ANSWER = 32 << 20;
+const NONCE_LIFETIME_MS = 20_000;
 
 const sha256 = (text) => crypto.createHash('sha256').update(text, 'utf8').digest('hex');
 
@@ -122,6 +130,7 @@ export class NovaKms {
   #wallet;
   #walletKey;
   #teeKey;
+  #isAdmitted = false;
 
   /** How long a call may take, with all that is tried for it. */
   deadlineMs = 30_000;
@@ -161,7 +170,7 @@ export class NovaKms {
   /** @param condition {if_absent: true} or {if_version}: where it does not hold, 409 `conflict` is thrown */
   async put(key, value, ttlMs = 0, condition = {}) {
     const body = { key, value: Buffer.from(value).toString('base64'), ttl_ms: ttlMs, ...once(condition) };
-    return echoing(await this.#call('PUT', '/kms/data', body), 'key', key).updated_at_ms;
+    return echoing(await this.#write('PUT', body), 'key', key).updated_at_ms;
   }
 
   /** The value, or undefined where there is none. */
@@ -172,14 +181,14 @@ export class NovaKms {
   /** The same as {value, version}; with `consistent` nothing that was answered before is missed. */
   async read(key, { consistent = false } = {}) {
     const query = `?key=${encodeURIComponent(key)}${consistent ? '&consistent=true' : ''}`;
-    const answer = await this.#found('GET', '/kms/data' + query);
+    const answer = await found(this.#call('GET', '/kms/data' + query));
     if (answer === undefined) return undefined;
     return { value: Buffer.from(echoing(answer, 'key', key).value, 'base64'), version: answer.version };
   }
 
   /** Whether there was a value to delete. */
   async delete(key, condition = {}) {
-    const answer = await this.#found('DELETE', '/kms/data', { key, ...once(condition) });
+    const answer = await found(this.#write('DELETE', { key, ...once(condition) }));
     return answer !== undefined && echoing(answer, 'key', key).deleted === true;
   }
 
@@ -187,18 +196,24 @@ export class NovaKms {
     return (await this.#call('GET', '/kms/data')).keys;
   }
 
-  async #found(method, path, body) {
+  /** Throws `Refused` only if nodes sealed a refusal of every attempt, or if none was sent. */
+  async #write(method, body) {
+    const call = { end: Date.now() + this.deadlineMs, unproven: 0 };
+    // A node can't seal its refusal of an unknown app, so a read has to find that out.
+    if (!this.#isAdmitted) await this.#call('GET', '/kms/data?prefix=nova-kms%2Fadmission&limit=1');
     try {
-      return await this.#call(method, path, body);
+      return await this.#call(method, '/kms/data', body, call);
     } catch (e) {
-      if (e instanceof Refused && e.status === 404 && e.code === 'not_found') return undefined;
-      throw e;
+      // By `once`, a node's 404, 409 and 503 also cover the earlier attempts.
+      if (call.unproven === 0 || (e.isSealed && [404, 409, 503].includes(e.status))) throw e;
+      this.#isAdmitted = false;
+      throw new OutcomeUnknown(e);
     }
   }
 
   /** Asks the nodes in turn, again and again while that may help and there is time. To repeat a write is safe. */
-  async #call(method, path, body) {
-    const end = Date.now() + this.deadlineMs;
+  async #call(method, path, body, call = { end: Date.now() + this.deadlineMs, unproven: 0 }) {
+    const { end } = call;
     let told;
     for (let pause = 100; ; pause = Math.min(2 * pause, 1000)) {
       const failures = [];
@@ -206,7 +221,8 @@ export class NovaKms {
         // A silent node gets its share of the time that is left, and no more.
         const share = (end - Date.now()) / (this.#nodes.length - failures.length);
         try {
-          return await this.#ask(node, method, path, body, AbortSignal.timeout(Math.max(1, Math.ceil(share))));
+          const signal = AbortSignal.timeout(Math.max(1, Math.ceil(share)));
+          return await this.#ask(node, (nonce) => this.#send(node, method, path, body, nonce, signal, call), signal);
         } catch (e) {
           if (!mayKnowMore(e)) throw e;
           failures.push(e);
@@ -220,12 +236,13 @@ export class NovaKms {
     }
   }
 
-  async #ask(node, method, path, body, signal) {
+  async #ask(node, send, signal) {
     const kept = node.nextNonce;
     node.nextNonce = undefined;
-    if (kept) {
+    // The refusal of an expired nonce is not sealed, and would leave a write in doubt.
+    if (kept && Date.now() - node.nonceAtMs < NONCE_LIFETIME_MS) {
       try {
-        return await this.#send(node, method, path, body, kept, signal);
+        return await send(kept);
       } catch (e) {
         // A nonce has its time, and a node that restarted knows none of those it gave before.
         if (!(e instanceof Refused && e.status === 403 && e.code === 'unauthorized')) throw e;
@@ -233,7 +250,7 @@ export class NovaKms {
     }
     const [response, answer] = await this.#fetch(node, '/nonce', { signal });
     if (response.status !== 200) throw new Refused(response.status, answer, response.headers.get('retry-after'));
-    return this.#send(node, method, path, body, answer.nonce, signal);
+    return send(answer.nonce);
   }
 
   /** An answer, and the JSON in it. */
@@ -246,15 +263,19 @@ export class NovaKms {
     }
   }
 
-  async #send(node, method, path, body, nonce, signal) {
+  async #send(node, method, path, body, nonce, signal, call) {
+    // A front can hand out a nonce twice, so only `r` makes the attempt unique.
+    const route = `${path}${path.includes('?') ? '&' : '?'}r=${crypto.randomBytes(16).toString('hex')}`;
     const timestamp = Math.floor(Date.now() / 1000);
     const signature = sign(`NovaKMS:AppAuth:${nonce}:${node.wallet}:${timestamp}`, this.#walletKey);
-    // Which route the body is for, and when: a node takes it for no other.
-    const sealed = body && { ...body, bound: { method, route: path, at_ms: Date.now() } };
+    // A node accepts the body only with this attempt's URL and headers, and only soon.
+    const bound = { method, route, request: sha256(signature) };
+    const sealed = body && { ...body, bound: { ...bound, at_ms: Date.now() } };
     const envelope = sealed && JSON.stringify(seal(this.#teeKey, node.teePubkey, sealed));
     // This attempt may reach the node, so every further one is a retry.
     if (body?.once) body.once.retry = true;
-    const [response, answer] = await this.#fetch(node, path, {
+    call.unproven++;
+    const [response, answer] = await this.#fetch(node, route, {
       method,
       signal,
       headers: {
@@ -268,9 +289,13 @@ export class NovaKms {
       body: envelope,
     });
     const signed = isSigned(node, response, signature);
-    if (signed) node.nextNonce = response.headers.get('x-kms-next-nonce');
-    const asked = { method, route: path, status: response.status, request: sha256(signature) };
-    if (response.status !== 200) throw this.#refusal(node, response, answer, asked);
+    if (signed) Object.assign(node, { nextNonce: response.headers.get('x-kms-next-nonce'), nonceAtMs: Date.now() });
+    const asked = { ...bound, status: response.status };
+    if (response.status !== 200) {
+      const refusal = this.#refusal(node, response, answer, asked);
+      if (refusal.isSealed && (response.status < 500 || response.status === 507)) call.unproven--;
+      throw refusal;
+    }
     if (!signed) throw new Error('the answer is not from this node: it is not signed by its wallet');
     return this.#read(node, answer, asked);
   }
@@ -278,7 +303,7 @@ export class NovaKms {
   /** A node seals what it refuses once it knows the caller; anyone can write the plain words. */
   #refusal(node, { status, headers }, answer, asked) {
     const retryAfter = headers.get('retry-after');
-    if (answer.sealed) return new Refused(status, this.#read(node, answer.sealed, asked), retryAfter);
+    if (answer.sealed) return new Refused(status, this.#read(node, answer.sealed, asked), retryAfter, true);
     if (UNSEALED.includes(status)) return new Refused(status, answer, retryAfter);
     return new Error(`nothing proves that the node answered ${status}`);
   }
@@ -289,9 +314,16 @@ export class NovaKms {
     for (const [field, value] of Object.entries(asked)) {
       if (answer.bound?.[field] !== value) throw new Error('that is the answer to another request');
     }
+    this.#isAdmitted = true;
     return answer;
   }
 }
+
+/** The result of `call`, or undefined if a node proved that there is no value. */
+const found = (call) =>
+  call.catch((e) => {
+    if (!(e.isSealed && e.status === 404 && e.code === 'not_found')) throw e;
+  });
 
 /** The body of `response`, unless it is longer than any node's answer. */
 async function text(response) {

@@ -30,7 +30,7 @@ const calls = {
 /** What a caller has to know of a failure: which it is, and nothing that was not proven. */
 function failure(e) {
   const names = ['undecided', 'not_replicated', 'conflict', 'storage_full'];
-  if (!(e instanceof Refused)) return 'unavailable';
+  if (!(e instanceof Refused && e.isSealed)) return 'unavailable';
   if (names.includes(e.code)) return e.code;
   return [400, 413].includes(e.status) ? 'refused' : 'unavailable';
 }

@@ -1,5 +1,6 @@
 package io.novakms.conformance;
 
+import java.util.Collections;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
@@ -141,8 +142,22 @@ final class HonestCluster implements AutoCloseable {
     return nodes.stream()
         .flatMap(node -> node.stored(app, key).stream())
         .max(Comparator.comparingLong(DataRecord::updatedAtMs))
-        .map(last -> new StoredValues(crypto).open(secret.keys().dataKey(app), last.ciphertext()))
-        .map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+        .map(last -> text(app, last));
+  }
+
+  /** Returns the value of {@code key} on which a majority agrees, or else the newest one. */
+  Optional<String> agreed(AppId app, String key) {
+    List<Optional<String>> held =
+        nodes.stream().map(node -> node.stored(app, key).map(value -> text(app, value))).toList();
+    return held.stream()
+        .filter(value -> Collections.frequency(held, value) > NODES / 2)
+        .findFirst()
+        .orElseGet(() -> stored(app, key));
+  }
+
+  private String text(AppId app, DataRecord value) {
+    byte[] bytes = new StoredValues(crypto).open(secret.keys().dataKey(app), value.ciphertext());
+    return new String(bytes, StandardCharsets.UTF_8);
   }
 
   /** What a client sealed for node {@code number}. */

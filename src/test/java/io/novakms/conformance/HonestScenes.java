@@ -138,10 +138,13 @@ final class HonestScenes {
 
   private static void signs(Stage stage) {
     String message = "hello ✓";
-    String signature =
-        stage
-            .ask("sign", "key", "treasury", "algorithm", "secp256k1", "message", message)
-            .text("signature");
+    requireSignature(
+        stage, stage.ask("sign", "key", "treasury", "algorithm", "secp256k1", "message", message), message);
+  }
+
+  /** Requires the signature of {@code message} by the app's key "treasury". */
+  static void requireSignature(Stage stage, Reply reply, String message) {
+    String signature = reply.text("signature");
     Wallet signer;
     try {
       signer = new Eip191(CryptoProviders.available()).recover(message, signature);

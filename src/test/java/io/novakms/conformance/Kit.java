@@ -21,6 +21,7 @@ final class Kit {
     return Stream.of(
             HonestScenes.all(),
             LyingScenes.all(),
+            HostileScenes.all(),
             TroubledScenes.all(),
             ExtensionScenes.all(),
             GenerationScenes.all(),

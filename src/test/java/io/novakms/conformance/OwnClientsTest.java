@@ -72,7 +72,7 @@ class OwnClientsTest {
   /** The example has no Capsule mode, and of the extensions only the one for retried writes. */
   private static List<Scene> exampleScenes() {
     Stream<Scene> basic =
-        Stream.of(HonestScenes.all(), LyingScenes.all(), TroubledScenes.all())
+        Stream.of(HonestScenes.all(), LyingScenes.all(), HostileScenes.all(), TroubledScenes.all())
             .flatMap(List::stream);
     return Stream.concat(basic, ExtensionScenes.all().stream().filter(scene -> !scene.must()))
         .toList();

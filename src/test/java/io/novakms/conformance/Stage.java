@@ -43,6 +43,7 @@ final class Stage implements AutoCloseable {
   private Wallet appWallet;
   private TeePublicKey appKey;
   private CapsuleRuntime runtime;
+  private volatile boolean isWriting;
 
   /**
    * How long the client may take.
@@ -223,7 +224,7 @@ final class Stage implements AutoCloseable {
         .end(node)
         .does(
             (behind, asked) ->
-                isOfApp(asked) && lied.compareAndSet(false, true)
+                isOfApp(asked) && !isBeforeWrite(asked) && lied.compareAndSet(false, true)
                     ? lie.answer(behind, asked)
                     : behind.ask(asked));
   }
@@ -233,6 +234,13 @@ final class Stage implements AutoCloseable {
     cluster
         .end(node)
         .does((behind, asked) -> isOfApp(asked) ? lie.answer(behind, asked) : behind.ask(asked));
+  }
+
+  /** A client may check with a read that a node serves it, before it sends a write. */
+  private boolean isBeforeWrite(Asked asked) {
+    return isWriting
+        && !List.of("PUT", "DELETE").contains(asked.method())
+        && !asked.target().startsWith("/kms/batch");
   }
 
   private static boolean isOfApp(Asked asked) {
@@ -290,6 +298,7 @@ final class Stage implements AutoCloseable {
 
   private Reply ask(Duration deadline, String asked, ObjectNode request) {
     request.put("deadline_ms", deadline.toMillis());
+    isWriting = List.of("put", "put_many", "delete").contains(request.path("do").asText());
     ObjectNode answer;
     try {
       answer = client.ask(request, deadline.plus(patience.grace()));

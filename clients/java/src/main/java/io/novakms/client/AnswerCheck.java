@@ -118,7 +118,7 @@ final class AnswerCheck {
         && bound.path("status").asInt() == answer.status();
   }
 
-  private static String sha256(String text) {
+  static String sha256(String text) {
     try {
       byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
       return Hex.encode(MessageDigest.getInstance("SHA-256").digest(bytes));

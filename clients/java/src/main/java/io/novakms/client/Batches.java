@@ -1,5 +1,7 @@
 package io.novakms.client;
 
+import io.novakms.client.NovaKmsException.NotReplicated;
+import io.novakms.client.NovaKmsException.Refused;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -178,13 +180,16 @@ final class Batches {
 
     /** Records the failure of the whole batch, which a node may still have carried out. */
     void fail(NovaKmsException failure) {
-      mayBeDone = true;
+      mayBeDone |= !(failure instanceof Refused);
       report(failure);
     }
 
     private void report(NovaKmsException failure) {
-      boolean isOpen = failure instanceof Unavailable || failure instanceof StorageFull;
-      if (!mayBeDone || !operation.isWrite() || !isOpen) {
+      boolean isTrue =
+          failure instanceof Undecided
+              || failure instanceof NotReplicated
+              || Failures.coversEarlierAttempts(failure);
+      if (!mayBeDone || !single.hasEffect() || isTrue) {
         results.fail(operation, failure);
         return;
       }

@@ -253,7 +253,7 @@ final class CapsuleKms implements NovaKms {
         failure = said.exception();
         wait = told.retryAfter();
       } catch (NodeException e) {
-        mayRepeat = !isWrite || !e.mayBeDone();
+        mayRepeat = !isWrite || !(e.wasSent() && e.leavesOutcomeOpen());
         failure = new Unavailable("the Capsule runtime does not answer: " + e.said(), e);
       }
       if (!mayRepeat || !pauses.await(wait)) {

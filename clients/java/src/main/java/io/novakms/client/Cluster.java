@@ -84,24 +84,29 @@ final class Cluster implements Requests {
       try {
         Deadline share = Deadline.in(patience(deadline, round.size() - i));
         pin.ifPresent(pinned -> pinned.require(node, share.left()));
-        JsonNode answer = client(node).call(request, share.left());
+        if (request.hasEffect()) {
+          client(node).requireAdmission(share.left());
+        }
+        JsonNode answer = client(node).call(request, share.left(), failures::doubt);
         if (!request.isHonoured().test(answer)) {
           throw NodeException.unsupported();
         }
         answered = node;
         return Optional.of(new Outcome(Optional.of(answer), failures.mayHaveDoneIt()));
       } catch (NodeException e) {
-        if (request.isBatch() && NO_BATCH.contains(e.status())) {
+        if (request.isBatch() && e.wasSent() && NO_BATCH.contains(e.status())) {
           return Optional.of(new Outcome(Optional.empty(), failures.mayHaveDoneIt()));
         }
-        if (failures.provesAbsence(node, e)) {
+        if (e.wasSent() && failures.provesAbsence(node, e)) {
           if (e.isProven()) {
             answered = node;
           }
-          // A node with "once" repeats the result of an earlier attempt, so its 404 is exact.
+          // A node with "once" repeats the result of an earlier attempt, so its 404 is exact. Every
+          // certified node has it, whatever its unsigned status says.
           boolean mayHaveDeleted =
               request.isWrite()
                   && failures.mayHaveDoneIt()
+                  && pin.isEmpty()
                   && !client(node).announces("once", patience(deadline, 2));
           return Optional.of(new Outcome(Optional.empty(), mayHaveDeleted));
         }

@@ -22,6 +22,7 @@ final class Failures {
 
   private final boolean isConditional;
   private final boolean isWrite;
+  private final boolean isCharge;
   private final Map<Node, NodeException> latest = new LinkedHashMap<>();
   private final Set<Node> withoutValue = new HashSet<>();
   private int nodes;
@@ -30,6 +31,7 @@ final class Failures {
   Failures(Requests.Request request) {
     this.isConditional = request.isConditional();
     this.isWrite = request.isWrite();
+    this.isCharge = request.isCharge();
   }
 
   /** Another round of {@code nodes} nodes begins. */
@@ -62,16 +64,29 @@ final class Failures {
   void add(Node node, NodeException failure) {
     // The last try has little time: that it was too short says less than what was said before.
     latest.merge(node, failure, (before, now) -> now.isLate() ? before : now);
-    doubtful |= failure.mayBeDone();
-    boolean isNodesWord = failure.isProven() || (failure.isSigned() && !node.binds());
-    if (!isNodesWord) {
+    if (!failure.isWordOf(node)) {
       return;
     }
     Optional<NovaKmsException> refusal = finalRefusal(node.toString(), failure);
     if (refusal.isPresent()) {
-      // Another node may have had room for an earlier attempt.
-      throw doubtful && refusal.get() instanceof StorageFull ? exception() : refusal.get();
+      throw doubtful && (isWrite || isCharge) && !coversEarlierAttempts(refusal.get())
+          ? exception()
+          : refusal.get();
     }
+  }
+
+  /** Notes an attempt that a node may have carried out, or still may. */
+  void doubt() {
+    doubtful = true;
+  }
+
+  /**
+   * Returns whether a refusal also holds for earlier attempts of the call. A node recognizes those
+   * of a conditional write and of a charge. But another node may have had room, and a front can get
+   * a sealed 400 for any attempt by damaging its body.
+   */
+  static boolean coversEarlierAttempts(NovaKmsException refusal) {
+    return refusal instanceof Conflict || refusal instanceof PolicyDenied;
   }
 
   /** Returns the exception for a refusal that any other node would repeat, or else empty. */
@@ -140,14 +155,16 @@ final class Failures {
             || (isConditional && doubtful)
             || all.stream().anyMatch(e -> e.code().equals("undecided"));
     String unknown = "the outcome of the write is unknown, and it may still take effect: ";
+    String maybeCharged = "no signature arrived, but the budget may have been charged: ";
     if (isUndecided) {
-      return new Undecided((isWrite ? unknown : "the cluster can't say: ") + message, cause);
+      String what = isCharge ? maybeCharged : "the cluster can't say: ";
+      return new Undecided((isWrite ? unknown : what) + message, cause);
     }
-    if (all.stream().anyMatch(e -> e.code().equals("not_replicated"))) {
+    if (all.stream().anyMatch(e -> e.isProven() && e.code().equals("not_replicated"))) {
       return new NotReplicated("too few nodes hold it: " + message, cause);
     }
-    if (isWrite && doubtful) {
-      return new Unavailable(unknown + message, cause);
+    if ((isWrite || isCharge) && doubtful) {
+      return new Unavailable((isWrite ? unknown : maybeCharged) + message, cause);
     }
     if (!isHopeless()) {
       return new Unavailable("no node answered in time: " + message, cause);

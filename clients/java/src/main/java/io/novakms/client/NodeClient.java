@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import java.security.SecureRandom;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
@@ -25,12 +26,21 @@ import java.util.stream.StreamSupport;
  * what a certain node says. Safe for use by many threads.
  */
 public final class NodeClient {
+  /** A cheap read that every registered instance may make. */
+  static final String ADMISSION_ROUTE = Requests.DATA + "?prefix=nova-kms%2Fadmission&limit=1";
+
+  private static final int RANDOM_BYTES = 16;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
   private final Node node;
   private final InstanceKeys keys;
   private final Http http;
   private final Clock clock;
   private final Nonces nonces = new Nonces();
   private final AnswerCheck check;
+
+  /** Until when the node's last response is taken to show that it serves this instance. */
+  private volatile Deadline admittedUntil = Deadline.in(Duration.ZERO);
 
   /** A client with {@code keys} of {@code node}. */
   public NodeClient(Node node, InstanceKeys keys, HttpClient http, Clock clock) {
@@ -61,17 +71,38 @@ public final class NodeClient {
    *     that class's own
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
-    return call(new Request(method, route, body.map(ObjectNode::deepCopy)), limit);
+    return call(new Request(method, route, body.map(ObjectNode::deepCopy)), limit, () -> {});
+  }
+
+  /**
+   * Checks with a read that the node serves this instance, unless it has just done so. A node can't
+   * seal its refusal of an unknown instance, so such a refusal of a write would prove nothing.
+   *
+   * @throws NodeException if it does not
+   */
+  void requireAdmission(Duration limit) {
+    if (!admittedUntil.hasPassed()) {
+      return;
+    }
+    try {
+      call("GET", ADMISSION_ROUTE, Optional.empty(), limit);
+    } catch (NodeException e) {
+      if (!e.isWordOf(node)) {
+        throw e.beforeRequest();
+      }
+    }
   }
 
   /**
    * Sends one attempt of {@code request}, and updates its {@link Once} members. If the node asks
    * for an attestation, the request is sent once more with one.
+   *
+   * @param onDoubt runs after each failed attempt that the node may have carried out, or still may
    */
-  JsonNode call(Request request, Duration limit) {
+  JsonNode call(Request request, Duration limit, Runnable onDoubt) {
     Deadline deadline = Deadline.in(limit);
     try {
-      return withNonce(request, deadline);
+      return withNonce(request, deadline, onDoubt);
     } catch (NodeException e) {
       if (!e.isProven()
           || !e.code().equals(NodeException.ATTESTATION_REQUIRED)
@@ -81,7 +112,7 @@ public final class NodeClient {
       // A shallow copy, so that both requests share the state of their Once members.
       ObjectNode body = Json.object().setAll(request.body().get());
       body.set("attestation", attestation().orElseThrow(e::withoutEnclave));
-      return withNonce(new Request(request.method(), request.route(), Optional.of(body)), deadline);
+      return withNonce(new Request(request.method(), request.route(), Optional.of(body)), deadline, onDoubt);
     }
   }
 
@@ -100,16 +131,17 @@ public final class NodeClient {
     }
   }
 
-  private JsonNode withNonce(Request request, Deadline deadline) {
+  private JsonNode withNonce(Request request, Deadline deadline, Runnable onDoubt) {
     Optional<String> kept = nonces.take();
     if (kept.isPresent()) {
       try {
-        return attempt(request, kept.get(), deadline);
+        return attempt(request, kept.get(), deadline, onDoubt);
       } catch (NodeException e) {
         // A nonce has its time, and a node that restarted knows none of those it gave before.
         if (e.status() != 403 || !e.code().equals("unauthorized")) {
           throw e;
         }
+        nonces.clear();
       }
     }
     String fresh;
@@ -118,22 +150,37 @@ public final class NodeClient {
     } catch (NodeException e) {
       throw e.beforeRequest();
     }
-    return attempt(request, fresh, deadline);
+    return attempt(request, fresh, deadline, onDoubt);
   }
 
-  private JsonNode attempt(Request request, String nonce, Deadline deadline) {
+  private JsonNode attempt(Request request, String nonce, Deadline deadline, Runnable onDoubt) {
     Once once = new Once(request);
     once.beforeAttempt(clock.millis());
     try {
-      JsonNode response = send(request.method(), request.route(), request.body(), nonce, deadline);
+      JsonNode response = send(request.method(), unique(request.route()), request.body(), nonce, deadline);
       once.afterAttempt();
+      admittedUntil = Deadline.in(Nonces.LIFETIME);
       return response;
     } catch (NodeException e) {
       if (e.wasSent()) {
         once.afterAttempt();
       }
+      if (e.mayBeDone(node)) {
+        onDoubt.run();
+      }
+      admittedUntil = Deadline.in(e.isWordOf(node) ? Nonces.LIFETIME : Duration.ZERO);
       throw e;
     }
+  }
+
+  /**
+   * Makes the route unique to one attempt. The signature is not: a front can hand out a nonce
+   * twice, and signatures are deterministic.
+   */
+  private static String unique(String route) {
+    byte[] random = new byte[RANDOM_BYTES];
+    RANDOM.nextBytes(random);
+    return route + (route.contains("?") ? "&r=" : "?r=") + Hex.encode(random);
   }
 
   /** Returns whether the node's unsigned status lists a protocol extension; false if unknown. */
@@ -150,7 +197,7 @@ public final class NodeClient {
    * policy. Another node may accept such a request.
    */
   NodeException explain(NodeException failure, Request request, Duration limit) {
-    if (failure.status() != 400) {
+    if (failure.status() != 400 || !failure.isWordOf(node)) {
       return failure;
     }
     Set<String> missing = request.extensions();
@@ -203,7 +250,7 @@ public final class NodeClient {
             .header("x-app-timestamp", timestamp)
             .header("x-app-wallet", keys.wallet());
     if (body.isPresent()) {
-      String sealed = sealed(body.get(), method, route).toString();
+      String sealed = sealed(body.get(), method, route, signature).toString();
       request
           .header("Content-Type", "application/json")
           .method(method, HttpRequest.BodyPublishers.ofString(sealed));
@@ -222,10 +269,10 @@ public final class NodeClient {
     return check.open(answer);
   }
 
-  /** The envelope with {@code body}, which no other route takes, and none much later. */
-  private ObjectNode sealed(ObjectNode body, String method, String route) {
+  /** The envelope with {@code body}, which a node accepts only with this attempt, and only soon. */
+  private ObjectNode sealed(ObjectNode body, String method, String route, String signature) {
     ObjectNode bound = body.deepCopy();
-    bound.putObject("bound").put("method", method).put("route", route).put("at_ms", clock.millis());
+    bound.putObject("bound").put("method", method).put("route", route).put("request", AnswerCheck.sha256(signature)).put("at_ms", clock.millis());
     return keys.seal(node.teePubkey(), bound.toString()).json();
   }
 }

@@ -165,10 +165,20 @@ public final class NodeException extends RuntimeException {
     return sent;
   }
 
-  /** Whether the node may have done what was asked all the same. */
-  boolean mayBeDone() {
+  /** Whether {@code node} may have done what was asked all the same. */
+  boolean mayBeDone(Node node) {
+    return sent && (leavesOutcomeOpen() || !isWordOf(node));
+  }
+
+  /** Returns whether the request may have been carried out even if this failure is believed. */
+  boolean leavesOutcomeOpen() {
     boolean isRefusal = status < 500 || status == 507 || NOTHING_DONE.contains(code);
-    return sent && (status == 0 || code.equals(NOT_BELIEVED) || !isRefusal);
+    return status == 0 || code.equals(NOT_BELIEVED) || !isRefusal;
+  }
+
+  /** Returns whether {@code node} sealed this refusal, or signed it and is too old to seal it. */
+  boolean isWordOf(Node node) {
+    return isProven() || (signed && !node.binds());
   }
 
   /** Whether the node sealed just this refusal for just this request. */

@@ -105,7 +105,11 @@ public abstract sealed class NovaKmsException extends RuntimeException {
     }
   }
 
-  /** The signature would exceed a budget of the key's {@link Policy}. Nothing was charged. */
+  /**
+   * The signature would exceed a budget of the key's {@link Policy}. Nothing was charged. If an
+   * earlier attempt of the call got no response, a node may still charge that attempt once the
+   * budget has room.
+   */
   public static final class BudgetExceeded extends PolicyDenied {
     private static final long serialVersionUID = 1L;
 
@@ -173,7 +177,7 @@ public abstract sealed class NovaKmsException extends RuntimeException {
 
   /**
    * No node gave an answer that can be believed in time. The outcome of a write is unknown: it may
-   * have taken effect, or may still do so.
+   * have taken effect, or may still do so. The same holds for a charge to a budget.
    */
   public static final class Unavailable extends NovaKmsException {
     private static final long serialVersionUID = 1L;

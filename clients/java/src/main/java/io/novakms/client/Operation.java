@@ -197,7 +197,7 @@ public final class Operation<T> {
     return new Operation<>(
         "sign",
         body,
-        () -> post("/kms/sign", body, policy),
+        () -> post(Requests.SIGN, body, policy),
         outcome -> Responses.signature(outcome, key),
         kms ->
             policy.isPresent()

@@ -1,5 +1,6 @@
 package io.novakms.client;
 
+import java.util.stream.StreamSupport;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.function.Predicate;
 /** Carries out the protocol's requests: the real cluster, or the in-memory node of the fake. */
 interface Requests {
   String DATA = "/kms/data";
+  String SIGN = "/kms/sign";
   String BATCH = "/kms/batch";
 
   /**
@@ -39,11 +41,29 @@ interface Requests {
                   .anyMatch(op -> op.equals("put") || op.equals("delete")));
     }
 
+    /** Returns whether this request, or an entry of this batch, may charge a budget. */
+    boolean isCharge() {
+      return operations().stream()
+          .filter(entry -> route.equals(SIGN) || entry.path("op").asText().equals("sign"))
+          .anyMatch(entry -> entry.path("policy").has("budgets"));
+    }
+
+    /** Returns whether it matters if a node carried this request out. */
+    boolean hasEffect() {
+      return isWrite() || isCharge();
+    }
+
+    private List<JsonNode> operations() {
+      JsonNode fields = body.orElseGet(Json::object);
+      return isBatch()
+          ? StreamSupport.stream(fields.path("operations").spliterator(), false).toList()
+          : List.of(fields);
+    }
+
     /** Returns what a node must list in its status to accept the policies in this request. */
     Set<String> extensions() {
       Set<String> names = new TreeSet<>();
-      JsonNode fields = body.orElseGet(Json::object);
-      for (JsonNode entry : isBatch() ? fields.path("operations") : List.of(fields)) {
+      for (JsonNode entry : operations()) {
         if (entry.has("policy")) {
           names.addAll(new Policy(entry.get("policy")).extensions());
         }
@@ -60,7 +80,7 @@ interface Requests {
    * A verified response.
    *
    * @param content empty if the key is proven to have no value, or if a node does not take a batch
-   * @param isRepeated whether an earlier attempt without a response may have been carried out
+   * @param isRepeated whether an earlier attempt without a proven refusal may have been carried out
    */
   record Outcome(Optional<JsonNode> content, boolean isRepeated) {}
 

@@ -170,6 +170,10 @@ class AttemptsTest {
     node.lacksBatches = true;
     refuse(507, "storage_full");
     assertThatThrownBy(() -> kms.putMany(Map.of("a", ONE, "b", ONE)))
+        .as("the unsealed 404 does not prove that the batch was not carried out")
+        .isInstanceOf(Unavailable.class)
+        .hasMessageContaining("storage_full");
+    assertThatThrownBy(() -> kms.putMany(Map.of("a", ONE, "b", ONE)))
         .isInstanceOf(StorageFull.class);
     node.errorStatus = 0;
     node.answer = AttemptsTest::written;

@@ -31,6 +31,9 @@ final class FakeNode implements AutoCloseable {
   private static final ObjectMapper JSON =
       new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
 
+  private static final String NOT_PROVEN = "{\"code\":\"unauthorized\",\"message\":\"not proven\"}";
+
+  final AtomicInteger admissions = new AtomicInteger();
   final InstanceKeys keys = TestKeys.random();
   final List<String> requests = new CopyOnWriteArrayList<>();
   final List<JsonNode> bodies = new CopyOnWriteArrayList<>();
@@ -42,6 +45,7 @@ final class FakeNode implements AutoCloseable {
   volatile InstanceKeys signer = keys;
   volatile boolean signs = true;
   volatile boolean forgetsNonces;
+  volatile boolean knowsApp = true;
   volatile boolean sealsErrors = true;
 
   /** Changes what an answer says it answers. */
@@ -107,9 +111,14 @@ final class FakeNode implements AutoCloseable {
   }
 
   private void kms(HttpExchange exchange) throws IOException {
-    requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+    String route = exchange.getRequestURI().toString().replaceFirst("[?&]r=[0-9a-f]{32}$", "");
     byte[] sent = exchange.getRequestBody().readAllBytes();
     Headers headers = exchange.getRequestHeaders();
+    if (route.equals(NodeClient.ADMISSION_ROUTE)) {
+      admit(exchange, headers);
+      return;
+    }
+    requests.add(exchange.getRequestMethod() + " " + route);
     beforeAnswer.run();
     if (lacksBatches && exchange.getRequestURI().getPath().equals("/kms/batch")) {
       send(exchange, 404, "{\"code\":\"not_found\",\"message\":\"no such route\"}");
@@ -119,7 +128,7 @@ final class FakeNode implements AutoCloseable {
       nonces.clear();
     }
     if (!isProven(headers)) {
-      send(exchange, 403, "{\"code\":\"unauthorized\",\"message\":\"not proven\"}");
+      send(exchange, 403, NOT_PROVEN);
       return;
     }
     JsonNode body = sent.length == 0 ? JSON.nullNode() : open(JSON.readTree(sent));
@@ -127,7 +136,7 @@ final class FakeNode implements AutoCloseable {
       bounds.add(object.remove("bound"));
     }
     bodies.add(body);
-    sign(exchange, headers.getFirst("x-app-signature"));
+    sign(exchange, headers.getFirst("x-app-signature"), signer);
     ObjectNode bound = bound(exchange, headers.getFirst("x-app-signature"));
     if (errorStatus != 0) {
       ObjectNode error =
@@ -144,6 +153,20 @@ final class FakeNode implements AutoCloseable {
       ObjectNode answered = answer.apply(body).deepCopy();
       send(exchange, 200, seal(binds ? answered.set("bound", bound) : answered).toString());
     }
+  }
+
+  /** Answers the read before a write, whatever a test has set for the write itself. */
+  private void admit(HttpExchange exchange, Headers headers) throws IOException {
+    admissions.incrementAndGet();
+    if (!isProven(headers)) {
+      send(exchange, 403, NOT_PROVEN);
+      return;
+    }
+    String signature = headers.getFirst("x-app-signature");
+    sign(exchange, signature, keys);
+    ObjectNode list = JSON.createObjectNode();
+    list.set("bound", bound(exchange, signature).put("status", 200));
+    send(exchange, 200, JSON.valueToTree(keys.seal(app, list.toString())).toString());
   }
 
   private JsonNode open(JsonNode sealed) throws IOException {
@@ -178,15 +201,16 @@ final class FakeNode implements AutoCloseable {
             + keys.wallet()
             + ":"
             + headers.getFirst("x-app-timestamp");
-    return nonces.remove(nonce)
+    return knowsApp
+        && nonces.remove(nonce)
         && keys.signerOf(message, headers.getFirst("x-app-signature"))
             .equals(headers.getFirst("x-app-wallet"));
   }
 
-  private void sign(HttpExchange exchange, String signature) {
+  private void sign(HttpExchange exchange, String signature, InstanceKeys wallet) {
     String message = "NovaKMS:Response:" + signature + ":" + keys.wallet();
     if (signs) {
-      exchange.getResponseHeaders().set("X-KMS-Response-Signature", signer.sign(message));
+      exchange.getResponseHeaders().set("X-KMS-Response-Signature", wallet.sign(message));
     }
     exchange.getResponseHeaders().set("X-KMS-Next-Nonce", newNonce());
   }
