@@ -219,6 +219,7 @@
                     <argument>-Dsun.net.httpserver.nodelay=true</argument>
                     <argument>-Dconformance.client=${client}</argument>
                     <argument>-Dconformance.scene=${scene}</argument>
+                    <argument>-Dkms.seed=${kms.seed}</argument>
                     <argument>-classpath</argument>
                     <classpath />
                     <argument>io.novakms.conformance.ConformanceMain</argument>

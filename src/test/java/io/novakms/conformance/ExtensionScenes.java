@@ -52,7 +52,8 @@ final class ExtensionScenes {
               stage.knowsNodes(0);
               stage.lies(
                   0,
-                  (node, asked) -> asked.target().startsWith("/kms/batch") ? noRoute : node.ask(asked));
+                  (node, asked) ->
+                      asked.target().startsWith("/kms/batch") ? noRoute : node.ask(asked));
               writesAndReads(stage, 2);
             }),
         must(

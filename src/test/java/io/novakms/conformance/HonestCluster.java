@@ -1,6 +1,5 @@
 package io.novakms.conformance;
 
-import java.util.Collections;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
@@ -13,6 +12,7 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
+import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerException;
@@ -145,14 +145,19 @@ final class HonestCluster implements AutoCloseable {
         .map(last -> text(app, last));
   }
 
-  /** Returns the value of {@code key} on which a majority agrees, or else the newest one. */
+  /** Returns the result of a consistent read of {@code key}, which no front can touch. */
   Optional<String> agreed(AppId app, String key) {
-    List<Optional<String>> held =
-        nodes.stream().map(node -> node.stored(app, key).map(value -> text(app, value))).toList();
-    return held.stream()
-        .filter(value -> Collections.frequency(held, value) > NODES / 2)
-        .findFirst()
-        .orElseGet(() -> stored(app, key));
+    long start = System.nanoTime();
+    while (true) {
+      try {
+        return nodes.get(0).read(app, key).map(value -> text(app, value));
+      } catch (KmsException e) {
+        if (System.nanoTime() - start > PATIENCE.toNanos()) {
+          throw e;
+        }
+        LockSupport.parkNanos(POLL.toNanos());
+      }
+    }
   }
 
   private String text(AppId app, DataRecord value) {

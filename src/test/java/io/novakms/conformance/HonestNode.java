@@ -73,11 +73,18 @@ final class HonestNode implements AutoCloseable {
 
   /** Whether conditional writes can be decided here, which may begin a while after it opened. */
   boolean decides() {
-    try (GatePermit permit = graph.gate().enter()) {
-      graph.claims().read(permit.secret(), AppId.of(1), "none");
+    try {
+      read(AppId.of(1), "none");
       return graph.claims().unable().isEmpty();
     } catch (KmsException e) {
       return false;
+    }
+  }
+
+  /** Reads consistently. */
+  Optional<DataRecord> read(AppId app, String key) {
+    try (GatePermit permit = graph.gate().enter()) {
+      return graph.claims().read(permit.secret(), app, key);
     }
   }
 

@@ -139,7 +139,9 @@ final class HonestScenes {
   private static void signs(Stage stage) {
     String message = "hello ✓";
     requireSignature(
-        stage, stage.ask("sign", "key", "treasury", "algorithm", "secp256k1", "message", message), message);
+        stage,
+        stage.ask("sign", "key", "treasury", "algorithm", "secp256k1", "message", message),
+        message);
   }
 
   /** Requires the signature of {@code message} by the app's key "treasury". */

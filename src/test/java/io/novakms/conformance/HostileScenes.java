@@ -113,7 +113,8 @@ final class HostileScenes {
   }
 
   private Reply sign(String message) {
-    Reply reply = stage.ask("sign", "key", "treasury", "algorithm", "secp256k1", "message", message);
+    Reply reply =
+        stage.ask("sign", "key", "treasury", "algorithm", "secp256k1", "message", message);
     if (hasResult(reply)) {
       HonestScenes.requireSignature(stage, reply, message);
     }

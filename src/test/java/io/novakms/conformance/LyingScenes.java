@@ -1,5 +1,6 @@
 package io.novakms.conformance;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Sha256;
 import io.novakms.tee.EncryptedPayload;
@@ -179,8 +180,8 @@ final class LyingScenes {
             GROUP,
             "a request says what it is for",
             false,
-            "Put 'bound' with method, route and at_ms into what you seal: else it can be delivered"
-                + " to another route, or much later.",
+            "Add a random 'r' to the query, and seal 'bound' with method, route, request and at_ms."
+                + " Otherwise a front can deliver the body with another request, or much later.",
             LyingScenes::bindsRequests));
   }
 
@@ -322,9 +323,15 @@ final class LyingScenes {
       throw new Complaint("it sent no request for a write");
     }
     String envelope = new String(sent.get().body(), StandardCharsets.UTF_8);
-    String route = stage.cluster().opened(0, envelope).at("/bound/route").asText();
-    if (!route.equals(sent.get().target())) {
+    JsonNode bound = stage.cluster().opened(0, envelope).path("bound");
+    if (!bound.path("route").asText().equals(sent.get().target())) {
       throw new Complaint("what it sealed for " + sent.get().target() + " does not say so");
+    }
+    if (!bound.path("request").asText().equals(requestHash(sent.get()))) {
+      throw new Complaint("'bound.request' is not the SHA-256 of the attempt's signature");
+    }
+    if (!sent.get().target().matches(".*[?&]r=\\p{XDigit}{32,}(&.*)?")) {
+      throw new Complaint(sent.get().target() + " has no 'r' with 16 random bytes in hex");
     }
   }
 

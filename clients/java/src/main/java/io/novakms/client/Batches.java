@@ -1,11 +1,10 @@
 package io.novakms.client;
 
-import io.novakms.client.NovaKmsException.NotReplicated;
-import io.novakms.client.NovaKmsException.Refused;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.client.NovaKmsException.StorageFull;
+import io.novakms.client.NovaKmsException.NotReplicated;
+import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
 import io.novakms.client.Requests.Outcome;

@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import java.security.SecureRandom;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.client.Requests.Request;
@@ -8,6 +7,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
@@ -112,7 +112,8 @@ public final class NodeClient {
       // A shallow copy, so that both requests share the state of their Once members.
       ObjectNode body = Json.object().setAll(request.body().get());
       body.set("attestation", attestation().orElseThrow(e::withoutEnclave));
-      return withNonce(new Request(request.method(), request.route(), Optional.of(body)), deadline, onDoubt);
+      return withNonce(
+          new Request(request.method(), request.route(), Optional.of(body)), deadline, onDoubt);
     }
   }
 
@@ -157,7 +158,8 @@ public final class NodeClient {
     Once once = new Once(request);
     once.beforeAttempt(clock.millis());
     try {
-      JsonNode response = send(request.method(), unique(request.route()), request.body(), nonce, deadline);
+      JsonNode response =
+          send(request.method(), unique(request.route()), request.body(), nonce, deadline);
       once.afterAttempt();
       admittedUntil = Deadline.in(Nonces.LIFETIME);
       return response;
@@ -272,7 +274,12 @@ public final class NodeClient {
   /** The envelope with {@code body}, which a node accepts only with this attempt, and only soon. */
   private ObjectNode sealed(ObjectNode body, String method, String route, String signature) {
     ObjectNode bound = body.deepCopy();
-    bound.putObject("bound").put("method", method).put("route", route).put("request", AnswerCheck.sha256(signature)).put("at_ms", clock.millis());
+    bound
+        .putObject("bound")
+        .put("method", method)
+        .put("route", route)
+        .put("request", AnswerCheck.sha256(signature))
+        .put("at_ms", clock.millis());
     return keys.seal(node.teePubkey(), bound.toString()).json();
   }
 }

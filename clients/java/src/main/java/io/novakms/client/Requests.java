@@ -1,6 +1,5 @@
 package io.novakms.client;
 
-import java.util.stream.StreamSupport;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
 
 /** Carries out the protocol's requests: the real cluster, or the in-memory node of the fake. */
 interface Requests {

@@ -164,7 +164,7 @@ class NodeClientTest {
 
     JsonNode bound = node.bounds.get(0);
     assertThat(bound.path("method").textValue()).isEqualTo("POST");
-    assertThat(bound.path("route").textValue()).isEqualTo("/kms/derive");
+    assertThat(bound.path("route").textValue()).matches("/kms/derive\\?r=[0-9a-f]{32}");
     assertThat(bound.path("at_ms").longValue()).isPositive();
   }
 

@@ -27,7 +27,10 @@ class UnprovenRefusalTest {
   private final NovaKms kms =
       new ClusterKms(
           new Cluster(
-              Nodes.listed(node.node()), keys, new Http(HttpClient.newHttpClient()), FewRounds::new),
+              Nodes.listed(node.node()),
+              keys,
+              new Http(HttpClient.newHttpClient()),
+              FewRounds::new),
           Duration.ofMinutes(2));
 
   static List<Named<Consumer<NovaKms>>> callsWithEffect() {
