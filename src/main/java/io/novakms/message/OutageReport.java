@@ -10,8 +10,9 @@ import java.util.Optional;
  *
  * @param readsFail whether its latest attempt to read the chain failed, or is overdue
  * @param readAge how long ago its last successful reading began, on its monotonic clock
+ * @param findings what its readings have found; empty from a node of release 1.2.0
  */
-public record OutageReport(boolean readsFail, Duration readAge) {
+public record OutageReport(boolean readsFail, Duration readAge, Optional<Findings> findings) {
   /** The value of {@code type}. */
   public static final String TYPE = "outage";
 
@@ -21,9 +22,24 @@ public record OutageReport(boolean readsFail, Duration readAge) {
   private static final String CHALLENGE = "challenge";
   private static final String READS_FAIL = "reads_fail";
   private static final String READ_AGE = "read_age_ms";
+  private static final String REGISTRY = "registry_digest";
+  private static final String PERMISSIONS = "permissions_digest";
+  private static final String RENEWAL_AGE = "renewal_age_ms";
+  private static final String WITHDRAWAL_AGE = "withdrawal_age_ms";
 
   /** Keeps arithmetic in nanoseconds from overflowing. */
   private static final long MAX_AGE_MS = Duration.ofDays(3_650).toMillis();
+
+  /**
+   * What a member knows from the chain, in a form that another member can compare with its own.
+   *
+   * @param registry a digest of the members and the master secret's hash
+   * @param permissions a digest of the apps' permissions that it would accept in an outage
+   * @param renewalAge how long ago it last renewed permissions
+   * @param withdrawalAge how long ago it last found a permission revoked or changed, if ever
+   */
+  public record Findings(
+      String registry, String permissions, Duration renewalAge, Optional<Duration> withdrawalAge) {}
 
   /** Returns a request. Its random {@code challenge} keeps a host from replaying a response. */
   public static ObjectNode request(String challenge) {
@@ -37,16 +53,34 @@ public record OutageReport(boolean readsFail, Duration readAge) {
    */
   public static OutageReport of(JsonNode response, String challenge) {
     SyncJson.requireOk(response, "the member did not say whether it reads the chain");
-    JsonNode age = response.path(READ_AGE);
-    boolean isAge = age.isIntegralNumber() && age.canConvertToLong() && age.longValue() >= 0;
-    if (!isAge
-        || !response.path(READS_FAIL).isBoolean()
+    if (!response.path(READS_FAIL).isBoolean()
         || !challenge.equals(response.path(CHALLENGE).textValue())) {
-      throw new NotAcknowledgedException("the member's report on the chain is malformed");
+      throw malformed();
     }
     return new OutageReport(
-        response.path(READS_FAIL).booleanValue(),
-        Duration.ofMillis(Math.min(age.longValue(), MAX_AGE_MS)));
+        response.path(READS_FAIL).booleanValue(), age(response.path(READ_AGE)), findings(response));
+  }
+
+  private static Optional<Findings> findings(JsonNode response) {
+    String registry = response.path(REGISTRY).textValue();
+    String permissions = response.path(PERMISSIONS).textValue();
+    Optional<Duration> withdrawalAge =
+        Optional.ofNullable(response.get(WITHDRAWAL_AGE)).map(OutageReport::age);
+    return registry == null || permissions == null
+        ? Optional.empty()
+        : Optional.of(
+            new Findings(registry, permissions, age(response.path(RENEWAL_AGE)), withdrawalAge));
+  }
+
+  private static Duration age(JsonNode ms) {
+    if (!ms.isIntegralNumber() || !ms.canConvertToLong() || ms.longValue() < 0) {
+      throw malformed();
+    }
+    return Duration.ofMillis(Math.min(ms.longValue(), MAX_AGE_MS));
+  }
+
+  private static NotAcknowledgedException malformed() {
+    return new NotAcknowledgedException("the member's report on the chain is malformed");
   }
 
   /**
@@ -55,9 +89,20 @@ public record OutageReport(boolean readsFail, Duration readAge) {
    * @throws io.novakms.model.KmsException BAD_REQUEST if the request has no challenge
    */
   public ObjectNode answering(JsonNode request) {
-    return SyncJson.ok()
-        .put(CHALLENGE, SyncJson.text(request, CHALLENGE))
-        .put(READS_FAIL, readsFail)
-        .put(READ_AGE, readAge.toMillis());
+    ObjectNode response =
+        SyncJson.ok()
+            .put(CHALLENGE, SyncJson.text(request, CHALLENGE))
+            .put(READS_FAIL, readsFail)
+            .put(READ_AGE, readAge.toMillis());
+    findings.ifPresent(
+        found ->
+            response
+                .put(REGISTRY, found.registry())
+                .put(PERMISSIONS, found.permissions())
+                .put(RENEWAL_AGE, found.renewalAge().toMillis()));
+    findings
+        .flatMap(Findings::withdrawalAge)
+        .ifPresent(age -> response.put(WITHDRAWAL_AGE, age.toMillis()));
+    return response;
   }
 }

@@ -6,8 +6,11 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.node.GateState.Serving;
+import io.novakms.node.OutageTally.Reading;
+import io.novakms.node.OutageVotes.Verdict;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
+import io.novakms.registry.RecentCallers;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +43,8 @@ public final class ChainGrace {
    *
    * @param readAgain ends the providers' back-off and starts a tick; returns at once
    */
-  public record Parts(Gate gate, ChainReads reads, OutagePoll poll, Runnable readAgain) {}
+  public record Parts(
+      Gate gate, ChainReads reads, OutagePoll poll, RecentCallers callers, Runnable readAgain) {}
 
   /** The time since one good reading, which left the gate as {@code basis}. */
   private static final class Outage {
@@ -120,28 +124,43 @@ public final class ChainGrace {
   }
 
   private void count(Outage current, Peer peer, OutageVote vote) {
+    Reading renewal = new Reading(node.callers().renewedAt(), node.reads().findings());
     synchronized (this) {
-      current.votes.count(peer.wallet(), vote, now());
+      current.votes.count(peer.wallet(), vote, renewal, now());
     }
     decide(current);
   }
 
   private void decide(Outage current) {
-    Optional<Long> until;
+    Verdict reading;
+    Verdict renewal;
     Optional<Wallet> reader;
     synchronized (this) {
-      until = current.votes.confirmedUntil(now());
+      reading = current.votes.onReading(now());
+      renewal = current.votes.onRenewal(now());
       reader = current.votes.objector(now()).filter(member -> current.wasConfirmed);
-      current.wasConfirmed = until.isPresent() || current.wasConfirmed && reader.isEmpty();
+      current.wasConfirmed =
+          reading.confirmedUntil().isPresent() || current.wasConfirmed && reader.isEmpty();
     }
-    until.ifPresent(end -> node.gate().extend(current.basis, end, graceEnd(current.basis)));
+    renewal.confirmedUntil().ifPresent(this::honorRenewal);
+    renewal.overruledAt().ifPresent(node.callers()::honorAtMostUntil);
+    reading
+        .confirmedUntil()
+        .ifPresent(end -> node.gate().extend(current.basis, end, graceEnd(current.basis)));
+    reading.overruledAt().ifPresent(node.gate()::shortenGrace);
     if (reader.isPresent()) {
       LOG.log(
           Level.INFO,
-          "member {0} reads the chain again; this node closes within a lease unless it does too",
+          "member {0} has read the chain again; this node closes within a lease unless it does too, or that member''s reads fail again and found no change",
           reader.get());
       node.readAgain().run();
     }
+  }
+
+  /** No permission outlives its reading by more than the grace period, however often ticks read. */
+  private void honorRenewal(long confirmedUntil) {
+    long end = node.callers().renewedAt() + grace.toNanos();
+    node.callers().honorUntil(confirmedUntil - end < 0 ? confirmedUntil : end);
   }
 
   private long lastReading(Serving basis) {

@@ -1,8 +1,12 @@
 package io.novakms.node;
 
 import io.novakms.message.OutageReport;
+import io.novakms.message.OutageReport.Findings;
 import io.novakms.model.Ticker;
+import io.novakms.registry.RecentCallers;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Tracks whether this node's ticks read the chain, and tells other members. A reading counts as
@@ -12,21 +16,30 @@ import java.time.Duration;
 public final class ChainReads {
   private static final int OVERDUE_DIVISOR = 8;
 
+  private final Parts node;
   private final Duration lease;
   private final Ticker ticker;
-  private final Runnable tickNow;
 
   private long attemptBegan;
   private long lastReadBegan;
   private boolean isUnread;
   private long unreadSince;
   private long nextExtraTick;
+  private String registry = "";
 
-  /** Creates the tracker of a node; {@code tickNow} starts a tick and returns at once. */
-  public ChainReads(Duration lease, Ticker ticker, Runnable tickNow) {
+  /**
+   * The parts of the node.
+   *
+   * @param registryDigest returns a digest of the members and the hash that were read last
+   * @param tickNow starts a tick and returns at once
+   */
+  public record Parts(Supplier<String> registryDigest, RecentCallers callers, Runnable tickNow) {}
+
+  /** Creates the tracker of a node. */
+  public ChainReads(Parts node, Duration lease, Ticker ticker) {
     this.lease = lease;
     this.ticker = ticker;
-    this.tickNow = tickNow;
+    this.node = node;
     this.lastReadBegan = ticker.nanos();
     this.nextExtraTick = lastReadBegan;
   }
@@ -44,6 +57,7 @@ public final class ChainReads {
   synchronized void succeeded() {
     isUnread = false;
     lastReadBegan = attemptBegan;
+    registry = node.registryDigest().get();
   }
 
   /** Returns whether a tick has begun since the last successful reading. */
@@ -62,11 +76,27 @@ public final class ChainReads {
    */
   public OutageReport report() {
     if (takeExtraTick()) {
-      tickNow.run();
+      node.tickNow().run();
     }
     synchronized (this) {
-      return new OutageReport(areFailing(), Duration.ofNanos(ticker.nanos() - lastReadBegan));
+      return new OutageReport(areFailing(), ageOf(lastReadBegan), Optional.of(findings()));
     }
+  }
+
+  /** Returns what this node's readings have found. */
+  synchronized Findings findings() {
+    RecentCallers callers = node.callers();
+    // The digest comes first, so that it never shows a withdrawal that the age omits.
+    String permissions = callers.digest();
+    return new Findings(
+        registry,
+        permissions,
+        ageOf(callers.answeredAt().orElse(lastReadBegan)),
+        callers.withdrawnAt().stream().mapToObj(this::ageOf).findAny());
+  }
+
+  private Duration ageOf(long nanos) {
+    return Duration.ofNanos(ticker.nanos() - nanos);
   }
 
   private synchronized boolean takeExtraTick() {

@@ -201,6 +201,17 @@ public final class Gate {
     move(now -> now.with(extended(now.verified(), from, until, end)));
   }
 
+  /** Lets the members' confirmations count until {@code until} of the ticker at most. */
+  synchronized void shortenGrace(long until) {
+    move(
+        now ->
+            now.verified() instanceof Serving open
+                    && open.grace() != null
+                    && open.grace().confirmedUntil() - until > 0
+                ? now.with(open.with(new Grace(until, open.grace().end(), open.grace().hasBegun())))
+                : now);
+  }
+
   private Serving extended(GateState now, Serving from, long until, long end) {
     Grace grace = new Grace(until, end, from.leaseEnd() - ticker.nanos() <= 0);
     return now instanceof Serving open

@@ -74,6 +74,7 @@ public record NodeDuties(
             new Duty(NOT_A_MEMBER, "note the absence", t -> stale.removed(t.members())),
             new Duty(MEMBER, "end an outage", t -> grace.chainRead(t.members())),
             new Duty(MEMBER, "probe the peers", t -> health.refresh(t.members())),
+            new Duty(MEMBER, "learn the chain's id", t -> outage.learnChainIdSoon()),
             new Duty(MEMBER, "renew the apps' permissions", t -> outage.renewPermissionsSoon()),
 
             // Steps 2 and 3: verify this node, and check the master secret. Claims come before the
@@ -81,6 +82,7 @@ public record NodeDuties(
             new Duty(SECRET_VERIFIED, "read the membership", this::readMembership),
             new Duty(SECRET_VERIFIED, "settle claims", t -> claims.tick(t.secret(), t.members())),
             new Duty(SECRET_VERIFIED, "delete ended ledgers", t -> ledgers.tick(t.secret())),
+            new Duty(SECRET_VERIFIED, "exchange recent callers", this::exchangeCallers),
             new Duty(SECRET_VERIFIED, "load the journal and a snapshot", this::catchUp),
 
             // Steps 4 and 5: open the gate, and push.
@@ -106,6 +108,10 @@ public record NodeDuties(
 
   private void readMembership(TickFindings tick) {
     tick.require(() -> membership.read(tick.members()));
+  }
+
+  private void exchangeCallers(TickFindings tick) {
+    outage.exchangeCallers(tick.secret(), tick.members());
   }
 
   private void catchUp(TickFindings tick) {

@@ -1,42 +1,41 @@
 package io.novakms.node;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Scheduler;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
-import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.Member;
+import io.novakms.registry.RecentCallers;
 import io.novakms.registry.Web3Chain;
-import io.novakms.registry.rpc.ChainException;
-import java.lang.System.Logger.Level;
+import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Keeps up to date what a node needs in an outage of the chain. Thread-safe. */
 public final class OutageReadiness {
-  private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
-
   private final Parts node;
-  private final KmsConfig config;
-  private final Scheduler scheduler;
-  private final AtomicBoolean isRenewing = new AtomicBoolean();
+  private final boolean hasGrace;
+  private final BackgroundRead chainId;
+  private final BackgroundRead renewal;
 
   /** The parts of the node whose knowledge is kept up to date. */
   public record Parts(
       ChainReads reads,
       Web3Chain chain,
-      AppAuthorizer apps,
+      RecentCallers callers,
+      CallerExchange exchange,
       PeerCache peers,
       PeerHealthMonitor health) {}
 
   /** Creates the readiness of one node. */
   public OutageReadiness(Parts node, KmsConfig config, Scheduler scheduler) {
     this.node = node;
-    this.config = config;
-    this.scheduler = scheduler;
+    this.hasGrace = !config.chain().grace().isZero();
+    this.chainId = new BackgroundRead("the chain's id", node.chain()::chainId, scheduler);
+    Duration horizon = config.tick().lease().plus(config.tick().interval());
+    this.renewal =
+        new BackgroundRead(
+            "the apps' permissions", () -> node.callers().renewExpiringWithin(horizon), scheduler);
   }
 
   /**
@@ -50,26 +49,22 @@ public final class OutageReadiness {
     }
   }
 
-  /** Starts to read what requests will need if this tick is the last good one. Returns at once. */
-  void renewPermissionsSoon() {
-    if (!config.chain().grace().isZero() && isRenewing.compareAndSet(false, true)) {
-      try {
-        scheduler.execute(this::renewPermissions);
-      } catch (RejectedExecutionException e) {
-        isRenewing.set(false);
-      }
+  /** Starts to read the chain's id unless it is known. Returns at once. */
+  void learnChainIdSoon() {
+    if (!node.chain().knowsChainId()) {
+      chainId.start();
     }
   }
 
-  private void renewPermissions() {
-    Duration horizon = config.tick().lease().plus(config.tick().interval());
-    try {
-      node.apps().renewExpiringWithin(horizon);
-      node.chain().chainId();
-    } catch (ChainException e) {
-      LOG.log(Level.DEBUG, "permissions are renewed after the next tick: {0}", e.getMessage());
-    } finally {
-      isRenewing.set(false);
+  /** Starts to read what requests will need if this tick is the last good one. Returns at once. */
+  void renewPermissionsSoon() {
+    if (hasGrace) {
+      renewal.start();
     }
+  }
+
+  /** Starts to exchange the recent callers with the other members. Returns at once. */
+  void exchangeCallers(VerifiedSecret secret, PeerSet members) {
+    node.exchange().exchange(secret, members);
   }
 }

@@ -1,23 +1,18 @@
 package io.novakms.node;
 
-import io.novakms.message.OutageReport;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
+import io.novakms.node.OutageTally.Reading;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts the members' votes during one outage, and decides until when it is confirmed. All times
- * are nanoseconds of the ticker. Not thread-safe.
- *
- * <p>A member confirms the outage if its reads fail, and its last reading is at most a lease later
- * than this node's. With a later one it may have seen a revocation that this node has missed. A
- * confirmation counts for as long as that reading is old, and at most for a lease, so a single slow
- * reading of a healthy member is worth little.
+ * Schedules the questions to the members during one outage, and counts their votes twice: on the
+ * node's last reading, which keeps the gate open, and on its last renewal of the apps' permissions.
+ * The renewal is older if the provider answered just long enough for a tick. All times are
+ * nanoseconds of the ticker. Not thread-safe.
  */
 final class OutageVotes {
   /** Members are asked often until the grace period has begun, and then less often. */
@@ -30,21 +25,26 @@ final class OutageVotes {
 
   private final long lastReading;
   private final long lease;
-  private final int needed;
+  private final OutageTally onReading;
+  private final OutageTally onRenewal;
   private final Map<Wallet, Voter> voters = new HashMap<>();
+
+  /**
+   * The result of one tally.
+   *
+   * @param confirmedUntil empty if the reading is not confirmed now
+   * @param overruledAt when earlier confirmations end at the latest; empty if no member objects
+   */
+  record Verdict(Optional<Long> confirmedUntil, Optional<Long> overruledAt) {}
 
   private static final class Voter {
     private final long firstAsked;
     private long lastAsked;
     private boolean isUnderWay;
     private boolean hasResponded;
-    private long confirmsUntil;
-    private long objectsUntil;
 
     Voter(long now) {
       this.firstAsked = now;
-      this.confirmsUntil = now;
-      this.objectsUntil = now;
     }
   }
 
@@ -57,7 +57,9 @@ final class OutageVotes {
   OutageVotes(int members, long lastReading, Duration lease) {
     this.lastReading = lastReading;
     this.lease = lease.toNanos();
-    this.needed = Math.max(2, new Majority(members).size()) - 1;
+    int needed = Math.max(2, new Majority(members).size()) - 1;
+    this.onReading = new OutageTally(needed, lease);
+    this.onRenewal = new OutageTally(needed, lease);
   }
 
   /** Returns the shortest time between two questions to a member. */
@@ -81,47 +83,36 @@ final class OutageVotes {
   }
 
   /** Records the response to the latest question to {@code member}. */
-  void count(Wallet member, OutageVote vote, long now) {
+  void count(Wallet member, OutageVote vote, Reading renewal, long now) {
     Voter voter = voters.get(member);
     voter.isUnderWay = false;
     voter.hasResponded = true;
-    if (vote instanceof OutageVote.Reported reported && confirms(reported.report(), now)) {
-      // From the question, because a host can delay the response.
-      voter.confirmsUntil =
-          voter.lastAsked + Math.min(lease, reported.report().readAge().toNanos());
-      voter.objectsUntil = now;
-    } else if (!(vote instanceof OutageVote.Silent)) {
-      voter.confirmsUntil = now;
-      voter.objectsUntil = now + lease;
-    }
+    Reading reading = new Reading(lastReading, renewal.findings());
+    onReading.count(member, vote, reading, voter.lastAsked, now);
+    onRenewal.count(member, vote, renewal, voter.lastAsked, now);
   }
 
-  private boolean confirms(OutageReport report, long now) {
-    return report.readsFail() && now - report.readAge().toNanos() - lastReading <= lease;
-  }
-
-  /** Returns a member that reads the chain, or has read it later than this node. */
+  /** Returns a member that reads the chain, or has found a change that this node has missed. */
   Optional<Wallet> objector(long now) {
-    return voters.entrySet().stream()
-        .filter(voter -> voter.getValue().objectsUntil - now > 0)
-        .map(Map.Entry::getKey)
-        .min(Comparator.naturalOrder());
+    return onReading.objector(now);
   }
 
-  /** Returns until when the outage is confirmed; empty if it is not confirmed now. */
-  Optional<Long> confirmedUntil(long now) {
+  /** Returns the result for the node's last reading. */
+  Verdict onReading(long now) {
+    return verdict(onReading, now);
+  }
+
+  /** Returns the result for the node's last renewal of permissions. */
+  Verdict onRenewal(long now) {
+    return verdict(onRenewal, now);
+  }
+
+  private Verdict verdict(OutageTally tally, long now) {
     boolean isAwaited =
         voters.values().stream()
             .anyMatch(
                 voter -> !voter.hasResponded && now - voter.firstAsked < lease / PATIENCE_DIVISOR);
-    List<Long> left =
-        voters.values().stream()
-            .map(voter -> voter.confirmsUntil - now)
-            .filter(nanos -> nanos > 0)
-            .sorted(Comparator.reverseOrder())
-            .toList();
-    return isAwaited || left.size() < needed || objector(now).isPresent()
-        ? Optional.empty()
-        : Optional.of(now + left.get(needed - 1));
+    return new Verdict(
+        isAwaited ? Optional.empty() : tally.confirmedUntil(now), tally.overruledAt(now));
   }
 }

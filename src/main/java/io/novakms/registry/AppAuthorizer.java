@@ -3,7 +3,6 @@ package io.novakms.registry;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.diagnostics.CacheCounts;
-import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Permits;
@@ -12,8 +11,6 @@ import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.registry.Permissions.Permission;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -64,17 +61,12 @@ public final class AppAuthorizer {
 
   private static final Duration REFUSAL_TTL = Duration.ofSeconds(10);
 
-  /** The maximum number of permissions that are renewed without a call. */
-  private static final int MAX_RENEWED = 500;
-
-  /** For how long after an instance's last call its permission is renewed. */
-  private static final Duration MAX_IDLE = Duration.ofDays(1);
-
   private final AppDirectory directory;
   private final Duration patience;
   private final Ticker ticker;
   private final Scheduler scheduler;
   private final Permissions permissions;
+  private final RecentCallers recent;
   private final Cache<Wallet, KmsException> refusals;
   private final ConcurrentMap<Wallet, CompletableFuture<AppCaller>> readings =
       new ConcurrentHashMap<>();
@@ -99,7 +91,7 @@ public final class AppAuthorizer {
     this(directory, ttl, Duration.ZERO, patience, ticker, scheduler);
   }
 
-  /** As above, and remembers an expired permission for {@code retention}; see {@link #validAt}. */
+  /** As above, and remembers an expired permission for {@code retention}; see {@link #recent}. */
   public AppAuthorizer(
       AppDirectory directory,
       Duration ttl,
@@ -115,6 +107,7 @@ public final class AppAuthorizer {
     this.refreshes = new Permits(REFRESHES_AT_ONCE, scheduler);
     this.waiting = new Permits(WAITING_AT_ONCE, scheduler);
     this.permissions = new Permissions(ttl, retention, ticker);
+    this.recent = new RecentCallers(directory, permissions, ticker);
     this.refusals = cache(ttl.compareTo(REFUSAL_TTL) < 0 ? ttl : REFUSAL_TTL, ticker);
   }
 
@@ -152,33 +145,9 @@ public final class AppAuthorizer {
     }
   }
 
-  /**
-   * Returns the instance whose permission was valid at {@code nanos} of the ticker, and was not
-   * refused since. It never asks the registry, and serves outages of the chain.
-   */
-  public Optional<AppCaller> validAt(Wallet wallet, long nanos) {
-    return permissions.use(wallet, nanos).map(Permission::caller);
-  }
-
-  /**
-   * Reads the permissions of recent callers again if one expires within {@code time}, so that an
-   * idle instance has a valid one when an outage begins. Blocks for one reading.
-   *
-   * @throws io.novakms.registry.rpc.ChainException if the chain can't be asked
-   */
-  public void renewExpiringWithin(Duration time) {
-    long start = ticker.nanos();
-    List<Wallet> due = permissions.dueBefore(start + time.toNanos(), MAX_IDLE, MAX_RENEWED);
-    List<Attempt<AppCaller>> found = due.isEmpty() ? List.of() : directory.findAll(due);
-    for (int i = 0; i < due.size(); i++) {
-      try {
-        permissions.renew(due.get(i), found.get(i).get(), start);
-      } catch (KmsException e) {
-        if (isRefusal(e)) {
-          permissions.remove(due.get(i));
-        }
-      }
-    }
+  /** Returns the callers whose permissions are kept current for an outage of the chain. */
+  public RecentCallers recent() {
+    return recent;
   }
 
   /** Hits: a permission or a refusal was cached. Misses: neither was. */
@@ -231,9 +200,12 @@ public final class AppAuthorizer {
     long start = ticker.nanos();
     try {
       AppCaller caller = directory.find(wallet);
-      permissions.put(wallet, caller, start);
+      boolean isNew = permissions.put(wallet, caller, start);
       refusals.invalidate(wallet);
       reading.complete(caller);
+      if (isNew) {
+        recent.arrived();
+      }
     } catch (KmsException e) {
       if (isRefusal(e)) {
         permissions.remove(wallet);
@@ -266,7 +238,7 @@ public final class AppAuthorizer {
   }
 
   /** Whether the registry refused, rather than failed. */
-  private static boolean isRefusal(KmsException failure) {
+  static boolean isRefusal(KmsException failure) {
     return failure.kind() == Kind.FORBIDDEN || failure.kind() == Kind.UNAUTHORIZED;
   }
 

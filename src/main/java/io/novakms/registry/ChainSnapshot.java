@@ -9,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What the two contracts said at one block.
@@ -53,6 +55,13 @@ public record ChainSnapshot(
   /** The age of the record of the member with this wallet; zero where it is of this reading. */
   public Duration age(Wallet wallet) {
     return ages.getOrDefault(wallet, Duration.ZERO);
+  }
+
+  /** Returns a digest that is equal for snapshots with the same members and the same hash. */
+  String digest() {
+    Stream<List<?>> known = members.stream().map(one -> List.of(one.instance(), one.isEligible()));
+    List<?> rest = List.of(masterSecretHash, new TreeSet<>(unknown.keySet()));
+    return UnorderedDigest.of(Stream.concat(known, Stream.of(rest)));
   }
 
   /** The same, seen again at {@code newer} by so many requests. */

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -21,6 +22,7 @@ final class Permissions {
   private final Duration ttl;
   private final Ticker ticker;
   private final Cache<Wallet, Permission> kept;
+  private volatile OptionalLong withdrawnAt = OptionalLong.empty();
 
   /** One reading of an instance's permission. */
   static final class Permission {
@@ -50,7 +52,7 @@ final class Permissions {
   }
 
   /** The time of an instance's last call, copied so that it stays the same during a sort. */
-  private record Use(Wallet wallet, long idleNanos, long expiresAt) {}
+  record Use(Wallet wallet, long idleNanos, long expiresAt) {}
 
   /**
    * Creates an empty cache.
@@ -80,9 +82,22 @@ final class Permissions {
     return Optional.of(permission);
   }
 
-  /** Keeps what a reading for a call returned, which began at {@code readAt}. */
-  void put(Wallet wallet, AppCaller caller, long readAt) {
-    kept.put(wallet, new Permission(caller, readAt, ttl, readAt));
+  /**
+   * Keeps what a reading for a call returned, which began at {@code readAt}.
+   *
+   * @return whether the instance had no permission here
+   */
+  boolean put(Wallet wallet, AppCaller caller, long readAt) {
+    Permission former = kept.asMap().put(wallet, new Permission(caller, readAt, ttl, readAt));
+    if (former != null && !former.caller.equals(caller)) {
+      noteWithdrawal();
+    }
+    return former == null;
+  }
+
+  /** As {@link #put}, for an instance that called another member at {@code usedAt}. */
+  void add(Wallet wallet, AppCaller caller, long readAt, long usedAt) {
+    kept.asMap().putIfAbsent(wallet, new Permission(caller, readAt, ttl, usedAt));
   }
 
   /** As {@link #put}, without a call. It never undoes a later reading or a refusal. */
@@ -91,33 +106,63 @@ final class Permissions {
         .computeIfPresent(
             wallet,
             (same, former) -> {
+              if (!former.caller.equals(caller)) {
+                noteWithdrawal();
+              }
               Permission fresh = new Permission(caller, readAt, ttl, former.usedAt);
               return fresh.expiresAt - former.expiresAt > 0 ? fresh : former;
             });
   }
 
   void remove(Wallet wallet) {
-    kept.invalidate(wallet);
+    if (kept.asMap().remove(wallet) != null) {
+      noteWithdrawal();
+    }
+  }
+
+  private void noteWithdrawal() {
+    withdrawnAt = OptionalLong.of(ticker.nanos());
+  }
+
+  /** Returns when a permission was last removed or changed; empty if none has been. */
+  OptionalLong withdrawnAt() {
+    return withdrawnAt;
+  }
+
+  /** Records a call at another member, and returns whether the instance has a permission here. */
+  boolean noteUse(Wallet wallet, long usedAt) {
+    Permission permission = kept.getIfPresent(wallet);
+    if (permission != null && usedAt - permission.usedAt > 0) {
+      permission.usedAt = usedAt;
+    }
+    return permission != null;
   }
 
   /**
-   * Returns the {@code max} instances that called most recently, if a permission of one of them
-   * expires before {@code deadline}. They are renewed together, so that they share the requests.
+   * Returns the {@code max} instances that called most recently.
    *
    * @param maxIdle instances that have not called for this long are left out
    */
-  List<Wallet> dueBefore(long deadline, Duration maxIdle, int max) {
+  List<Use> recent(Duration maxIdle, int max) {
     long now = ticker.nanos();
-    List<Use> recent =
-        kept.asMap().entrySet().stream()
-            .map(entry -> use(entry, now))
-            .filter(use -> use.idleNanos() < maxIdle.toNanos())
-            .sorted(Comparator.comparingLong(Use::idleNanos).thenComparing(Use::wallet))
-            .limit(max)
-            .toList();
-    return recent.stream().anyMatch(use -> use.expiresAt() - deadline < 0)
-        ? recent.stream().map(Use::wallet).toList()
-        : List.of();
+    return kept.asMap().entrySet().stream()
+        .map(entry -> use(entry, now))
+        .filter(use -> use.idleNanos() < maxIdle.toNanos())
+        .sorted(Comparator.comparingLong(Use::idleNanos).thenComparing(Use::wallet))
+        .limit(max)
+        .toList();
+  }
+
+  /** Returns a digest of the permissions that had not expired at {@code nanos}. */
+  String digestAt(long nanos) {
+    return UnorderedDigest.of(
+        kept.asMap().values().stream()
+            .filter(permission -> permission.expiresAt - nanos > 0)
+            .map(Permission::caller)
+            .map(
+                caller ->
+                    List.of(
+                        caller.wallet(), caller.appId(), caller.key().hex(), caller.version())));
   }
 
   private static Use use(Map.Entry<Wallet, Permission> entry, long now) {

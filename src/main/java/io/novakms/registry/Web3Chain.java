@@ -217,12 +217,29 @@ public final class Web3Chain
     throw failure;
   }
 
-  /** The chain's id (EIP-155); asked for once and remembered. */
+  /** Returns a digest of the members and the hash at the last reading; empty before the first. */
+  public String registryDigest() {
+    Known last = known;
+    return last == null ? "" : last.snapshot.digest();
+  }
+
+  /** Returns whether {@link #chainId} answers without a request. */
+  public boolean knowsChainId() {
+    return chainId != null;
+  }
+
+  /**
+   * Returns the chain's id (EIP-155). It is asked for once, and every later reading then rejects a
+   * provider that serves another chain.
+   */
   @Override
   public BigInteger chainId() {
     BigInteger id = chainId;
     if (id == null) {
       id = source.chainId();
+      for (Provider provider : providers) {
+        provider.requireChain(id);
+      }
       chainId = id;
     }
     return id;

@@ -1,6 +1,7 @@
 package io.novakms.sync;
 
 import io.novakms.handover.Handovers;
+import io.novakms.message.CallerList;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LedgerJson;
@@ -74,7 +75,8 @@ public final class SyncExtensions {
           ONCE,
           OutageReport.EXTENSION,
           RotationRequest.EXTENSION,
-          LedgerJson.EXTENSION);
+          LedgerJson.EXTENSION,
+          CallerList.EXTENSION);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -1,8 +1,10 @@
 package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
+import io.novakms.message.CallerList;
 import io.novakms.message.OutageReport;
 import io.novakms.model.Scheduler;
+import io.novakms.node.CallerExchange;
 import io.novakms.node.ChainGrace;
 import io.novakms.node.ChainReads;
 import io.novakms.node.ClockSkewMonitor;
@@ -15,6 +17,7 @@ import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerTransport;
 import io.novakms.registry.AppAuthorizer;
+import io.novakms.registry.RecentCallers;
 import io.novakms.registry.Web3Chain;
 import io.novakms.sync.SyncHandler;
 import java.time.Duration;
@@ -30,6 +33,7 @@ final class GraceGraph {
   private final Scheduler scheduler;
   private final ChainReads reads;
   private final OutagePoll poll;
+  private final CallerExchange exchange;
 
   /** The parts of the node that the grace period builds on; {@code tickNow} starts a tick. */
   record Parts(
@@ -44,18 +48,31 @@ final class GraceGraph {
   GraceGraph(KmsConfig config, World world, Parts node) {
     this.node = node;
     this.scheduler = world.scheduler();
-    this.reads = new ChainReads(config.tick().lease(), world.ticker(), node.tickNow());
+    RecentCallers callers = node.apps().recent();
+    this.reads =
+        new ChainReads(
+            new ChainReads.Parts(node.chain()::registryDigest, callers, node.tickNow()),
+            config.tick().lease(),
+            world.ticker());
+    this.exchange =
+        new CallerExchange(
+            new CallerExchange.Parts(
+                callers, node.gate(), node.peers(), node.health(), node.transport()),
+            config,
+            scheduler,
+            world.ticker());
+    callers.onArrival(exchange::callerArrived);
     this.poll = new OutagePoll(node.transport(), config.peers().requestTimeout(), world.random());
     this.period =
         new ChainGrace(
-            new ChainGrace.Parts(node.gate(), reads, poll, this::readAgain),
+            new ChainGrace.Parts(node.gate(), reads, poll, callers, this::readAgain),
             config,
             scheduler,
             world.ticker());
     this.readiness =
         new OutageReadiness(
             new OutageReadiness.Parts(
-                reads, node.chain(), node.apps(), node.peers(), node.health()),
+                reads, node.chain(), callers, exchange, node.peers(), node.health()),
             config,
             scheduler);
   }
@@ -66,10 +83,11 @@ final class GraceGraph {
     return grace.isZero() ? grace : grace.plus(config.tick().lease());
   }
 
-  /** Returns {@code others} and the handler of the request {@code outage}. */
+  /** Returns {@code others} and the handlers of the requests {@code outage} and {@code callers}. */
   Map<String, SyncHandler> handlersBeside(Map<String, SyncHandler> others) {
     Map<String, SyncHandler> all = new HashMap<>(others);
     all.put(OutageReport.TYPE, request -> reads.report().answering(request.inner()));
+    all.put(CallerList.TYPE, request -> exchange.answer(request.inner()));
     return all;
   }
 

@@ -17,6 +17,7 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -26,7 +27,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OutagePollTest implements PeerTransport {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
-  private static final OutageReport FAILING = new OutageReport(true, Duration.ofSeconds(20));
+  private static final OutageReport FAILING =
+      new OutageReport(
+          true,
+          Duration.ofSeconds(20),
+          Optional.of(
+              new OutageReport.Findings(
+                  "a", "b", Duration.ofSeconds(19), Optional.of(Duration.ofSeconds(3)))));
 
   private CompletableFuture<PeerStatus> status = status(true, "");
   private Function<JsonNode, JsonNode> member = FAILING::answering;
@@ -34,6 +41,16 @@ class OutagePollTest implements PeerTransport {
   @Test
   void reportIsTheMembersVote() {
     assertThat(vote()).isEqualTo(new OutageVote.Reported(FAILING));
+  }
+
+  @Test
+  void reportOfAnOlderReleaseHasNoFindings() {
+    List<String> older = List.of("status", "challenge", "reads_fail", "read_age_ms");
+    member = request -> FAILING.answering(request).retain(older);
+
+    assertThat(vote())
+        .isEqualTo(
+            new OutageVote.Reported(new OutageReport(true, FAILING.readAge(), Optional.empty())));
   }
 
   @Test

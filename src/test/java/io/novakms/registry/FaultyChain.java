@@ -109,6 +109,11 @@ public final class FaultyChain implements AutoCloseable {
     return node.calls("eth_sendRawTransaction").size();
   }
 
+  /** Reports this chain id from now on, with the same contracts. */
+  void serveChain(long id) {
+    others.put("eth_chainId", RpcDouble.result("0x" + Long.toHexString(id)));
+  }
+
   @Override
   public void close() {
     node.close();

@@ -1,6 +1,7 @@
 package io.novakms.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.KmsException;
@@ -17,6 +18,7 @@ import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Clock;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -36,6 +38,21 @@ class FaultyProviderTest {
   private final AppAuthorizer apps =
       new AppAuthorizer(
           chain, TTL, Duration.ofSeconds(30), ticker, new ExecutorScheduler(Runnable::run));
+
+  @Test
+  void providerThatTurnsToAnotherChainIsNotBelievedUntilItReturns() {
+    chain.read();
+    assertThat(chain.chainId()).isOne();
+
+    provider.serveChain(84_532);
+
+    assertThatThrownBy(chain::read)
+        .isInstanceOf(ChainException.class)
+        .hasMessageContaining("now serves chain 84532, but this node started on chain 1");
+    assertThatThrownBy(() -> apps.authorize(FaultyChain.APP)).hasMessageContaining("not known");
+    provider.serveChain(1);
+    assertThat(chain.read().members()).hasSize(3);
+  }
 
   @ParameterizedTest
   @MethodSource("io.novakms.registry.FaultyChain#passing")

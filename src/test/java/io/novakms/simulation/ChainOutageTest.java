@@ -10,6 +10,8 @@ import io.novakms.admin.AdminOperation;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.crypto.StrictJson;
 import io.novakms.crypto.SyncMac;
+import io.novakms.http.api.ClusterKeyResource;
+import io.novakms.http.api.ClusterKeyResource.ClusterKeyResponse;
 import io.novakms.metrics.ScrapeFormat;
 import io.novakms.model.Reason;
 import io.novakms.node.GateState;
@@ -258,11 +260,110 @@ class ChainOutageTest {
   void nodeThatMissedWhatOthersReadGetsNoGraceFromTheirLaterOutage() {
     start(1, 3, Map.of());
     silence(List.of(a), FOREVER);
+    cluster.nodes().chain().leave(cluster.app().tee().wallet());
+    cluster.pass(MINUTE.multipliedBy(2));
+    silence(nodes, FOREVER);
+
+    assertStayClosed(List.of(a));
+    assertThat(List.of(b, c)).allMatch(this::isInGrace);
+  }
+
+  @Test
+  void nodeThatMissedAChangeOfTheMembersGetsNoGraceFromALaterOutage() {
+    start(1, 5, Map.of());
+    silence(List.of(a), FOREVER);
+    cluster.remove(nodes.get(4));
     cluster.pass(MINUTE);
     silence(nodes, FOREVER);
 
     assertStayClosed(List.of(a));
     assertThat(List.of(b, c)).allMatch(this::isInGrace);
+  }
+
+  @Test
+  void hostCannotDelayARevocationByHidingACallerFromTheOtherMembers() {
+    start(1, 3, Map.of());
+    AppClient hidden = cluster.nodes().app();
+    cluster.pass(SimulatedChain.BLOCK.multipliedBy(2));
+    cluster.isolate(List.of(a));
+    DataCalls.ok(call(hidden, () -> derive(hidden, a)));
+    silence(List.of(a), FOREVER);
+    cluster.nodes().chain().leave(hidden.tee().wallet());
+    cluster.pass(MINUTE.multipliedBy(2));
+    silence(nodes, FOREVER);
+    cluster.reconnect();
+
+    assertStayClosed(List.of(a));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "1, true", "2, false", "3, false"})
+  void readingsThatGetThroughAnOutageCostAKnownAppNothing(int lucky, boolean withPermissions) {
+    startInGrace();
+    String wallet = cluster.app().tee().wallet().address().substring(2);
+
+    for (Machine node : nodes.subList(0, lucky)) {
+      SimulatedProvider provider = cluster.nodes().provider(nodes.indexOf(node) + 1);
+      provider.letThrough(request -> withPermissions || !request.contains(wallet));
+      cluster.nodes().becomes(() -> node.isOpen() && !isInGrace(node));
+      cluster.pass(SECOND);
+      provider.letThrough(request -> false);
+      DataCalls.ok(call(() -> derive(cluster.app(), node)));
+      cluster.pass(LEASE.plus(SECOND));
+      useFor(LEASE);
+    }
+
+    assertThat(nodes).allMatch(this::isInGrace);
+  }
+
+  @Test
+  void instanceThatCalledOneNodeIsServedByTheOthersAfterThatNodeFails() {
+    start(1, 3, Map.of());
+    AppClient sticky = cluster.nodes().app();
+    cluster.pass(SimulatedChain.BLOCK.multipliedBy(2));
+    DataCalls.ok(call(sticky, () -> derive(sticky, a)));
+    cluster.pass(SECOND);
+
+    silence(nodes, FOREVER);
+    a.kill();
+    cluster.pass(MINUTE);
+
+    DataCalls.ok(call(sticky, () -> derive(sticky, b)));
+    DataCalls.ok(call(sticky, () -> derive(sticky, c)));
+  }
+
+  @Test
+  void nodeThatRestartedBeforeTheOutageServesInstancesThatCalledEarlier() {
+    start(1, 3, Map.of());
+    b.kill();
+    b.start();
+    cluster.awaitSettled();
+    cluster.pass(LEASE);
+
+    silence(nodes, FOREVER);
+    cluster.pass(MINUTE);
+
+    use();
+  }
+
+  @Test
+  void clientThatStartsInTheOutageCanCheckANodeAgainstItsPin() {
+    start(1, 3, Map.of());
+    ClusterKeyResource route =
+        new ClusterKeyResource(a.node().gate(), a.node().chainFacts(), a.node().signer());
+    silence(nodes, FOREVER);
+    cluster.pass(MINUTE);
+
+    ClusterKeyResponse inGrace = cluster.nodes().within(a.process(), route::clusterKey);
+    JsonNode status = cluster.status(a).path("node");
+    assertThat(isInGrace(a)).isTrue();
+    silence(nodes, Duration.ZERO);
+    cluster.nodes().becomes(() -> a.isOpen() && !isInGrace(a));
+
+    assertThat(inGrace.certificates()).hasSize(1);
+    assertThat(inGrace).isEqualTo(cluster.nodes().within(a.process(), route::clusterKey));
+    assertThat(status.path("tee_wallet").asText()).isEqualTo(a.wallet().address());
+    assertThat(status.toString()).contains(a.keys().envelopeKeys().publicKey().hex());
   }
 
   @Test
@@ -415,7 +516,11 @@ class ChainOutageTest {
   }
 
   private <T> T call(Supplier<T> work) {
-    return cluster.nodes().within(cluster.app().process(), work);
+    return call(cluster.app(), work);
+  }
+
+  private <T> T call(AppClient app, Supplier<T> work) {
+    return cluster.nodes().within(app.process(), work);
   }
 
   private long now() {

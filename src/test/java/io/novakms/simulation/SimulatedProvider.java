@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** A provider of the chain, and the ways in which it fails. */
 final class SimulatedProvider {
@@ -36,6 +37,8 @@ final class SimulatedProvider {
   private long stuckUntil;
   private long stuckAt;
   private int blocksBehind;
+  private boolean resetsConnections;
+  private Predicate<String> passes = request -> false;
 
   SimulatedProvider(
       SimulatedChain chain, Timeline timeline, Process world, Faults faults, Chance chance) {
@@ -81,6 +84,16 @@ final class SimulatedProvider {
     silentUntil = nanos;
   }
 
+  /** Sets whether a silence resets each connection at once, instead of letting it time out. */
+  void resetConnections(boolean resets) {
+    resetsConnections = resets;
+  }
+
+  /** Answers the requests whose JSON {@code which} accepts, even during a silence. */
+  void letThrough(Predicate<String> which) {
+    passes = which;
+  }
+
   /** Knows no newer block than now until {@code nanos} of the timeline. */
   void stick(long nanos) {
     stuckUntil = nanos;
@@ -97,7 +110,11 @@ final class SimulatedProvider {
   }
 
   private void arrived(ArrayNode batch, ProviderMeter meter, CompletableFuture<byte[]> answer) {
-    if (timeline.now() < silentUntil || faults.strikes(Faults.Kind.PROVIDER_SILENT)) {
+    if (timeline.now() < silentUntil && !passes.test(batch.toString())
+        || faults.strikes(Faults.Kind.PROVIDER_SILENT)) {
+      if (resetsConnections) {
+        answer.completeExceptionally(new IOException("connection reset"));
+      }
       return;
     }
     timeline.after(latency().plus(meter.needed(batch)), world, () -> answer(batch, meter, answer));

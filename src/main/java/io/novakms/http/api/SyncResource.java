@@ -5,6 +5,7 @@ import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.guard.RequestGuard;
+import io.novakms.message.CallerList;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
@@ -50,6 +51,7 @@ public class SyncResource {
           ClaimRequest.LEDGER_CLAIM,
           ClaimRequest.LEDGER_ACCEPT,
           ClaimPageRequest.TYPE,
+          CallerList.TYPE,
           OutageReport.TYPE);
 
   private final RequestGuard guard;

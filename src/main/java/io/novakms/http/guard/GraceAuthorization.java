@@ -21,11 +21,16 @@ final class GraceAuthorization {
 
   /**
    * Returns the caller. While the registry can't be asked, a permission counts if it was valid at
-   * the node's last good reading.
+   * the node's last good reading, or at its last renewal if the members confirm that they know
+   * nothing newer.
    *
    * @throws KmsException as {@link AppAuthorizer#authorize}; in grace, without any wait
    */
   AppCaller authorize(GatePermit permit, Wallet wallet) {
+    Optional<AppCaller> honored = apps.recent().honored(wallet);
+    if (honored.isPresent()) {
+      return honored.get();
+    }
     if (permit.isInGrace()) {
       Optional<AppCaller> known = lastKnown(permit, wallet);
       if (known.isPresent()) {
@@ -44,6 +49,6 @@ final class GraceAuthorization {
   }
 
   private Optional<AppCaller> lastKnown(GatePermit permit, Wallet wallet) {
-    return apps.validAt(wallet, permit.leaseEnd() - leaseNanos);
+    return apps.recent().validAt(wallet, permit.leaseEnd() - leaseNanos);
   }
 }

@@ -24,11 +24,13 @@ import java.util.function.Predicate;
 public final class Provider implements ChainSource {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
   private static final String NEWEST = "latest";
+  private static final RpcCall CHAIN_ID = RpcCall.of("eth_chainId");
 
   private final JsonRpc rpc;
   private final BundledReads contracts;
   private final ProviderBackOff backOff;
   private volatile boolean pinsByHash = true;
+  private volatile Optional<BigInteger> requiredChain = Optional.empty();
 
   public Provider(JsonRpc rpc) {
     this.rpc = rpc;
@@ -39,6 +41,14 @@ public final class Provider implements ChainSource {
   /** Lets the next reading ask this provider even if it has failed for a long time. */
   public void endBackOff() {
     backOff.restart();
+  }
+
+  /**
+   * Makes every later request for the newest block also check the chain's id. Another chain may
+   * have contracts at the same addresses, with other members.
+   */
+  public void requireChain(BigInteger id) {
+    requiredChain = Optional.of(id);
   }
 
   /** What to call it in messages. */
@@ -70,16 +80,36 @@ public final class Provider implements ChainSource {
   }
 
   private Round askNewest(Set<ContractRead> reads, RetryDeadline patience) {
-    Answered newest =
-        contracts.askOnce(
-            List.of(block(NEWEST, answer -> found(answer).isPresent())), reads, NEWEST, patience);
+    Optional<BigInteger> required = requiredChain;
+    List<RetryableCall> beside = new ArrayList<>();
+    beside.add(block(NEWEST, answer -> found(answer).isPresent()));
+    required.ifPresent(id -> beside.add(new RetryableCall(CHAIN_ID, Provider::isNumber)));
+    Answered newest = contracts.askOnce(beside, reads, NEWEST, patience);
     ChainBlock block = translated(newest.beside().get(0));
+    required.ifPresent(id -> checkChain(id, rpc.quantity(newest.beside().get(1))));
     if (newest.open().isEmpty()) {
       return new Round(block, newest.answers(), Optional.empty(), newest.requests());
     }
     Round rest = askAt(block, newest.open(), DeeperRead.NONE, patience);
     CallResults all = newest.answers().plus(rest.answers());
     return new Round(block, all, Optional.empty(), newest.requests() + rest.requests());
+  }
+
+  private void checkChain(BigInteger required, BigInteger served) {
+    if (!served.equals(required)) {
+      throw new ChainException(
+          name()
+              + " now serves chain "
+              + served
+              + ", but this node started on chain "
+              + required
+              + ": correct the provider before you restart the node",
+          null);
+    }
+  }
+
+  private static boolean isNumber(RpcResponse answer) {
+    return answer instanceof Result result && Quantity.find(result.value()).isPresent();
   }
 
   @Override
@@ -145,7 +175,7 @@ public final class Provider implements ChainSource {
 
   @Override
   public BigInteger chainId() {
-    return rpc.quantity(RpcCall.of("eth_chainId"));
+    return rpc.quantity(CHAIN_ID);
   }
 
   private static RetryableCall block(String number, Predicate<RpcResponse> isAnswer) {

@@ -238,7 +238,8 @@ class SnapshotHandlersTest {
             "once",
             "chain_grace",
             "generations",
-            "budgets");
+            "budgets",
+            "recent_callers");
   }
 
   private void assertBadRequest(ObjectNode fields) {
