@@ -66,6 +66,14 @@ public enum AdminOperation {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /** Returns whether the operation changes nothing that outlasts it. */
+  public boolean isRead() {
+    return switch (this) {
+      case STATUS, ROTATE_CHECK, DOWNLOAD -> true;
+      default -> false;
+    };
+  }
+
   /** Returns the name of the audit event, which is the same for JMX and HTTP. */
   public String event() {
     return "admin." + event;

@@ -65,11 +65,18 @@ public final class CallException extends RuntimeException {
     return this;
   }
 
-  /** Returns whether the node may have carried out the request in spite of this failure. */
-  boolean mayHaveActed() {
-    // A closed node answers 503 before it knows the caller, and so without a seal.
-    boolean isClosed = status == 503 && sealed.isMissingNode();
-    return !isUnsent && (status == 0 || code.equals(NOT_BELIEVED) || status >= 500 && !isClosed);
+  /**
+   * Returns whether the node may have carried out the request in spite of this failure. Anyone on
+   * the way can deliver a request and then write an error that is not sealed.
+   */
+  public boolean mayHaveActed() {
+    return !isUnsent && (sealed.isMissingNode() || status >= 500 && status != 507);
+  }
+
+  /** Returns whether this failure says that the request was refused and should not be repeated. */
+  public boolean isRefusal() {
+    return !code.equals(NOT_BELIEVED)
+        && (status >= 400 && status < 500 && status != 429 || status == 507);
   }
 
   /** Returns the HTTP status, or 0 if there was no response. */

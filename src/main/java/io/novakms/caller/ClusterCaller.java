@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
 
 /**
  * Calls the nodes of a cluster in turn until one of them gives a final response: a success, or a
- * sealed refusal that another node would repeat. A write must carry an {@code id}, so that it takes
- * effect once however often it is sent.
+ * sealed refusal that another node would repeat. A write must be {@linkplain Change#once named}, so
+ * that it takes effect once however often it is sent.
  */
 public final class ClusterCaller {
   private static final Duration NODE_TIMEOUT = Duration.ofSeconds(15);
@@ -56,37 +56,59 @@ public final class ClusterCaller {
   }
 
   /**
-   * Sends the same request to one node after another.
+   * Sends a request that changes nothing to one node after another.
    *
    * @throws CallException with the final refusal, or with what each node said
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body) {
-    return attempt(node -> call(node, method, route, body));
-  }
-
-  private JsonNode call(NodeCaller node, String method, String route, Optional<ObjectNode> body) {
-    try {
-      return node.call(method, route, body, NODE_TIMEOUT);
-    } catch (CallException e) {
-      if (attestation.isEmpty() || !e.code().equals(AttestedCallers.REQUIRED)) {
-        throw e;
-      }
-      ObjectNode proof = attestation.get().get();
-      return node.call(
-          method,
-          route,
-          body.map(plain -> plain.deepCopy().set("attestation", proof)),
-          NODE_TIMEOUT);
-    }
+    return inTurn(
+        node -> attested(body, sent -> node.call(method, route, sent, NODE_TIMEOUT)));
   }
 
   /**
-   * Runs {@code request} at one node after another. It may throw a {@link CallException} to reject
-   * a node or its response.
+   * Sends {@code change} to one node after another.
+   *
+   * @throws CallException that is a {@linkplain CallException#isRefusal refusal} only if the change
+   *     did not happen
    */
-  public <T> T attempt(Function<NodeCaller, T> request) {
+  public JsonNode change(Change change) {
+    FailedAttempts failed = new FailedAttempts();
+    try {
+      return inTurn(
+          node -> {
+            Change next = failed.mayHaveActed() ? change.retried() : change;
+            try {
+              return attested(
+                  Optional.of(next.body()),
+                  sent -> node.change(next.withBody(sent.orElseThrow()), NODE_TIMEOUT));
+            } catch (CallException e) {
+              failed.add(e);
+              throw e;
+            }
+          });
+    } catch (CallException e) {
+      throw change.isDecidedBy(e) ? e : failed.report(e);
+    }
+  }
+
+  /** Sends {@code body}, and again with an attestation if the node asks for one. */
+  private JsonNode attested(
+      Optional<ObjectNode> body, Function<Optional<ObjectNode>, JsonNode> send) {
+    try {
+      return send.apply(body);
+    } catch (CallException e) {
+      if (attestation.isEmpty()
+          || !e.code().equals(AttestedCallers.REQUIRED)
+          || e.sealed().isMissingNode()) {
+        throw e;
+      }
+      ObjectNode proof = attestation.get().get();
+      return send.apply(body.map(plain -> plain.deepCopy().set("attestation", proof)));
+    }
+  }
+
+  private JsonNode inTurn(Function<NodeCaller, JsonNode> request) {
     Map<NodeAddress, CallException> failures = new LinkedHashMap<>();
-    Optional<CallException> doubtful = Optional.empty();
     for (int round = 1; ; round++) {
       for (NodeCaller node : nodes) {
         try {
@@ -94,9 +116,8 @@ public final class ClusterCaller {
           return request.apply(node);
         } catch (CallException e) {
           if (isFinal(e)) {
-            throw e.status() == 507 && doubtful.isPresent() ? inDoubt(doubtful.get(), e) : e;
+            throw e;
           }
-          doubtful = doubtful.or(() -> Optional.of(e).filter(CallException::mayHaveActed));
           failures.put(node.node(), e);
         }
       }
@@ -111,14 +132,7 @@ public final class ClusterCaller {
     // Another node may already have seen the rotation that added a generation.
     return !failure.sealed().isMissingNode()
         && !failure.code().equals("unknown_generation")
-        && (failure.status() < 500 && failure.status() != 429 || failure.status() == 507);
-  }
-
-  /** A node that is full can't tell whether another node had room for an earlier attempt. */
-  private static CallException inDoubt(CallException earlier, CallException full) {
-    return earlier.withMessage(
-        "%s; an earlier attempt may have taken effect, and ended with: %s"
-            .formatted(full.getMessage(), earlier.getMessage()));
+        && failure.isRefusal();
   }
 
   private static boolean mayPass(CallException failure) {

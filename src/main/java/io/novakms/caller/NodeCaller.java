@@ -1,5 +1,8 @@
 package io.novakms.caller;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.novakms.model.Hex;
+import java.security.SecureRandom;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
@@ -27,12 +30,23 @@ import java.util.concurrent.LinkedBlockingDeque;
 public final class NodeCaller {
   private static final String NEXT_NONCE = "X-KMS-Next-Nonce";
   private static final int MAX_KEPT_NONCES = 64;
+  private static final int UNIQUE_BYTES = 16;
+  private static final Duration RECENT = Duration.ofSeconds(5);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(15);
 
   private final CallerKind kind;
   private final NodeAddress node;
   private final CallerKeys keys;
   private final Transport transport;
-  private final BlockingDeque<String> nonces = new LinkedBlockingDeque<>(MAX_KEPT_NONCES);
+  private final SecureRandom random = CryptoProviders.available().random();
+  private final BlockingDeque<KeptNonce> nonces = new LinkedBlockingDeque<>(MAX_KEPT_NONCES);
+
+  /** A nonce that came with a signed response. */
+  private record KeptNonce(String text, long receivedAtNanos) {
+    boolean isRecent() {
+      return System.nanoTime() - receivedAtNanos < RECENT.toNanos();
+    }
+  }
 
   private NodeCaller(CallerKind kind, NodeAddress node, CallerKeys keys, Transport transport) {
     this.kind = kind;
@@ -59,7 +73,8 @@ public final class NodeCaller {
   }
 
   /**
-   * Sends a request and returns the plaintext of the response.
+   * Sends a request and returns the plaintext of the response. It may send the request twice, so a
+   * caller that must know whether a change happened uses {@link #change}.
    *
    * @param route the encoded path and query
    * @param body the plaintext; empty to send no body
@@ -68,10 +83,10 @@ public final class NodeCaller {
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
-    String kept = nonces.pollFirst();
+    KeptNonce kept = nonces.pollFirst();
     if (kept != null) {
       try {
-        return send(method, route, body, kept, deadline);
+        return send(method, route, body, kept.text(), deadline);
       } catch (CallException e) {
         // Nonces expire, and a node forgets them when it restarts.
         if (e.status() != 403 || !e.code().equals("unauthorized")) {
@@ -88,6 +103,43 @@ public final class NodeCaller {
     return send(method, route, body, fresh, deadline);
   }
 
+  /**
+   * Sends {@code change} at most once, and only to a node that has just admitted this caller.
+   *
+   * @throws CallException if the node refuses, or no trustworthy response arrives. {@link
+   *     CallException#mayHaveActed} tells whether the change may have happened
+   */
+  public JsonNode change(Change change, Duration limit) {
+    String nonce;
+    try {
+      nonce =
+          recentNonce().or(() -> probe(change.probe())).orElseGet(() -> nonce(PROBE_TIMEOUT));
+    } catch (CallException e) {
+      throw e.beforeSending();
+    }
+    long deadline = System.nanoTime() + limit.toNanos();
+    return send(change.method(), change.route(), Optional.of(change.body()), nonce, deadline);
+  }
+
+  private Optional<String> recentNonce() {
+    return Optional.ofNullable(nonces.peekFirst())
+        .filter(KeptNonce::isRecent)
+        .filter(nonces::remove)
+        .map(KeptNonce::text);
+  }
+
+  /** Returns the nonce in the response to {@code read}. A sealed error shows admission, too. */
+  private Optional<String> probe(Change.Read read) {
+    try {
+      call(read.method(), read.route(), read.body(), PROBE_TIMEOUT);
+    } catch (CallException e) {
+      if (e.sealed().isMissingNode()) {
+        throw e;
+      }
+    }
+    return recentNonce();
+  }
+
   /** Fetches a nonce. {@link #call} does this by itself. */
   public String nonce(Duration limit) {
     PeerHttp.Answer response =
@@ -97,25 +149,39 @@ public final class NodeCaller {
       throw CallException.refused(response.status(), body, false);
     }
     String nonce = body.path("nonce").asText();
-    if (!nonce.matches("[A-Za-z0-9+/=]{1,128}")) {
+    if (!isNonce(nonce)) {
       throw CallException.untrusted(response.status(), "GET /nonce returned no nonce", null);
     }
     return nonce;
   }
 
   private JsonNode send(
-      String method, String route, Optional<ObjectNode> body, String nonce, long deadline) {
+      String method, String plainRoute, Optional<ObjectNode> body, String nonce, long deadline) {
+    // A repeated nonce can give two requests the same signature, but not the same route.
+    String route = plainRoute + (plainRoute.contains("?") ? "&r=" : "?r=") + unique();
     Instant now = Instant.now();
     String timestamp = Long.toString(now.getEpochSecond());
-    Optional<byte[]> sealed = body.map(plain -> seal(plain, method, route, now));
     String message = ProofOfPossession.message(kind, nonce, node.wallet(), timestamp);
+    ObjectNode bound =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("method", method)
+            .put("route", route)
+            .put("at_ms", now.toEpochMilli());
     Map<String, String> headers = new HashMap<>();
+    String signature;
+    Optional<byte[]> sealed;
     if (kind == CallerKind.PERSON) {
-      message += ProofOfPossession.coveredRequest(route, sealed.orElseThrow());
+      // This signature covers the body, so the body can't name it, and need not.
+      sealed = Optional.of(seal(body.orElseThrow(), bound.put("signer", keys.wallet().address())));
+      String path = route.substring(0, route.indexOf('?'));
+      signature = keys.sign(message + ProofOfPossession.coveredRequest(path, sealed.get()));
     } else {
+      signature = keys.sign(message);
+      bound.put("request", Binding.of(method, route, signature).request());
+      sealed = body.map(plain -> seal(plain, bound));
       headers.put(kind.walletHeader(), keys.wallet().address());
     }
-    String signature = keys.sign(message);
     headers.put("Accept", "application/json");
     sealed.ifPresent(present -> headers.put("Content-Type", "application/json"));
     headers.put(kind.signatureHeader(), signature);
@@ -129,24 +195,30 @@ public final class NodeCaller {
     ResponseCheck check =
         new ResponseCheck(node, keys, Binding.of(method, route, signature), signature);
     if (check.isSigned(response)) {
-      response.head().header(NEXT_NONCE).ifPresent(nonces::offerFirst);
+      response
+          .head()
+          .header(NEXT_NONCE)
+          .filter(NodeCaller::isNonce)
+          .ifPresent(next -> nonces.offerFirst(new KeptNonce(next, System.nanoTime())));
     }
     return check.content(response);
   }
 
-  private byte[] seal(ObjectNode body, String method, String route, Instant now) {
+  private byte[] seal(ObjectNode body, ObjectNode bound) {
     ObjectNode plain = body.objectNode().setAll(body);
-    ObjectNode bound =
-        plain
-            .putObject(Binding.FIELD)
-            .put("method", method)
-            .put("route", route)
-            .put("at_ms", now.toEpochMilli());
-    if (kind == CallerKind.PERSON) {
-      bound.put("signer", keys.wallet().address());
-    }
+    plain.set(Binding.FIELD, bound);
     String envelope = keys.seal(node.publicKey(), plain.toString()).toJson().toString();
     return envelope.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private String unique() {
+    byte[] bytes = new byte[UNIQUE_BYTES];
+    random.nextBytes(bytes);
+    return Hex.encode(bytes);
+  }
+
+  private static boolean isNonce(String text) {
+    return text.matches("[A-Za-z0-9+/=]{1,128}");
   }
 
   private static Duration timeLeft(long deadline) {

@@ -45,10 +45,10 @@ public record RuntimeAttestation(URI runtime, CallerKeys keys, Transport transpo
                   Optional.of("{}".getBytes(StandardCharsets.UTF_8))),
               TIMEOUT);
     } catch (CallException e) {
-      throw CallException.noResponse(failure + e.getMessage(), e);
+      throw CallException.noResponse(failure + e.getMessage(), e).beforeSending();
     }
     if (response.status() != PeerHttp.Head.OK) {
-      throw CallException.noResponse(failure + "HTTP " + response.status(), null);
+      throw CallException.noResponse(failure + "HTTP " + response.status(), null).beforeSending();
     }
     return response.body();
   }

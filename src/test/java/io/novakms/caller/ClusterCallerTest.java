@@ -1,5 +1,8 @@
 package io.novakms.caller;
 
+import io.novakms.crypto.CryptoProviders;
+import java.time.Duration;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -8,12 +11,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
-import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.peer.PeerHttp;
 import java.net.URI;
-import java.time.Duration;
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +28,10 @@ import org.junit.jupiter.api.Test;
 
 /** The command's calls to a real node, through a transport that alters the responses. */
 class ClusterCallerTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String SIGNATURE = CallerKind.APP.responseHeader();
 
-  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults().withSetting("MAX_APP_STORAGE_BYTES", "1600").withSetting("MAX_KV_VALUE_SIZE_BYTES", "1600"));
   private static final String LIST = "/apps/" + CLUSTER.apps().get(0).id() + "/secrets/list";
   private static final Optional<ObjectNode> EMPTY_BODY =
       Optional.of(JsonNodeFactory.instance.objectNode());
@@ -66,6 +69,64 @@ class ClusterCallerTest {
   }
 
   @Test
+  void nodeRefusesAWithheldBodyUnderTheSignatureOfAnotherCall() {
+    List<PeerHttp.Request> sent = new ArrayList<>();
+    NodeCaller app =
+        asApp(
+            (request, limit) -> {
+              if (request.body().isEmpty()) {
+                return http.send(request, limit);
+              }
+              sent.add(request);
+              PeerHttp.Request first = sent.get(0);
+              if (request == first) {
+                throw CallException.noResponse("withheld", null);
+              }
+              return http.send(
+                  new PeerHttp.Request("PUT", first.url(), request.headers(), first.body()), limit);
+            });
+
+    for (String key : List.of("withheld", "swapped")) {
+      ObjectNode write = JsonNodeFactory.instance.objectNode().put("key", key).put("value", "MQ==");
+      assertThatThrownBy(() -> app.call("PUT", "/kms/data", Optional.of(write), PATIENCE))
+          .isInstanceOf(CallException.class);
+    }
+
+    JsonNode stored = asApp(http).call("GET", "/kms/data", Optional.empty(), PATIENCE);
+    assertThat(stored.path("keys")).isEmpty();
+  }
+
+  @Test
+  void rejectsTheResponseToAnEarlierCallWithTheSameSignature() {
+    Map<String, PeerHttp.Answer> first = new HashMap<>();
+    List<String> signatures = new ArrayList<>();
+    Transport repeating =
+        (request, limit) -> {
+          Optional.ofNullable(request.headers().get(CallerKind.APP.signatureHeader()))
+              .ifPresent(signatures::add);
+          return first.computeIfAbsent(request.url().getPath(), path -> http.send(request, limit));
+        };
+
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              first.clear();
+              signatures.clear();
+              asApp(repeating).call("GET", "/kms/data", Optional.empty(), PATIENCE);
+              assertThatThrownBy(
+                      () -> asApp(repeating).call("GET", "/kms/data", Optional.empty(), PATIENCE))
+                  .hasMessageContaining("belongs to another request");
+              assertThat(signatures).hasSize(2).containsOnly(signatures.get(0));
+            });
+  }
+
+  private static NodeCaller asApp(Transport transport) {
+    CallerKeys keys = new CallerKeys(CLUSTER.apps().get(0).keys(), CryptoProviders.available());
+    return NodeCaller.asApp(CLUSTER.node(), keys, transport);
+  }
+
+  @Test
   void failsOverFromANodeThatIsDownAndFromOneThatIsNotTrusted() {
     NodeAddress real = CLUSTER.node();
     NodeCaller down =
@@ -84,44 +145,35 @@ class ClusterCallerTest {
 
   @Test
   void fullStoreIsNoRefusalIfTheResponseToAnEarlierAttemptWasLost() {
-    NodeCaller lost =
-        altering(
-            response -> {
-              throw CallException.noResponse("connection reset", null);
-            });
-
-    CallException failure = failureIfTheNextNodeIsFull(lost);
+    CallException failure =
+        failureIfTheNextNodeIsFull(request -> request.url().getPath().endsWith("/set"));
 
     assertThat(failure.code()).isEqualTo(CallException.NO_ANSWER);
-    assertThat(failure).hasMessageContainingAll("connection reset", "no room", "taken effect");
+    assertThat(failure).hasMessageContainingAll("connection reset", "is full", "taken effect");
   }
 
   @Test
   void fullStoreIsARefusalIfNoEarlierAttemptWasSent() {
-    NodeCaller down =
+    assertThat(failureIfTheNextNodeIsFull(request -> true).status()).isEqualTo(507);
+  }
+
+  private CallException failureIfTheNextNodeIsFull(Predicate<PeerHttp.Request> isLost) {
+    NodeCaller first =
         NodeCaller.asPerson(
             CLUSTER.node(),
             CLUSTER.owner(),
             (request, limit) -> {
-              throw CallException.noResponse("connection refused", null);
+              if (isLost.test(request)) {
+                throw CallException.noResponse("connection reset", null);
+              }
+              return http.send(request, limit);
             });
-
-    assertThat(failureIfTheNextNodeIsFull(down).status()).isEqualTo(507);
-  }
-
-  private CallException failureIfTheNextNodeIsFull(NodeCaller first) {
-    JsonNode full = StrictJson.object("{\"code\": \"storage_full\", \"message\": \"no room\"}");
+    ObjectNode large =
+        JsonNodeFactory.instance.objectNode().put("name", "large").put("value", "A".repeat(2_000));
     ClusterCaller caller = new ClusterCaller(List.of(first, altering(UnaryOperator.identity())));
     return catchThrowableOfType(
         CallException.class,
-        () ->
-            caller.attempt(
-                node -> {
-                  if (node != first) {
-                    throw CallException.refused(507, full, true);
-                  }
-                  return node.call("POST", LIST, EMPTY_BODY, Duration.ofSeconds(30));
-                }));
+        () -> caller.change(Change.ofPerson(LIST.replace("list", "set"), large, LIST)));
   }
 
   private PeerHttp.Answer earlierResponse() {

@@ -1,5 +1,6 @@
 package io.novakms.cli.app;
 
+import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,10 +9,8 @@ import io.novakms.cli.Output;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,25 +29,10 @@ import picocli.CommandLine.Parameters;
     footer = {"  printf hello | nova-kms kv put greeting", "  nova-kms kv get greeting"})
 public final class KvCommand {
   private static final String DATA = "/kms/data";
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   /** Sends a write so that it takes effect at most once, however many nodes are tried. */
   private static ObjectNode write(ClusterCaller nodes, String method, ObjectNode body) {
-    String id = UUID.randomUUID().toString();
-    ObjectNode once =
-        body.putObject("once").put("id", id).put("sent_at_ms", System.currentTimeMillis());
-    if (body.has("if_absent") || body.has("if_version")) {
-      body.put("id", id);
-    }
-    return AppCommand.shown(
-        nodes.attempt(
-            node -> {
-              try {
-                return node.call(method, DATA, Optional.of(body), TIMEOUT);
-              } finally {
-                once.put("retry", true);
-              }
-            }));
+    return AppCommand.shown(nodes.change(Change.ofApp(method, DATA, body).once()));
   }
 
   private static String encoded(String text) {

@@ -1,5 +1,6 @@
 package io.novakms.cli.app;
 
+import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.ClusterCaller;
@@ -81,7 +82,11 @@ public final class SignCommand extends AppCommand {
     ObjectNode request = withPayload(identity.deepCopy());
     JsonNode signer =
         generation.checked(nodes.call("POST", "/kms/public-key", Optional.of(identity)));
-    JsonNode signed = generation.checked(nodes.call("POST", "/kms/sign", Optional.of(request)));
+    JsonNode signed = 
+        generation.checked(
+            identity.path("policy").has("budgets")
+                ? nodes.change(Change.ofApp("POST", "/kms/sign", request))
+                : nodes.call("POST", "/kms/sign", Optional.of(request)));
     if (policy != null && !(signer.has("policy_hash") && signed.has("policy_hash"))) {
       throw new ToolException("A node ignored the policy and used another key. Upgrade the nodes");
     }

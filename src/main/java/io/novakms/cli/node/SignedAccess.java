@@ -1,5 +1,8 @@
 package io.novakms.cli.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.caller.FailedAttempts;
+import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.auth.Binding;
@@ -28,26 +31,42 @@ final class SignedAccess implements NodeAccess {
 
   @Override
   public ObjectNode call(AdminOperation operation, ObjectNode arguments) {
-    String route = "/admin/" + operation.word();
-    Duration limit = NodeAccess.timeLimit(operation);
+    FailedAttempts failed = new FailedAttempts();
     for (int attempt = 1; ; attempt++) {
       try {
-        ObjectNode result = (ObjectNode) caller.call("POST", route, Optional.of(arguments), limit);
-        return result.without(Binding.FIELD);
+        return ((ObjectNode) send(operation, arguments)).without(Binding.FIELD);
       } catch (CallException e) {
-        // A long transfer should survive a lost connection, and a chunk is safe to repeat.
-        boolean isLostChunk = (e.status() == 0 || e.status() == 503) && arguments.has("transfer");
-        if (e.status() == 404 && e.sealed().isMissingNode()) {
+        boolean isInDoubt = !operation.isRead() && e.mayHaveActed();
+        if (e.status() == 404 && e.sealed().isMissingNode() && !isInDoubt) {
           throw new CommandException(
               ExitCode.UNAVAILABLE,
-              caller.node() + " has no /admin routes, which need release 1.1.0. Use JMX");
+              caller.node() + " has no /admin routes, which need release 1.1.0, or is too old for '" + operation.word() + "'. Use JMX, or upgrade the node");
         }
-        if (attempt == MAX_ATTEMPTS || e.status() != 429 && !isLostChunk) {
-          throw e;
+        if (isInDoubt) {
+          failed.add(e);
+        }
+        // A long transfer should survive a lost connection, and a chunk is safe to repeat.
+        boolean isLostChunk = (e.status() == 0 || e.status() == 503) && arguments.has("transfer");
+        boolean isDeferred =
+            e.status() == 429 && (!isInDoubt || operation == AdminOperation.UPLOAD);
+        if (attempt == MAX_ATTEMPTS || !isDeferred && !isLostChunk) {
+          throw failed.report(e);
         }
         Pause.of(PAUSE);
       }
     }
+  }
+
+  private JsonNode send(AdminOperation operation, ObjectNode arguments) {
+    Duration limit = NodeAccess.timeLimit(operation);
+    return operation.isRead()
+        ? caller.call("POST", route(operation), Optional.of(arguments), limit)
+        : caller.change(
+            Change.ofPerson(route(operation), arguments, route(AdminOperation.STATUS)), limit);
+  }
+
+  private static String route(AdminOperation operation) {
+    return "/admin/" + operation.word();
   }
 
   @Override

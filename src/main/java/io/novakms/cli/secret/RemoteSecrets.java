@@ -1,5 +1,6 @@
 package io.novakms.cli.secret;
 
+import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -36,14 +37,14 @@ final class RemoteSecrets implements AutoCloseable {
    * @param options further fields of the request, such as a condition
    */
   ObjectNode set(SecretName name, byte[] value, ObjectNode options) {
-    ObjectNode request = write(name, options);
+    ObjectNode request = options.deepCopy();
     request.put("value", Base64.getEncoder().encodeToString(value));
-    return call("set", request).retain("name", "version", "updated_at_ms");
+    return write("set", name, request).retain("name", "version", "updated_at_ms");
   }
 
   /** Deletes a secret. */
   ObjectNode delete(SecretName name, ObjectNode options) {
-    return call("delete", write(name, options)).retain("name", "deleted");
+    return write("delete", name, options).retain("name", "deleted");
   }
 
   /** Returns all pages of the list as one. */
@@ -54,7 +55,7 @@ final class RemoteSecrets implements AutoCloseable {
     ObjectNode request = Output.object();
     JsonNode page;
     do {
-      page = call("list", request);
+      page = caller.call("POST", route("list"), Optional.of(request));
       page.path("secrets").forEach(secrets::add);
       isComplete &= page.path("complete").asBoolean();
       request.set("after", page.get("next"));
@@ -63,13 +64,15 @@ final class RemoteSecrets implements AutoCloseable {
   }
 
   /** The id makes the write take effect once, at however many nodes it is tried. */
-  private static ObjectNode write(SecretName name, ObjectNode options) {
-    return options.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
+  private ObjectNode write(String operation, SecretName name, ObjectNode fields) {
+    ObjectNode request =
+        fields.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
+    return (ObjectNode)
+        caller.change(Change.ofPerson(route(operation), request, route("list")));
   }
 
-  private ObjectNode call(String operation, ObjectNode request) {
-    String route = "/apps/" + app + "/secrets/" + operation;
-    return (ObjectNode) caller.call("POST", route, Optional.of(request));
+  private String route(String operation) {
+    return "/apps/" + app + "/secrets/" + operation;
   }
 
   @Override
