@@ -53,8 +53,10 @@ ARG KMS_PEER_SIGNER
 ARG KMS_PEER_PREDECESSORS
 ARG KMS_PEER_REFUSED
 ARG KMS_PEER_LEGACY_HANDOVER
-# The hash of the cluster's first master secret, once it has one. Nodes then serve no other.
+# The hash on the chain, once the cluster has a secret. Nodes then serve only it and its rotations.
 ARG KMS_SECRET_ORIGIN
+# strict: a node starts only with the strictest settings; docs/guide/verify.md has the steps.
+ARG KMS_TRUST
 # /mnt/journal where capsule.yaml has that mount; without it, data is in memory only.
 ARG KMS_DATA_DIR
 # Unset: the front on the host. 192.0.2.0, which is nobody, where there is none.
@@ -76,6 +78,7 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_PEER_REFUSED=${KMS_PEER_REFUSED} \
   KMS_PEER_LEGACY_HANDOVER=${KMS_PEER_LEGACY_HANDOVER} \
   KMS_SECRET_ORIGIN=${KMS_SECRET_ORIGIN} \
+  KMS_TRUST=${KMS_TRUST} \
   KMS_DATA_DIR=${KMS_DATA_DIR} \
   KMS_TRUSTED_PROXIES=${KMS_TRUSTED_PROXIES} \
   JAVA_QUICK_START=${JAVA_QUICK_START} \

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param detail why it was refused, as the code that the answer has; or what else there is to say,
  *     in this node's own words
  * @param request names the request in all logs
+ * @param signature what was signed
  */
 public record AuditEvent(
     String action,
@@ -20,7 +21,19 @@ public record AuditEvent(
     Optional<Target> target,
     Outcome outcome,
     Optional<String> detail,
-    Optional<String> request) {
+    Optional<String> request,
+    Optional<SignatureFacts> signature) {
+  /** Creates an event that is not about a signature. */
+  public AuditEvent(
+      String action,
+      Actor actor,
+      Optional<Target> target,
+      Outcome outcome,
+      Optional<String> detail,
+      Optional<String> request) {
+    this(action, actor, target, outcome, detail, request, Optional.empty());
+  }
+
   /** What came of it. */
   public enum Outcome {
     /** It was done. */

@@ -58,6 +58,7 @@ public final class AuditLog {
   private final LogOutput output;
   private final boolean isRequired;
   private final boolean plainNames;
+  private final boolean showsSignatures;
   private final Clock clock;
   private final Bucket unregistered;
   private final AtomicLong leftOut = new AtomicLong();
@@ -71,12 +72,12 @@ public final class AuditLog {
    * @param ticker measures how many there are
    */
   public AuditLog(boolean plainNames, Clock clock, Ticker ticker) {
-    this(LOG, LogOutput.DIRECT, false, plainNames, clock, ticker);
+    this(LOG, LogOutput.DIRECT, false, plainNames, plainNames, clock, ticker);
   }
 
   /** Creates the log of a node with these {@code settings}, which writes through {@code output}. */
   public AuditLog(KmsConfig.Auth settings, LogOutput output, Clock clock, Ticker ticker) {
-    this(LOG, output, settings.auditRequired(), settings.plainAuditNames(), clock, ticker);
+    this(LOG, output, settings.auditRequired(), settings.plainAuditNames(), settings.auditSignatures(), clock, ticker);
   }
 
   /** As above, but its lines are formatted and go nowhere. */
@@ -86,7 +87,7 @@ public final class AuditLog {
     Handler handler = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
     QuickFormatter.install(handler);
     nowhere.addHandler(handler);
-    return new AuditLog(nowhere, LogOutput.DIRECT, false, plainNames, clock, ticker);
+    return new AuditLog(nowhere, LogOutput.DIRECT, false, plainNames, plainNames, clock, ticker);
   }
 
   private AuditLog(
@@ -94,12 +95,14 @@ public final class AuditLog {
       LogOutput output,
       boolean isRequired,
       boolean plainNames,
+      boolean showsSignatures,
       Clock clock,
       Ticker ticker) {
     this.logger = logger;
     this.output = output;
     this.isRequired = isRequired;
     this.plainNames = plainNames;
+    this.showsSignatures = showsSignatures;
     this.clock = clock;
     this.unregistered =
         Bucket.builder()
@@ -115,6 +118,11 @@ public final class AuditLog {
   /** Whether the server's logging takes events: where not, an event need not be made. */
   public boolean isOn() {
     return LOG.isLoggable(Level.INFO);
+  }
+
+  /** Returns whether the event of a signature may have its {@link SignatureFacts}. */
+  public boolean showsSignatures() {
+    return showsSignatures && isOn();
   }
 
   /** Returns whether a request must be refused if its event cannot be written. */
@@ -161,6 +169,7 @@ public final class AuditLog {
     event.detail().ifPresent(detail -> line.put("detail", detail));
     event.actor().writeTo(line);
     event.target().ifPresent(target -> name(line, target));
+    event.signature().ifPresent(facts -> facts.writeTo(line));
     event.request().ifPresent(request -> line.put("request", request));
     long missing = leftOut.getAndSet(0);
     if (missing > 0) {

@@ -38,6 +38,9 @@ final class CrossChecks {
     checks.custody();
     checks.attestation();
     checks.olderImages();
+    if (values.find(Settings.STRICT_TRUST).orElse(false)) {
+      new StrictTrust(values).gaps().forEach(checks::add);
+    }
     return checks.faults;
   }
 

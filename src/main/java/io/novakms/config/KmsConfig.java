@@ -195,7 +195,7 @@ public record KmsConfig(
    * The protection against an unrelated master secret taking the place of the cluster's.
    *
    * @param asks {@code KMS_NEW_SECRET=ask}: an unrelated secret needs an operator's consent
-   * @param origin {@code KMS_SECRET_ORIGIN}: the hash of generation 0 of the only allowed secret
+   * @param origin {@code KMS_SECRET_ORIGIN}: the hash of a secret that every allowed secret is or continues
    */
   public record Continuity(boolean asks, Optional<SecretHash> origin) {
     /** The default, with which a node follows the chain. */
@@ -413,6 +413,8 @@ public record KmsConfig(
    * @param operators {@code KMS_OPERATORS}: the wallets that may call the {@code /admin} routes
    * @param auditRequired {@code KMS_AUDIT_REQUIRED}: whether a request is refused if its audit
    *     event cannot be written
+   * @param auditSignatures {@code KMS_AUDIT_SIGNATURES}: whether the event of a signature names
+   *     what was signed, and by which address
    */
   public record Auth(
       Duration popTimeout,
@@ -425,7 +427,7 @@ public record KmsConfig(
       boolean plainAuditNames,
       boolean limitsPerWallet,
       List<Wallet> operators,
-      boolean auditRequired) {
+      boolean auditRequired, boolean auditSignatures) {
     /** Checks that limits are positive, and copies the list. */
     public Auth {
       Checks.positive(popTimeout, "the lifetime of a nonce");

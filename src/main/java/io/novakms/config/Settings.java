@@ -130,6 +130,9 @@ final class Settings {
       Setting.of("KMS_CUSTODY_THRESHOLD", number(KmsConfig.Custody.LEAST, KmsConfig.Custody.MOST))
           .orNothing();
 
+  static final Setting<Boolean> STRICT_TRUST =
+      Setting.of("KMS_TRUST", ValueType.DEFAULT_OR_STRICT).orPackagedDefault();
+
   static final Setting<Boolean> PEER_ATTESTATION =
       Setting.of("KMS_PEER_ATTESTATION", ValueType.OBSERVE_OR_REQUIRE).orPackagedDefault();
 
@@ -271,6 +274,15 @@ final class Settings {
   static final Setting<Boolean> AUDIT_NAMES =
       Setting.of("KMS_AUDIT_NAMES", ValueType.PLAIN_OR_SHA256)
           .derived(values -> values.find(IN_ENCLAVE).map(enclave -> enclave ? "sha256" : "plain"));
+
+  static final Setting<Boolean> AUDIT_SIGNATURES =
+      Setting.of("KMS_AUDIT_SIGNATURES", ValueType.BOOLEAN)
+          .derived(
+              values ->
+                  values
+                      .find(IN_ENCLAVE)
+                      .map(enclave -> !enclave && values.find(AUDIT_NAMES).orElse(false))
+                      .map(String::valueOf));
 
   static final Setting<Boolean> AUDIT_REQUIRED =
       Setting.of("KMS_AUDIT_REQUIRED", ValueType.BOOLEAN).orPackagedDefault();

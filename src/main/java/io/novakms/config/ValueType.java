@@ -139,6 +139,9 @@ record ValueType<T>(String allowed, Function<String, T> parser, UnaryOperator<St
   static final ValueType<Boolean> OBSERVE_OR_REQUIRE =
       new ValueType<>("`observe` or `require`", text -> either(text, "require", "observe"));
 
+  static final ValueType<Boolean> DEFAULT_OR_STRICT =
+      new ValueType<>("`default` or `strict`", text -> either(text, "strict", "default"));
+
   static final ValueType<List<Measurement>> IMAGES =
       new ValueType<>(
           "PCR0:PCR1:PCR2 of each image, each of 96 hex digits, separated by commas; or the JSON that"

@@ -142,7 +142,7 @@ public final class SecretContinuity {
         Reason.SECRET_WRONG_ORIGIN,
         "the chain names a master secret whose generation 0 has the hash "
             + secret.firstHash()
-            + ", but KMS_SECRET_ORIGIN is "
+            + ", and none of its generations matches KMS_SECRET_ORIGIN, which is "
             + origin.orElseThrow()
             + ": correct the setting, or see 'An unrelated secret is on the chain' in"
             + " docs/recover.md");

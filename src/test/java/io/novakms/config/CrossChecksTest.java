@@ -103,9 +103,53 @@ class CrossChecksTest {
     assertThat(strict.secret().attestation().older())
         .isEqualTo(
             new OlderImages(
-                List.of(Measurement.parse(image)), List.of(Measurement.parse(other)), true));
+                List.of(Measurement.parse(image)), List.of(Measurement.parse(other)), true, false));
     assertOneFault("unless KMS_PEER_ATTESTATION is `require`", "KMS_PEER_PREDECESSORS", image);
     assertOneFault("unless KMS_PEER_ATTESTATION is `require`", "KMS_PEER_REFUSED", image);
+  }
+
+  @Test
+  void strictNodeListsEverythingThatIsMissingOrForbidden() {
+    List<ConfigError> faults =
+        assertRefused(
+                "KMS_TRUST", "strict",
+                "IN_ENCLAVE", "false",
+                "KMS_PEER_MEASUREMENTS", "b2".repeat(3 * 48),
+                "KMS_PEER_LEGACY_HANDOVER", "true",
+                "KMS_ALLOW_SEED", "true",
+                "MASTER_SECRET_HEX", SEED,
+                "KMS_ATTESTATION_ROOT", "c3".repeat(32))
+            .actual()
+            .faults();
+
+    assertThat(faults)
+        .allMatch(fault -> fault.allowed().contains("KMS_TRUST=strict"))
+        .noneMatch(fault -> fault.toString().contains(SEED))
+        .map(ConfigError::setting)
+        .containsExactlyInAnyOrder(
+            "IN_ENCLAVE",
+            ATTESTATION,
+            "KMS_PEER_SIGNER",
+            "KMS_SECRET_ORIGIN",
+            "KMS_PEER_MEASUREMENTS",
+            "KMS_PEER_LEGACY_HANDOVER",
+            "KMS_ALLOW_SEED",
+            "MASTER_SECRET_HEX",
+            "KMS_ATTESTATION_ROOT");
+  }
+
+  @Test
+  void strictNodeStartsWithTheStrictestSettings() {
+    KmsConfig strict =
+        load(
+            "KMS_TRUST", " Strict ",
+            "KMS_PEER_ATTESTATION", "require",
+            "KMS_PEER_SIGNER", "a1".repeat(48),
+            "KMS_SECRET_ORIGIN", "d4".repeat(32),
+            "KMS_PEER_MEASUREMENTS", "");
+
+    assertThat(strict.secret().attestation().older().tiedOnly()).isTrue();
+    assertOneFault("`default` or `strict`", "KMS_TRUST", "strikt");
   }
 
   @Test

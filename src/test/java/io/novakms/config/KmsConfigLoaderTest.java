@@ -117,7 +117,7 @@ class KmsConfigLoaderTest {
                 false,
                 true,
                 List.of(),
-                false));
+                false, false));
     assertThat(config.http())
         .isEqualTo(
             new KmsConfig.Http(
@@ -266,7 +266,7 @@ class KmsConfigLoaderTest {
                     false,
                     false,
                     List.of(Wallet.parse("ab".repeat(20))),
-                    false),
+                    false, false),
                 new KmsConfig.Http(
                     2000,
                     false,

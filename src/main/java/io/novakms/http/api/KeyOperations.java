@@ -147,7 +147,7 @@ public class KeyOperations {
     KeyScope scope = KeyScope.ofSigningKey(request, target, asked.algorithm(), policies);
     images.accept(request);
     Signable signable = asked.signable();
-    byte[] signature;
+    SignResponse signed;
     Optional<Spending> spending;
     try (SigningKey key = scope.signingKey(asked.algorithm(), asked.key())) {
       spending =
@@ -161,9 +161,10 @@ public class KeyOperations {
         // The response holds the transaction in hex.
         request.reserveTexts(2L * transaction.length());
       }
-      signature = key.sign(signable.input());
+      signed = SignResponse.of(app, asked, signable, key.sign(signable.input()));
+      request.audit().signed(() -> signed.facts(key.address(), scope.policy()));
     }
-    ObjectNode response = scope.echoedIn(SignResponse.of(app, asked, signable, signature));
+    ObjectNode response = scope.echoedIn(signed);
     return new Withheld(request, asked, response, spending);
   }
 

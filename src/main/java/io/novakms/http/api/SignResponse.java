@@ -1,5 +1,8 @@
 package io.novakms.http.api;
 
+import io.novakms.policy.Policy;
+import io.novakms.model.Wallet;
+import io.novakms.audit.SignatureFacts;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Keccak;
@@ -39,5 +42,14 @@ record SignResponse(
         raw.map(Hex::encodePrefixed).orElse(null),
         raw.map(bytes -> Hex.encodePrefixed(Keccak.hash(bytes))).orElse(null),
         signed instanceof Authorization authorization ? authorization.signed(signature) : null);
+  }
+
+  /** Returns what the audit log may say about this signature. */
+  SignatureFacts facts(Optional<Wallet> signer, Optional<Policy> policy) {
+    return new SignatureFacts(
+        Optional.ofNullable(digest),
+        Optional.ofNullable(transactionHash),
+        signer.map(Wallet::address),
+        policy.map(given -> given.hash().toString()));
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.http.guard;
 
+import io.novakms.audit.SignatureFacts;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditEvent;
 import io.novakms.audit.AuditEvent.Outcome;
@@ -31,6 +32,7 @@ public final class RequestAudit {
   private String action;
   private Actor actor;
   private Target target;
+  private SignatureFacts signature;
   private Outcome outcome = Outcome.OK;
   private String code;
   private boolean written = true;
@@ -94,6 +96,14 @@ public final class RequestAudit {
   /** Names what the request is about. */
   public void target(Target what) {
     target = what;
+  }
+
+  /**
+   * Describes a signature, if the log may show that. {@code facts} runs at once or never. A refusal
+   * leaves it out, because the signature is then not released.
+   */
+  public void signed(Supplier<SignatureFacts> facts) {
+    signature = log.showsSignatures() ? facts.get() : null;
   }
 
   /** Adds a summary of the result to the event of a request that succeeds. */
@@ -199,7 +209,8 @@ public final class RequestAudit {
               Optional.ofNullable(target),
               outcome,
               Optional.ofNullable(code),
-              Optional.of(requestId)));
+              Optional.of(requestId),
+ Optional.ofNullable(signature).filter(facts -> outcome != Outcome.REFUSED)));
     }
   }
 }

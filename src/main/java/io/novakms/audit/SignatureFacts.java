@@ -1,0 +1,24 @@
+package io.novakms.audit;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+
+/**
+ * What ties a released signature to a transaction on a chain. Each of these reveals the signing
+ * address to a reader who watches that chain, and so would its hash.
+ *
+ * @param digest the signed hash; empty for Ed25519, which signs the message itself
+ * @param signer the key's Ethereum address
+ */
+public record SignatureFacts(
+    Optional<String> digest,
+    Optional<String> transactionHash,
+    Optional<String> signer,
+    Optional<String> policyHash) {
+  void writeTo(ObjectNode line) {
+    digest.ifPresent(value -> line.put("digest", value));
+    transactionHash.ifPresent(value -> line.put("transaction_hash", value));
+    signer.ifPresent(value -> line.put("signer", value));
+    policyHash.ifPresent(value -> line.put("policy_hash", value));
+  }
+}
