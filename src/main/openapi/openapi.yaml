@@ -443,7 +443,9 @@ paths:
         The sender's key in the envelope is the custodian's own.
 
 
-        In the envelope of the request: `ShareOffer`. In that of the answer: `ShareVerdict`.
+        In the envelope of the request: `ShareOffer`. In that of the answer: `ShareVerdict`. A
+        refusal is sealed once the envelope has been opened. In both, `bound.request` is the SHA-256
+        of the request's ciphertext in lower-case hex.
       security: []
       requestBody:
         content:
@@ -465,7 +467,7 @@ paths:
             application/json:
               schema:
                 allOf:
-                  - {$ref: "#/components/schemas/ErrorBody"}
+                  - {$ref: "#/components/schemas/SealedErrorBody"}
                   - properties:
                       code: {enum: [bad_custody_file, bad_request, share_not_wanted, wrong_share]}
           headers: *always
@@ -477,7 +479,7 @@ paths:
             application/json:
               schema:
                 allOf:
-                  - {$ref: "#/components/schemas/ErrorBody"}
+                  - {$ref: "#/components/schemas/SealedErrorBody"}
                   - {properties: {code: {enum: [forbidden, unauthorized]}}}
           headers: *always
         "406": {$ref: "#/components/responses/NotAcceptable"}
@@ -485,7 +487,17 @@ paths:
         "415": {$ref: "#/components/responses/NotJson"}
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "500": {$ref: "#/components/responses/InternalError"}
-        "503": {$ref: "#/components/responses/Unavailable"}
+        "503":
+          description: This node can't tell yet whether it needs the share.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: "#/components/schemas/SealedErrorBody"}
+                  - {properties: {code: {enum: [service_unavailable]}}}
+          headers:
+            <<: *always
+            Retry-After: {$ref: "#/components/headers/RetryAfterIfKnown"}
   /health:
     get:
       tags: [public]
@@ -4074,6 +4086,7 @@ components:
           format: int32
           minimum: 1
         needed: {description: How many make the secret, type: integer, format: int32, minimum: 2}
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: The offer that this answers.}
     SignRequest:
       description: >-
         Something to sign: one of `message`, `message_base64`, `digest`, `typed_data`,

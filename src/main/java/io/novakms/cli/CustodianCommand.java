@@ -1,5 +1,7 @@
 package io.novakms.cli;
 
+import io.novakms.tool.ClusterSettings;
+import java.util.Optional;
 import io.novakms.custodian.CustodianCommands;
 import java.net.URI;
 import java.nio.file.Path;
@@ -35,10 +37,17 @@ final class CustodianCommand {
     protected final ExitCode run() {
       CustodianCommands commands =
           new CustodianCommands(
-              terminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"), Clock.systemUTC());
+              terminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"), Clock.systemUTC(), this::settings);
       boolean succeeded = commands.run(arguments(Map.of())).orElseThrow();
       output().result(commands.result().put("ok", succeeded), () -> {});
       return succeeded ? ExitCode.OK : ExitCode.REFUSED;
+    }
+
+    private ClusterSettings settings() {
+      return ClusterSettings.of(
+          ClusterOptions.pathIn(shell(), "NOVA_KMS_SETTINGS"),
+          Optional.empty(),
+          shell().environment());
     }
   }
 
@@ -128,7 +137,7 @@ final class CustodianCommand {
       description = "Give your share to a node that lost the master secret.",
       footer = {
         "  nova-kms custodian give custody.json --key anna.pem --node https://kms-1.example.com \\",
-        "      --rpc https://rpc.example.org --rehearse"
+        "      --rpc https://rpc.example.org --measurement measurement.txt --rehearse"
       })
   static final class Give extends WithPassword {
     @Parameters(paramLabel = "FILE", description = FILE)
@@ -141,6 +150,14 @@ final class CustodianCommand {
 
     @Option(names = "--rpc", paramLabel = "URL", required = true, description = RPC)
     private URI rpc;
+
+    @Option(
+        names = "--moved-to",
+        paramLabel = "FILE",
+        description =
+            "The settings file of the cluster, if it has moved to another chain or registry."
+                + " Requires --measurement.")
+    private Path movedTo;
 
     @Option(names = "--rehearse", description = "Practice with a node that has the secret.")
     private boolean rehearse;

@@ -1,5 +1,6 @@
 package io.novakms.cli;
 
+import io.novakms.custodian.UnknownOutcomeException;
 import io.novakms.caller.CallException;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
@@ -151,9 +152,7 @@ public final class Main {
   }
 
   private static ExitCode codeOf(CallException call) {
-    boolean isRefusal =
-        call.status() >= 400 && call.status() < 500 && call.status() != 429 || call.status() == 507;
-    if (!isRefusal || call.code().equals(CallException.NOT_BELIEVED)) {
+    if (!call.isRefusal()) {
       return ExitCode.UNAVAILABLE;
     }
     return call.status() == 404 ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
@@ -166,7 +165,8 @@ public final class Main {
     if (e instanceof CallException call) {
       return codeOf(call);
     }
-    if (e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
+    if (e instanceof UnknownOutcomeException
+ || e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
       return ExitCode.UNAVAILABLE;
     }
     return e instanceof ToolException || e instanceof KmsException

@@ -1,5 +1,9 @@
 package io.novakms.custodian;
 
+import java.util.Map;
+import io.novakms.tool.UnnamedImage;
+import io.novakms.tool.ClusterSettings;
+import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.TypedPath;
@@ -33,11 +37,17 @@ public final class CustodianCommands {
 
   private final Terminal terminal;
   private final Clock clock;
+  private final Supplier<ClusterSettings> settings;
   private final Report report;
   private final CryptoProviders crypto = CryptoProviders.available();
 
-  /** Prepares one command that reports on {@code terminal}. */
-  public CustodianCommands(Terminal terminal, Clock clock) {
+  /**
+   * Prepares one command that reports on {@code terminal}.
+   *
+   * @param settings supplies {@code KMS_TRUST}
+   */
+  public CustodianCommands(Terminal terminal, Clock clock, Supplier<ClusterSettings> settings) {
+    this.settings = settings;
     this.terminal = terminal;
     this.clock = clock;
     this.report = new Report(terminal.out());
@@ -117,6 +127,10 @@ public final class CustodianCommands {
   }
 
   private boolean give(Arguments arguments) {
+    Optional<String> warning =
+        arguments.value(MEASUREMENT).isPresent()
+            ? Optional.empty()
+            : Optional.of(UnnamedImage.SHARE.warningUnder(settings.get()));
     CustodyFile file = file(arguments);
     NodeClient node = new NodeClient(arguments.url(NODE), arguments.path(CA));
     URI rpc = arguments.url(RPC);
@@ -127,11 +141,26 @@ public final class CustodianCommands {
             file,
             key,
             node,
-            Registry.read(file.cluster(), rpc, arguments.path(CA)),
+            registry(file, rpc, arguments),
             proof(arguments),
             report,
             clock);
-    return giving.give(purpose, () -> arguments.has("--yes") || terminal.agrees());
+    return giving.give(purpose, warning, () -> arguments.has("--yes") || terminal.agrees());
+  }
+
+  /** Anyone can deploy contracts with the file's hash, so only the image vouches for new ones. */
+  private Registry registry(CustodyFile file, URI rpc, Arguments arguments) {
+    Optional<Path> moved = arguments.path("--moved-to");
+    if (moved.isEmpty()) {
+      return Registry.read(file.cluster(), rpc, arguments.path(CA));
+    }
+    if (arguments.value(MEASUREMENT).isEmpty()) {
+      throw new ToolException("--moved-to requires --measurement: nothing was sent");
+    }
+    ClusterSettings target = ClusterSettings.of(moved, Optional.empty(), Map.of());
+    report.line("moved to", "KMSRegistry " + target.kmsRegistry() + ", KMS app " + target.app());
+    report.line("", "NovaAppRegistry " + target.appRegistry());
+    return Registry.readMoved(target, rpc, arguments.path(CA));
   }
 
   private CustodyFile file(Arguments arguments) {

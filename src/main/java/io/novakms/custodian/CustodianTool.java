@@ -1,5 +1,7 @@
 package io.novakms.custodian;
 
+import io.novakms.tool.ClusterSettings;
+import java.util.Optional;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ProcessTerminal;
@@ -34,12 +36,14 @@ public final class CustodianTool {
                                      give your share to a node that lost the secret;
                                      --rehearse: to one that has it; --yes: do not ask
       With --measurement, the node must prove that it runs this image: PCR 0, 1 and 2.
+      Leave it out only for nodes outside enclaves. KMS_TRUST=strict requires it for give.
+      --moved-to FILE names the settings of a cluster that moved to other contracts.
       --root SHA256 names the root certificate of emulated enclaves, in place of AWS's.
       --ca FILE names certificate authorities to trust besides Java's, in PEM.
       The password of KEYFILE is read from KMS_CUSTODIAN_PASSWORD, or asked for.""";
 
   private static final Set<String> WITH_VALUE =
-      Set.of("--key", "--node", "--rpc", "--measurement", "--root", "--ca");
+      Set.of("--key", "--node", "--rpc", "--measurement", "--root", "--ca", "--moved-to");
 
   private static final int DONE = 0;
   private static final int REFUSED = 1;
@@ -70,7 +74,7 @@ public final class CustodianTool {
     }
     try {
       Arguments arguments = Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes"), args);
-      return new CustodianCommands(terminal, clock)
+      return new CustodianCommands(terminal, clock, () -> ClusterSettings.of(Optional.empty(), Optional.empty(), System.getenv()))
           .run(arguments)
           .map(succeeded -> succeeded ? DONE : REFUSED)
           .orElseThrow(

@@ -34,6 +34,11 @@ final class ImageProof {
     this.report = report;
   }
 
+  /** Returns whether only the image that the custodian named passes. */
+  boolean isRequired() {
+    return wanted.isPresent();
+  }
+
   /**
    * Shows what {@code node}, which is {@code reported}, runs.
    *

@@ -1,5 +1,6 @@
 package io.novakms.custodian;
 
+import io.novakms.tool.ClusterSettings;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
@@ -42,6 +43,21 @@ record Registry(ChainSnapshot snapshot) {
                 + ", but the custody file is for chain "
                 + cluster.chainId());
       }
+      return new Registry(chain.read());
+    } catch (KmsException e) {
+      throw new ToolException("the chain can't be read: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Reads the contracts that {@code settings} name, to which a cluster has moved.
+   *
+   * @throws ToolException if that can't be done
+   */
+  static Registry readMoved(ClusterSettings settings, URI rpc, Optional<Path> authorities) {
+    World world = Machine.world(authorities);
+    try (Web3Chain chain =
+        Machine.chain(world, rpc, settings.appRegistry(), settings.kmsRegistry(), settings.app())) {
       return new Registry(chain.read());
     } catch (KmsException e) {
       throw new ToolException("the chain can't be read: " + e.getMessage());

@@ -2,7 +2,6 @@ package io.novakms.custodian;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SecretShare;
-import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.Member;
 import io.novakms.secret.custody.CustodianKey;
@@ -10,8 +9,7 @@ import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
-import io.novakms.secret.custody.ShareVerdict;
-import io.novakms.secret.custody.ShareVerdict.Result;
+import io.novakms.tee.Envelope;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -54,11 +52,12 @@ final class ShareDelivery {
   /**
    * Does it.
    *
+   * @param warning what the custodian must know before agreeing
    * @param agrees asks the custodian, who has seen what will be done
    * @return whether the node took the share, and what came of it is no fault
-   * @throws ToolException where nothing was sent
+   * @throws ToolException where nothing was sent, unless it is an {@link UnknownOutcomeException}
    */
-  boolean give(Purpose purpose, BooleanSupplier agrees) {
+  boolean give(Purpose purpose, Optional<String> warning, BooleanSupplier agrees) {
     SecretShare share = key.open(file);
     try {
       report.file(file, Optional.of(registry));
@@ -70,11 +69,12 @@ final class ShareDelivery {
       CustodyEntry entry = key.entryIn(file);
       report.line("giver", entry.custodian().name() + ", share " + entry.index());
       report.line("purpose", purpose.word());
+      warning.ifPresent(text -> report.line("warning", text));
       if (!agrees.getAsBoolean()) {
         throw new ToolException("not confirmed: nothing was sent");
       }
       ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
-      return judge(node.post("/custody/shares", key.seal(receiver, offer.toJson())), receiver);
+      return send(offer, receiver).show(report, image.isRequired());
     } finally {
       share.destroy();
     }
@@ -111,36 +111,15 @@ final class ShareDelivery {
     }
   }
 
-  private boolean judge(NodeClient.Answer answer, TeePublicKey from) {
-    if (!answer.isGood()) {
-      report.line(
-          "refused",
-          Terminal.shown(answer.body().path("code").asText())
-              + ": "
-              + Terminal.shown(answer.body().path("message").asText()));
-      return false;
-    }
-    ShareVerdict verdict = verdict(answer.body(), from);
-    report.line("result", words(verdict));
-    return verdict.result() != Result.OF_ANOTHER_SECRET;
-  }
-
-  private ShareVerdict verdict(ObjectNode envelope, TeePublicKey from) {
+  private ShareResponse send(ShareOffer offer, TeePublicKey receiver) {
+    ObjectNode envelope = key.seal(receiver, offer.toJson());
+    NodeClient.Answer answer;
     try {
-      return ShareVerdict.parse(key.open(from, envelope));
-    } catch (KmsException e) {
-      throw new ToolException("the share was sent, but the response is not from that node");
+      answer = node.post(ShareOffer.ROUTE, envelope);
+    } catch (ToolException e) {
+      throw new UnknownOutcomeException(e.getMessage());
     }
-  }
-
-  private static String words(ShareVerdict verdict) {
-    String count = verdict.given() + " of " + verdict.needed() + " shares were given";
-    return switch (verdict.result()) {
-      case COUNTED -> "the share is right; " + count;
-      case RECOVERED -> "the node has the master secret again; " + count;
-      case REHEARSED -> "the shares make the master secret; nothing was kept";
-      case OF_ANOTHER_SECRET ->
-          "the shares are valid but produce a DIFFERENT secret: this file is unusable";
-    };
+    return ShareResponse.open(
+        answer, key, receiver, ShareOffer.bindingOf(Envelope.parse(envelope)));
   }
 }

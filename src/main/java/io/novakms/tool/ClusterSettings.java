@@ -25,6 +25,7 @@ public final class ClusterSettings {
   private static final String APP = "KMS_APP_ID";
   private static final String CA_FILE = "KMS_CA_FILE";
   private static final String CLUSTER_KEY = "NOVA_KMS_CLIENT_CLUSTER_KEY";
+  private static final String TRUST = "KMS_TRUST";
 
   private final Map<String, String> values;
   private final Path directory;
@@ -47,6 +48,10 @@ public final class ClusterSettings {
     Map<String, String> saved = file.map(SettingsFile::read).orElse(Map.of());
     Map<String, String> values = new HashMap<>(environment);
     values.putAll(saved);
+    if (isStrictIn(environment)) {
+      // A file from someone else must not lower the level that the user chose.
+      values.put(TRUST, environment.get(TRUST));
+    }
     rpc.ifPresent(url -> values.put(RPC, url.toString()));
     return new ClusterSettings(
         values,
@@ -113,6 +118,23 @@ public final class ClusterSettings {
     return values.getOrDefault(CLUSTER_KEY, "").isBlank()
         ? Optional.empty()
         : Optional.of(get(CLUSTER_KEY, TypedAddress::parse));
+  }
+
+  /**
+   * Returns whether the file or the environment has {@code KMS_TRUST=strict}.
+   *
+   * @throws ToolException if either has an unknown level
+   */
+  public boolean isStrict() {
+    return isStrictIn(values);
+  }
+
+  private static boolean isStrictIn(Map<String, String> settings) {
+    String level = TypedText.unquoted(settings.getOrDefault(TRUST, ""));
+    if (!level.isEmpty() && !level.matches("(?i)default|strict")) {
+      throw new ToolException(TRUST + " must be `default` or `strict`, not " + level);
+    }
+    return level.equalsIgnoreCase("strict");
   }
 
   /**

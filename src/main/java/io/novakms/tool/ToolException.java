@@ -1,7 +1,7 @@
 package io.novakms.tool;
 
 /** What whoever runs a tool has to be told, in words: it was not done. */
-public final class ToolException extends RuntimeException {
+public class ToolException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** It was not done, since {@code message}. */

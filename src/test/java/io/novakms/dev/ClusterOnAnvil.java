@@ -1,5 +1,6 @@
 package io.novakms.dev;
 
+import io.novakms.caller.NodeAddress;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -110,6 +111,11 @@ public final class ClusterOnAnvil implements AutoCloseable {
     /** Returns its URL. */
     public URI url() {
       return url;
+    }
+
+    /** Returns how to call it. */
+    public NodeAddress address() {
+      return new NodeAddress(url, wallet(), keys.envelopeKeys().publicKey());
     }
 
     /** Returns its wallet. */

@@ -28,9 +28,11 @@ public final class NodeInEnclave implements AutoCloseable {
   /** Starts listening and ticking. */
   public NodeInEnclave(Map<String, String> settings, CapsuleEmulator capsule, Path scratch)
       throws IOException {
-    Map<String, String> all = new HashMap<>(settings);
-    all.put("IN_ENCLAVE", "true");
-    all.put("CAPSULE_API_URL", capsule.url().toString());
+    this(inEnclave(settings, capsule), scratch);
+  }
+
+  /** Starts the node with exactly these settings, which may name a keystore instead. */
+  public NodeInEnclave(Map<String, String> all, Path scratch) throws IOException {
     KmsConfig config = NodeSettings.load(all).config();
     World world =
         new ServerWorld(
@@ -39,6 +41,14 @@ public final class NodeInEnclave implements AutoCloseable {
     this.server =
         new EmbeddedServer(new Beans(graph, config, world), ListenAddress.LOOPBACK, 0, scratch);
     timer.scheduleWithFixedDelay(graph.heartbeat()::beat, 0, 200, TimeUnit.MILLISECONDS);
+  }
+
+  private static Map<String, String> inEnclave(
+      Map<String, String> settings, CapsuleEmulator capsule) {
+    Map<String, String> all = new HashMap<>(settings);
+    all.put("IN_ENCLAVE", "true");
+    all.put("CAPSULE_API_URL", capsule.url().toString());
+    return all;
   }
 
   /** Returns its plain HTTP address, which is behind the front. */

@@ -110,7 +110,7 @@ class DisasterIT {
     stage.fetchCustodyFile(1);
     assertThat(tool.give("anna", node, "--rehearse").exit()).isZero();
     assertThat(tool.give("carla", node, "--rehearse").printed())
-        .contains("the shares make the master secret; nothing was kept");
+        .contains("the shares make the master secret", "it may have kept the share");
   }
 
   private static DevnetNode leaveOne() {

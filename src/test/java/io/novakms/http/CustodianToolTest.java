@@ -1,5 +1,9 @@
 package io.novakms.http;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.novakms.testing.TlsEnd;
+import io.novakms.caller.HostileFront;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -265,8 +269,65 @@ class CustodianToolTest extends ServedNode {
     give(0, "anna", "--rehearse");
 
     assertThat(give(0, "ben", "--rehearse"))
-        .contains("purpose    rehearse", "the shares make the master secret; nothing was kept");
+        .contains("purpose    rehearse", "the shares make the master secret")
+        .contains("warning    without --measurement", "it may have kept the share")
+        .doesNotContain("nothing was kept");
     assertThat(node.custody.rehearsedAt()).contains(time.instant());
+  }
+
+  @Test
+  void onlyTheNamedImageIsBelievedToKeepNothing() {
+    String[] options = {
+      "--rehearse", "--root", nodeRuns(IMAGE).root(), "--measurement", IMAGE.measurement() + ""
+    };
+    give(0, "anna", options);
+
+    assertThat(give(0, "ben", options))
+        .contains("the shares make the master secret; nothing was kept")
+        .doesNotContain("warning", "NOT PROVEN");
+  }
+
+  @Test
+  void responseToAnEarlierShareIsNotBelieved() {
+    try (TlsEnd front = new TlsEnd(http.base())) {
+      url = front.url().toString();
+      front.copiesAnswers();
+      give(0, "anna", "--rehearse");
+      front.does((real, asked) -> isShare(asked) ? front.kept() : real.ask(asked));
+
+      assertThat(give(2, "anna", "--rehearse")).contains("belongs to another request");
+    }
+  }
+
+  @Test
+  void behindAHostileFrontEveryReportIsTrue() {
+    HostileFront hostile = new HostileFront(1);
+    Set<Integer> seen = new HashSet<>();
+    try (TlsEnd front = new TlsEnd(http.base())) {
+      url = front.url().toString();
+      front.does((real, asked) -> isShare(asked) ? hostile.answer(real, asked) : real.ask(asked));
+      for (int i = 0; i < 30; i++) {
+        node.custody.destroy();
+        List<String> line = giving("anna");
+        // This node has its secret, so it refuses a share that is not for a rehearsal.
+        line.addAll(i % 3 == 0 ? List.of() : List.of("--rehearse"));
+        int status = new CustodianTool(terminal, time).run(line.toArray(String[]::new));
+        String printed = terminal.printed();
+        seen.add(status);
+
+        if (status == 2) {
+          assertThat(printed).contains("the share was sent, and the node may have accepted it");
+        } else {
+          assertThat(status).as(printed).isEqualTo(i % 3 == 0 ? 1 : 0);
+          assertThat(node.custody.shares(Purpose.REHEARSE)).as(printed).isEqualTo(1 - status);
+        }
+      }
+    }
+    assertThat(seen).containsExactlyInAnyOrder(0, 1, 2);
+  }
+
+  private static boolean isShare(TlsEnd.Asked asked) {
+    return asked.target().equals("/custody/shares");
   }
 
   @Test
@@ -428,10 +489,15 @@ class CustodianToolTest extends ServedNode {
   }
 
   private String give(int status, String name, String... more) {
-    List<String> line = new ArrayList<>(List.of("give", file.toString(), "--node", url));
-    line.addAll(List.of("--key", path(name + ".pem"), "--rpc", rpc.url().toString()));
+    List<String> line = giving(name);
     line.addAll(List.of(more));
     return run(status, line.toArray(String[]::new));
+  }
+
+  private List<String> giving(String name) {
+    List<String> line = new ArrayList<>(List.of("give", file.toString(), "--node", url));
+    line.addAll(List.of("--key", path(name + ".pem"), "--rpc", rpc.url().toString()));
+    return line;
   }
 
   /** Runs the tool, which has to end with {@code status}; returns what it printed. */

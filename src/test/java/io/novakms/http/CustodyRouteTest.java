@@ -97,6 +97,7 @@ class CustodyRouteTest extends ServedNode {
     ObjectNode first = give(1, rehearsal(1));
     ObjectNode second = give(2, rehearsal(2));
 
+    assertThat(first.remove("bound").path("route").asText()).isEqualTo("/custody/shares");
     assertThat(first.toString())
         .isEqualTo("{\"result\":\"counted\",\"custodian\":\"anna\",\"given\":1,\"needed\":2}");
     assertThat(second.path("result").textValue()).isEqualTo("rehearsed");

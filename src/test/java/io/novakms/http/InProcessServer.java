@@ -164,6 +164,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
                 bindFactory(() -> node.metrics).to(NodeMetrics.class);
                 bindFactory(() -> node.sync).to(SyncService.class);
                 bindFactory(InProcessServer.this::guard).to(RequestGuard.class);
+                bindFactory(InProcessServer.this::bindings).to(Bindings.class);
                 bindFactory(InProcessServer.this::data).to(AppData.class);
                 bindFactory(() -> persons().guard()).to(PersonGuard.class);
                 bindFactory(() -> persons().admins()).to(AppAdmins.class);
@@ -213,13 +214,17 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
         node.config);
   }
 
+  private Bindings bindings() {
+    return new Bindings(node.envelopes, node.clock, node.config);
+  }
+
   private RequestGuard guard() {
     return new RequestGuard(
         node.heart.gate(),
         new CallerPolicies(node.apps, node.peers, node.limits, node.config),
         node.authentication,
         node.envelopes,
-        new Bindings(node.envelopes, node.clock, node.config),
+        bindings(),
         node.signer,
         node.nonces,
         node.audit,

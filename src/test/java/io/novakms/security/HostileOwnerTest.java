@@ -1,5 +1,6 @@
 package io.novakms.security;
 
+import io.novakms.devnet.DevChain;
 import static io.novakms.security.Platform.NITRO;
 import static io.novakms.security.Platform.PATIENCE;
 import static io.novakms.security.VerifierContracts.accepts;
@@ -310,6 +311,50 @@ class HostileOwnerTest {
             CURRENT, strictest(isProtected ? Map.of("KMS_SECRET_ORIGIN", origin) : Map.of()));
 
     assertThat(restarted.opensUnless("secret_wrong_origin")).isEqualTo(!isProtected);
+  }
+
+  @Test
+  void originFromAfterTheRotationPreventsAPlantedGeneration() throws IOException {
+    Map<String, String> operated = Map.of("KMS_OPERATORS", DevChain.OWNER.address());
+    Node former = platform.node(FORMER, Map.of("KMS_BOOTSTRAP", "generate")).serving();
+    String stolen = hash();
+    Node thief = platform.node(HOSTILE, operated).serving();
+    list(thief, false);
+    Node upgraded = platform.node(CURRENT, strictest(operated)).serving();
+    list(former, false);
+    rotate(upgraded);
+    String rotated = hash();
+    Node anchored = platform.node(NEXT, strictest(Map.of("KMS_SECRET_ORIGIN", rotated))).serving();
+
+    list(upgraded, false);
+    list(anchored, false);
+    platform.chain.resetMasterSecretHash();
+    list(thief, true);
+    await().atMost(PATIENCE).until(() -> hash().equals(stolen));
+    rotate(thief.serving());
+    platform.node(FORMER, Map.of()).serving();
+
+    Node early = platform.node(CURRENT, strictest(Map.of("KMS_SECRET_ORIGIN", stolen)));
+    Node late = platform.node(NEXT, strictest(Map.of("KMS_SECRET_ORIGIN", rotated)));
+    assertThat(early.opensUnless("secret_wrong_origin")).isTrue();
+    assertThat(late.opensUnless("secret_wrong_origin")).isFalse();
+  }
+
+  private void rotate(Node node) {
+    Object[] prepare = {"rotate", "prepare", "--node", node.address().url()};
+    Path file = platform.directory.resolve(node.address().wallet() + ".json");
+    await().atMost(PATIENCE).untilAsserted(() -> run(prepare, "--custody-file", file).ok());
+    Object[] commit = {"rotate", "commit", "--node", node.address().url(), "--generation", 1};
+    run(commit, "--owner-key", platform.directory.resolve("owner.key"), "--yes").ok();
+  }
+
+  private void list(Node node, boolean isListed) {
+    platform.chain.setInstanceStatus(
+        node.instance(), isListed ? InstanceStatus.ACTIVE : InstanceStatus.STOPPED);
+  }
+
+  private String hash() {
+    return platform.chain.masterSecretHash().map(Object::toString).orElse("");
   }
 
   /**

@@ -1,5 +1,9 @@
 package io.novakms.security;
 
+import java.util.Objects;
+import io.novakms.tool.ToolException;
+import io.novakms.tool.NodeClient.ReportedIdentity;
+import io.novakms.tool.NodeClient;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -83,6 +87,20 @@ final class Platform {
 
   /** As above, in a runtime that exists already. */
   Node node(CapsuleEmulator capsule, Map<String, String> more) throws IOException {
+    Path scratch = directory.resolve(capsule.identity().identity().wallet().address());
+    return listed(own(new NodeInEnclave(settings(more), capsule, scratch)).url(), capsule);
+  }
+
+  /** Starts and registers a node outside an enclave, whose keys and journal are in {@code home}. */
+  Node server(Path home, Map<String, String> more) throws IOException {
+    Map<String, String> settings = settings(more);
+    settings.put("IN_ENCLAVE", "false");
+    settings.put("KMS_KEYSTORE_FILE", Files.createDirectories(home).resolve("keys.p12").toString());
+    settings.put("KMS_DATA_DIR", Files.createDirectories(home.resolve("data")).toString());
+    return listed(own(new NodeInEnclave(settings, home.resolve("work"))).url(), null);
+  }
+
+  private Map<String, String> settings(Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(clusterSettings());
     settings.put("KMS_ATTESTATION_ROOT", NITRO.root());
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
@@ -93,10 +111,18 @@ final class Platform {
     // Each transaction may move the chain's time ahead by a second.
     settings.put("MAX_CLOCK_SKEW_MS", "3600000");
     settings.putAll(more);
-    Wallet wallet = capsule.identity().identity().wallet();
-    TeePublicKey key = capsule.identity().identity().publicKey();
-    URI plain =
-        own(new NodeInEnclave(settings, capsule, directory.resolve(wallet.address()))).url();
+    return settings;
+  }
+
+  private Node listed(URI plain, CapsuleEmulator capsule) throws IOException {
+    ReportedIdentity identity =
+        await()
+            .atMost(PATIENCE)
+            .pollDelay(Duration.ZERO)
+            .ignoreException(ToolException.class)
+            .until(new NodeClient(plain, Optional.empty())::status, Objects::nonNull);
+    Wallet wallet = identity.wallet();
+    TeePublicKey key = identity.key();
     URI url = front(call -> call.forwardTo(plain)).url();
     chain.fund(wallet, DevChain.ONE_ETHER);
     BigInteger instance = register(chain.kmsAppId(), wallet, url, key);
@@ -115,7 +141,7 @@ final class Platform {
     }
   }
 
-  private Map<String, String> clusterSettings() {
+  Map<String, String> clusterSettings() {
     return Map.of(
         "NODE_URL", chain.rpc().url().toString(),
         "NOVA_APP_REGISTRY_ADDRESS", chain.appRegistry().address().address(),

@@ -1,5 +1,6 @@
 package io.novakms.cli.keys;
 
+import io.novakms.tool.UnnamedImage;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
@@ -75,6 +76,9 @@ final class KeyVerifyCommand extends Subcommand {
   protected ExitCode run() {
     if (root != null && measurements.isEmpty()) {
       throw new ToolException("--root has no effect without --measurement");
+    }
+    if (measurements.isEmpty()) {
+      output().progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
     }
     PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
     AppKeyStatement statement = key.statement();

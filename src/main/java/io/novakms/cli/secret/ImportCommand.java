@@ -46,7 +46,7 @@ final class ImportCommand extends SecretSubcommand {
     }
     ObjectNode result = Output.object();
     ArrayNode stored = result.putArray("secrets");
-    try (RemoteSecrets secrets = open()) {
+    try (RemoteSecrets secrets = openToStore()) {
       for (Map.Entry<SecretName, String> entry : values.entrySet()) {
         byte[] value = entry.getValue().getBytes(StandardCharsets.UTF_8);
         stored.add(secrets.set(entry.getKey(), value, Output.object()));

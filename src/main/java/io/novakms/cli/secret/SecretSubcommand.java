@@ -1,5 +1,6 @@
 package io.novakms.cli.secret;
 
+import io.novakms.tool.UnnamedImage;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
@@ -58,6 +59,14 @@ abstract class SecretSubcommand extends Subcommand {
     AllowedImages images = allowedImages();
     return new RemoteSecrets(
         app, wallet.load(), new ClusterNodes(cluster, pin.of(cluster)), images);
+  }
+
+  /** As {@link #open}, for a command that sends a secret's value. */
+  final RemoteSecrets openToStore() {
+    if (measurements.isEmpty()) {
+      output().progress("Warning: " + UnnamedImage.SECRET.warningUnder(cluster.settings()) + ".");
+    }
+    return open();
   }
 
   private AllowedImages allowedImages() {

@@ -68,7 +68,7 @@ final class SetCommand extends SecretSubcommand {
     }
     SecretName secret = parseName(name);
     ObjectNode fields = fields();
-    try (RemoteSecrets secrets = open()) {
+    try (RemoteSecrets secrets = openToStore()) {
       output().result(secrets.set(secret, value(secret), fields));
     }
     return ExitCode.OK;

@@ -1,5 +1,8 @@
 package io.novakms.http.api;
 
+import io.novakms.model.KmsException;
+import io.novakms.http.guard.Bindings;
+import io.novakms.auth.Binding;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
@@ -43,20 +46,22 @@ public class CustodyResource {
 
   private final Custody custody;
   private final Envelopes envelopes;
+  private final Bindings bindings;
   private final RateLimits limits;
   private final AuditLog log;
   private final CustodyFileReader files = new CustodyFileReader(CryptoProviders.available());
 
   /** For the container's proxy, which calls no method of it. */
   public CustodyResource() {
-    this(null, null, null, null);
+    this(null, null, null, null, null);
   }
 
   /** A resource over {@code custody}. */
   @Inject
-  public CustodyResource(Custody custody, Envelopes envelopes, RateLimits limits, AuditLog log) {
+  public CustodyResource(Custody custody, Envelopes envelopes, Bindings bindings, RateLimits limits, AuditLog log) {
     this.custody = custody;
     this.envelopes = envelopes;
+    this.bindings = bindings;
     this.limits = limits;
     this.log = log;
   }
@@ -86,17 +91,26 @@ public class CustodyResource {
     limits.requests().check(request.client());
     request.requireJsonType();
     ObjectNode body = request.json(LIMIT);
-    TeePublicKey giver = Envelope.parse(body).sender();
+    Envelope envelope = Envelope.parse(body);
+    TeePublicKey giver = envelope.sender();
     String name = custody.custodian(giver).name();
     limits.requests().checkCaller(request.client(), giver);
     Envelopes.Opened opened = envelopes.open(giver, body);
     // Only the holder of that key could seal it.
     audit.isCustodian(name);
-    ShareOffer offer = ShareOffer.parse(opened.body(), files);
-    ShareVerdict verdict = custody.give(giver, offer);
-    audit(audit, offer, verdict);
+    // An earlier refusal stays unsealed: a replayed envelope was accepted the first time.
+    Binding binding = ShareOffer.bindingOf(envelope);
+    ShareVerdict verdict;
+    try {
+      ShareOffer offer = ShareOffer.parse(opened.body(), files);
+      verdict = custody.give(giver, offer);
+      audit(audit, offer, verdict);
+    } catch (KmsException e) {
+      audit.refused(e);
+      return bindings.refusal(binding, giver, opened.field(), e).build();
+    }
     return Response.ok(
-            envelopes.seal(giver, verdict.toJson(), opened.field()),
+            envelopes.seal(giver, bindings.bound(binding, verdict.toJson()), opened.field()),
             MediaType.APPLICATION_JSON_TYPE)
         .build();
   }

@@ -89,9 +89,14 @@ public class Bindings {
    */
   JsonNode bound(CallerKind kind, Binding binding, JsonNode body, JsonNode plain) {
     if (kind == CallerKind.APP || body.has(Binding.FIELD)) {
-      ((ObjectNode) plain).set(Binding.FIELD, binding.ofAnswer(200, clock.millis()));
+      bound(binding, (ObjectNode) plain);
     }
     return plain;
+  }
+
+  /** Returns {@code plain} with the {@code bound} of a successful response to the request. */
+  public ObjectNode bound(Binding binding, ObjectNode plain) {
+    return plain.set(Binding.FIELD, binding.ofAnswer(200, clock.millis()));
   }
 
   /**
@@ -105,7 +110,7 @@ public class Bindings {
   }
 
   /** Returns the refusal for {@code error}, whose sealed twin may say more than the plain body. */
-  ResponseBuilder refusal(Binding binding, TeePublicKey key, String field, KmsException error) {
+  public ResponseBuilder refusal(Binding binding, TeePublicKey key, String field, KmsException error) {
     Response refusal = Errors.answer(error);
     return refusal(binding, key, field, refusal, Errors.bodyInEnvelope(refusal, error));
   }

@@ -1,5 +1,7 @@
 package io.novakms.secret.custody;
 
+import io.novakms.tee.Envelope;
+import io.novakms.auth.Binding;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,6 +27,9 @@ import java.util.Objects;
 public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, Instant at) {
   /** The {@code type} of the message. */
   public static final String TYPE = "custody_share";
+
+  /** The route that takes offers. */
+  public static final String ROUTE = "/custody/shares";
 
   static final String TYPE_FIELD = "type";
   private static final String PURPOSE = "purpose";
@@ -63,6 +68,14 @@ public record ShareOffer(Purpose purpose, CustodyFile file, SecretShare share, I
         files.read(json.path(FILE)),
         share(json),
         Instant.ofEpochMilli(json.path(AT).longValue()));
+  }
+
+  /**
+   * Returns what ties a response to the request with this {@code envelope}. A custodian signs
+   * nothing, so the ciphertext in lower-case hex takes the place of a signature.
+   */
+  public static Binding bindingOf(Envelope envelope) {
+    return Binding.of("POST", ROUTE, Hex.encode(envelope.sealed().ciphertext()));
   }
 
   /** The JSON form, with the share in it: to be sealed at once. */

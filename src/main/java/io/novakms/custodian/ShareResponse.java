@@ -1,0 +1,88 @@
+package io.novakms.custodian;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.auth.Binding;
+import io.novakms.model.KmsException;
+import io.novakms.model.TeePublicKey;
+import io.novakms.secret.custody.CustodianKey;
+import io.novakms.secret.custody.ShareVerdict;
+import io.novakms.secret.custody.ShareVerdict.Result;
+import io.novakms.tool.NodeClient;
+import io.novakms.tool.Terminal;
+
+/**
+ * A node's sealed response to a share.
+ *
+ * @param content the plaintext
+ * @param isAccepted whether the content is a verdict, and not a refusal
+ * @param isBound whether it names this request. The verdicts of older nodes do not
+ */
+record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
+  /**
+   * Opens the response of {@code node} to {@code request}.
+   *
+   * @throws UnknownOutcomeException unless that node sealed it, and for no other request
+   */
+  static ShareResponse open(
+      NodeClient.Answer answer, CustodianKey key, TeePublicKey node, Binding request) {
+    if (!answer.isGood() && !answer.body().has("sealed")) {
+      throw new UnknownOutcomeException(
+          "a response that anyone can have written says " + error(answer.body()));
+    }
+    JsonNode content;
+    try {
+      content = key.open(node, answer.isGood() ? answer.body() : answer.body().get("sealed"));
+    } catch (KmsException e) {
+      throw new UnknownOutcomeException("the response is not from that node");
+    }
+    boolean isBound = request.isOfAnswerToPeer(content.path(Binding.FIELD), answer.status());
+    if (!isBound && (content.has(Binding.FIELD) || !answer.isGood())) {
+      throw new UnknownOutcomeException("the response belongs to another request");
+    }
+    return new ShareResponse(content, answer.isGood(), isBound);
+  }
+
+  /**
+   * Shows the response, and returns whether it reports success.
+   *
+   * @param isImageProven whether the node runs the image that the custodian named. Any other
+   *     program can report what it likes
+   */
+  boolean show(Report report, boolean isImageProven) {
+    if (!isAccepted) {
+      report.line("refused", error(content));
+      return false;
+    }
+    ShareVerdict verdict;
+    try {
+      verdict = ShareVerdict.parse(content);
+    } catch (KmsException e) {
+      throw new UnknownOutcomeException(e.getMessage());
+    }
+    report.line("result", words(verdict, isImageProven && isBound));
+    if (!isBound) {
+      report.line(
+          "",
+          "NOT PROVEN: this may be the response to an earlier share, because nodes before 1.3.0 do"
+              + " not name the request. Check the node's /status");
+    } else if (!isImageProven) {
+      report.line("", "NOT PROVEN: this is the node's own report, and it may have kept the share");
+    }
+    return verdict.result() != Result.OF_ANOTHER_SECRET;
+  }
+
+  private static String words(ShareVerdict verdict, boolean isProven) {
+    String count = verdict.given() + " of " + verdict.needed() + " shares were given";
+    return switch (verdict.result()) {
+      case COUNTED -> "the share is right; " + count;
+      case RECOVERED -> "the node has the master secret again; " + count;
+      case REHEARSED -> "the shares make the master secret" + (isProven ? "; nothing was kept" : "");
+      case OF_ANOTHER_SECRET ->
+          "the shares are valid but produce a DIFFERENT secret: this file is unusable";
+    };
+  }
+
+  private static String error(JsonNode body) {
+    return Terminal.shown(body.path("code").asText() + ": " + body.path("message").asText());
+  }
+}
