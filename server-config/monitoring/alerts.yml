@@ -670,7 +670,7 @@ groups:
             It is unknown whether the custodians can recover the master secret. Have a threshold of
             them give their shares to one node with --rehearse. If Prometheus keeps less than 90
             days of data, this alert can fire early after a restart of the nodes.
-          runbook: docs/custody.md#rehearse
+          runbook: docs/guide/custody.md#rehearse
 
       - alert: KmsCustodyFileMissing
         expr: >-
@@ -687,7 +687,7 @@ groups:
             The node could not create the file. GET /custody gives the reason, usually that the TEE
             did not sign or the chain did not report its id. Files that were downloaded earlier
             remain valid.
-          runbook: docs/custody.md#the-file
+          runbook: docs/guide/custody.md#the-file
 
       # Only a rehearsal or a recovery shows that custodians have a file for the newest generation.
       - alert: KmsCustodyFileOutdated

@@ -77,7 +77,14 @@ public final class AuditLog {
 
   /** Creates the log of a node with these {@code settings}, which writes through {@code output}. */
   public AuditLog(KmsConfig.Auth settings, LogOutput output, Clock clock, Ticker ticker) {
-    this(LOG, output, settings.auditRequired(), settings.plainAuditNames(), settings.auditSignatures(), clock, ticker);
+    this(
+        LOG,
+        output,
+        settings.auditRequired(),
+        settings.plainAuditNames(),
+        settings.auditSignatures(),
+        clock,
+        ticker);
   }
 
   /** As above, but its lines are formatted and go nowhere. */

@@ -61,8 +61,7 @@ public final class ClusterCaller {
    * @throws CallException with the final refusal, or with what each node said
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body) {
-    return inTurn(
-        node -> attested(body, sent -> node.call(method, route, sent, NODE_TIMEOUT)));
+    return inTurn(node -> attested(body, sent -> node.call(method, route, sent, NODE_TIMEOUT)));
   }
 
   /**

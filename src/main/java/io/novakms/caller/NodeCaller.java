@@ -1,9 +1,7 @@
 package io.novakms.caller;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.novakms.model.Hex;
-import java.security.SecureRandom;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
@@ -11,10 +9,12 @@ import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.WalletKey;
+import io.novakms.model.Hex;
 import io.novakms.peer.PeerHttp;
 import io.novakms.tee.TeeKeys;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -112,8 +112,7 @@ public final class NodeCaller {
   public JsonNode change(Change change, Duration limit) {
     String nonce;
     try {
-      nonce =
-          recentNonce().or(() -> probe(change.probe())).orElseGet(() -> nonce(PROBE_TIMEOUT));
+      nonce = recentNonce().or(() -> probe(change.probe())).orElseGet(() -> nonce(PROBE_TIMEOUT));
     } catch (CallException e) {
       throw e.beforeSending();
     }

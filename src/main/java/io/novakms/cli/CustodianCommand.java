@@ -1,12 +1,12 @@
 package io.novakms.cli;
 
-import io.novakms.tool.ClusterSettings;
-import java.util.Optional;
 import io.novakms.custodian.CustodianCommands;
+import io.novakms.tool.ClusterSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,7 +37,9 @@ final class CustodianCommand {
     protected final ExitCode run() {
       CustodianCommands commands =
           new CustodianCommands(
-              terminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"), Clock.systemUTC(), this::settings);
+              terminal("KMS_CUSTODIAN_PASSWORD", "Give the share?"),
+              Clock.systemUTC(),
+              this::settings);
       boolean succeeded = commands.run(arguments(Map.of())).orElseThrow();
       output().result(commands.result().put("ok", succeeded), () -> {});
       return succeeded ? ExitCode.OK : ExitCode.REFUSED;

@@ -1,10 +1,10 @@
 package io.novakms.cli;
 
-import io.novakms.custodian.UnknownOutcomeException;
 import io.novakms.caller.CallException;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
 import io.novakms.config.TypedUrl;
+import io.novakms.custodian.UnknownOutcomeException;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
@@ -166,7 +166,7 @@ public final class Main {
       return codeOf(call);
     }
     if (e instanceof UnknownOutcomeException
- || e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
+        || e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
       return ExitCode.UNAVAILABLE;
     }
     return e instanceof ToolException || e instanceof KmsException

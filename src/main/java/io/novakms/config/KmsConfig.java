@@ -195,7 +195,8 @@ public record KmsConfig(
    * The protection against an unrelated master secret taking the place of the cluster's.
    *
    * @param asks {@code KMS_NEW_SECRET=ask}: an unrelated secret needs an operator's consent
-   * @param origin {@code KMS_SECRET_ORIGIN}: the hash of a secret that every allowed secret is or continues
+   * @param origin {@code KMS_SECRET_ORIGIN}: the hash of a secret that every allowed secret is or
+   *     continues
    */
   public record Continuity(boolean asks, Optional<SecretHash> origin) {
     /** The default, with which a node follows the chain. */
@@ -427,7 +428,8 @@ public record KmsConfig(
       boolean plainAuditNames,
       boolean limitsPerWallet,
       List<Wallet> operators,
-      boolean auditRequired, boolean auditSignatures) {
+      boolean auditRequired,
+      boolean auditSignatures) {
     /** Checks that limits are positive, and copies the list. */
     public Auth {
       Checks.positive(popTimeout, "the lifetime of a nonce");

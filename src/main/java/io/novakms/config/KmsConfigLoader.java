@@ -110,7 +110,8 @@ public final class KmsConfigLoader {
                 new OlderImages(
                     values.find(Settings.PEER_PREDECESSORS).orElse(List.of()),
                     values.find(Settings.PEER_REFUSED).orElse(List.of()),
-                    values.get(Settings.PEER_LEGACY_HANDOVER), values.get(Settings.STRICT_TRUST))),
+                    values.get(Settings.PEER_LEGACY_HANDOVER),
+                    values.get(Settings.STRICT_TRUST))),
             new KmsConfig.Continuity(
                 values.get(Settings.ASK_FOR_NEW_SECRET), values.find(Settings.SECRET_ORIGIN))),
         new KmsConfig.Tick(
@@ -154,7 +155,8 @@ public final class KmsConfigLoader {
             values.get(Settings.AUDIT_NAMES),
             values.raw(Settings.RATE_LIMIT).filter(value -> value.origin().isSet()).isEmpty(),
             values.find(Settings.OPERATORS).orElse(List.of()),
-            values.get(Settings.AUDIT_REQUIRED), values.get(Settings.AUDIT_SIGNATURES)),
+            values.get(Settings.AUDIT_REQUIRED),
+            values.get(Settings.AUDIT_SIGNATURES)),
         new KmsConfig.Http(
             values.get(Settings.MAX_BODY),
             values.get(Settings.CONSOLE),

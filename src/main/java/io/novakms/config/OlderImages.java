@@ -15,7 +15,10 @@ import java.util.List;
  *     check the cluster's identity, which releases before 1.3.0 can't
  */
 public record OlderImages(
-    List<Measurement> predecessors, List<Measurement> refused, boolean legacyHandover, boolean tiedOnly) {
+    List<Measurement> predecessors,
+    List<Measurement> refused,
+    boolean legacyHandover,
+    boolean tiedOnly) {
   /** The defaults. */
   public static final OlderImages NONE = new OlderImages(List.of(), List.of(), false, false);
 

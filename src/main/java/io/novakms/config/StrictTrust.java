@@ -33,7 +33,8 @@ final class StrictTrust {
           "the registries' owners could plant a secret. A new cluster creates its secret with a"
               + " first image that is not strict; see docs/guide/verify.md");
     }
-    forbid(Settings.PEER_MEASUREMENTS, "these images would get the secret, whatever their settings");
+    forbid(
+        Settings.PEER_MEASUREMENTS, "these images would get the secret, whatever their settings");
     require(Settings.PEER_LEGACY_HANDOVER, false, "the registry's owner could obtain the secret");
     require(Settings.ALLOW_SEED, false, "a seed is known outside the enclave");
     forbid(Settings.SEED, "a seed is known outside the enclave");

@@ -1,9 +1,5 @@
 package io.novakms.custodian;
 
-import java.util.Map;
-import io.novakms.tool.UnnamedImage;
-import io.novakms.tool.ClusterSettings;
-import java.util.function.Supplier;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.TypedPath;
@@ -17,15 +13,19 @@ import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
+import io.novakms.tool.UnnamedImage;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The operations behind both {@code nova-kms custodian} and {@link CustodianTool}. */
 public final class CustodianCommands {
@@ -138,13 +138,7 @@ public final class CustodianCommands {
     Purpose purpose = arguments.has("--rehearse") ? Purpose.REHEARSE : Purpose.RECOVER;
     ShareDelivery giving =
         new ShareDelivery(
-            file,
-            key,
-            node,
-            registry(file, rpc, arguments),
-            proof(arguments),
-            report,
-            clock);
+            file, key, node, registry(file, rpc, arguments), proof(arguments), report, clock);
     return giving.give(purpose, warning, () -> arguments.has("--yes") || terminal.agrees());
   }
 

@@ -1,14 +1,14 @@
 package io.novakms.custodian;
 
-import io.novakms.tool.ClusterSettings;
-import java.util.Optional;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.ProcessTerminal;
 import io.novakms.tool.StandardOptions;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.time.Clock;
+import java.util.Optional;
 import java.util.Set;
 import java.util.logging.LogManager;
 
@@ -74,7 +74,10 @@ public final class CustodianTool {
     }
     try {
       Arguments arguments = Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes"), args);
-      return new CustodianCommands(terminal, clock, () -> ClusterSettings.of(Optional.empty(), Optional.empty(), System.getenv()))
+      return new CustodianCommands(
+              terminal,
+              clock,
+              () -> ClusterSettings.of(Optional.empty(), Optional.empty(), System.getenv()))
           .run(arguments)
           .map(succeeded -> succeeded ? DONE : REFUSED)
           .orElseThrow(

@@ -1,12 +1,12 @@
 package io.novakms.custodian;
 
-import io.novakms.tool.ClusterSettings;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.Member;
 import io.novakms.registry.Web3Chain;
 import io.novakms.secret.custody.ClusterIdentity;
+import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Machine;
 import io.novakms.tool.ToolException;
 import io.novakms.wiring.World;

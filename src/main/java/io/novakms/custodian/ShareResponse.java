@@ -76,7 +76,8 @@ record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
     return switch (verdict.result()) {
       case COUNTED -> "the share is right; " + count;
       case RECOVERED -> "the node has the master secret again; " + count;
-      case REHEARSED -> "the shares make the master secret" + (isProven ? "; nothing was kept" : "");
+      case REHEARSED ->
+          "the shares make the master secret" + (isProven ? "; nothing was kept" : "");
       case OF_ANOTHER_SECRET ->
           "the shares are valid but produce a DIFFERENT secret: this file is unusable";
     };

@@ -1,26 +1,26 @@
 package io.novakms.caller;
 
-import io.novakms.crypto.CryptoProviders;
-import java.time.Duration;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.CallerKind;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.peer.PeerHttp;
 import java.net.URI;
-import java.util.function.Predicate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -31,7 +31,13 @@ class ClusterCallerTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String SIGNATURE = CallerKind.APP.responseHeader();
 
-  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults().withSetting("MAX_APP_STORAGE_BYTES", "1600").withSetting("MAX_KV_VALUE_SIZE_BYTES", "1600"));
+  @AutoClose
+  private static final DevCluster CLUSTER =
+      DevCluster.start(
+          DevOptions.defaults()
+              .withSetting("MAX_APP_STORAGE_BYTES", "1600")
+              .withSetting("MAX_KV_VALUE_SIZE_BYTES", "1600"));
+
   private static final String LIST = "/apps/" + CLUSTER.apps().get(0).id() + "/secrets/list";
   private static final Optional<ObjectNode> EMPTY_BODY =
       Optional.of(JsonNodeFactory.instance.objectNode());

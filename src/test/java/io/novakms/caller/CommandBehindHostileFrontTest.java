@@ -1,11 +1,11 @@
 package io.novakms.caller;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.TestShell;
 import io.novakms.cli.TestShell.Result;
@@ -52,7 +52,8 @@ class CommandBehindHostileFrontTest {
   @AutoClose
   private final TlsEnd registry =
       new TlsEnd(
-          ClusterSettings.of(Optional.of(CLUSTER.settingsFile()), Optional.empty(), Map.of()).rpc());
+          ClusterSettings.of(Optional.of(CLUSTER.settingsFile()), Optional.empty(), Map.of())
+              .rpc());
 
   private final HostileFront hostile = new HostileFront(SEED);
   @TempDir private Path directory;
@@ -121,7 +122,10 @@ class CommandBehindHostileFrontTest {
     try {
       assertTrueOutcomes(
           i -> {
-            await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).until(resumed::getAsBoolean);
+            await()
+                .atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .until(resumed::getAsBoolean);
             return behindFront("node", "drain", "--node", front.url());
           },
           i ->

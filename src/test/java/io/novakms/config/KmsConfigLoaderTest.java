@@ -117,7 +117,8 @@ class KmsConfigLoaderTest {
                 false,
                 true,
                 List.of(),
-                false, false));
+                false,
+                false));
     assertThat(config.http())
         .isEqualTo(
             new KmsConfig.Http(
@@ -266,7 +267,8 @@ class KmsConfigLoaderTest {
                     false,
                     false,
                     List.of(Wallet.parse("ab".repeat(20))),
-                    false, false),
+                    false,
+                    false),
                 new KmsConfig.Http(
                     2000,
                     false,

@@ -1,9 +1,9 @@
 package io.novakms.dev;
 
-import io.novakms.caller.NodeAddress;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;

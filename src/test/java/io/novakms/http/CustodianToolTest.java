@@ -1,12 +1,9 @@
 package io.novakms.http;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.novakms.testing.TlsEnd;
-import io.novakms.caller.HostileFront;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.caller.HostileFront;
 import io.novakms.cli.TestShell;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.custodian.CustodianTool;
@@ -25,6 +22,7 @@ import io.novakms.secret.custody.Purpose;
 import io.novakms.testing.ControlTool;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestTerminal;
+import io.novakms.testing.TlsEnd;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -33,8 +31,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.Provider;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMParser;

@@ -37,7 +37,10 @@ class SignatureAuditTest extends ServedNode {
         .map(audit.last()::get)
         .doesNotContainNull()
         .containsExactly(
-            signed.get("digest"), signed.get("transaction_hash"), address, signed.get("policy_hash"));
+            signed.get("digest"),
+            signed.get("transaction_hash"),
+            address,
+            signed.get("policy_hash"));
   }
 
   @Test

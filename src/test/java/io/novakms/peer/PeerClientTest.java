@@ -399,7 +399,8 @@ class PeerClientTest {
             true,
             true,
             List.of(),
-            false, false);
+            false,
+            false);
 
     assertThat(
             PeerClient.Limits.of(peers, new KmsConfig.Sync(PLENTY, 500, 52_428_800, false), auth))

@@ -1,6 +1,5 @@
 package io.novakms.security;
 
-import io.novakms.devnet.DevChain;
 import static io.novakms.security.Platform.NITRO;
 import static io.novakms.security.Platform.PATIENCE;
 import static io.novakms.security.VerifierContracts.accepts;
@@ -26,6 +25,7 @@ import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
+import io.novakms.devnet.DevChain;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.security.Platform.Node;

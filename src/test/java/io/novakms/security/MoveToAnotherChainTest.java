@@ -1,6 +1,5 @@
 package io.novakms.security;
 
-import io.novakms.devnet.RpcClient;
 import static io.novakms.security.Platform.NITRO;
 import static io.novakms.security.Platform.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import io.novakms.dev.AppKeyFiles;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.DevChain;
+import io.novakms.devnet.RpcClient;
 import io.novakms.model.AppId;
 import io.novakms.registry.AppStatus;
 import io.novakms.security.Platform.Node;
@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual's move of a rotated cluster to a shorter chain with another id and other contracts. */
+/**
+ * The manual's move of a rotated cluster to a shorter chain with another id and other contracts.
+ */
 @Tag("ci")
 class MoveToAnotherChainTest {
   private static final Payments PAYMENTS = new Payments("agent", 10, 86_400);
@@ -103,7 +105,10 @@ class MoveToAnotherChainTest {
     for (String name : List.of("anna", "ben")) {
       Path key = directory.resolve(name);
       custodians.add(
-          run(former, "custodian", "new-key", name, key, "--password-file", password).ok().out().strip());
+          run(former, "custodian", "new-key", name, key, "--password-file", password)
+              .ok()
+              .out()
+              .strip());
     }
     Map<String, String> settings = settings();
     settings.put("KMS_CUSTODIANS", String.join(",", custodians));
@@ -111,7 +116,8 @@ class MoveToAnotherChainTest {
     settings.put("KMS_PEER_ATTESTATION", "require");
     settings.put("KMS_DATA_DIR", Files.createDirectory(directory.resolve("data")).toString());
     Path file = directory.resolve("custody.json");
-    useAndRotate(former.node(EnclaveImage.named("former"), settings).serving(), "--custody-file", file);
+    useAndRotate(
+        former.node(EnclaveImage.named("former"), settings).serving(), "--custody-file", file);
     former.stop();
 
     settings.put("KMS_SECRET_ORIGIN", hash);
@@ -122,9 +128,24 @@ class MoveToAnotherChainTest {
     Files.write(moved, target.clusterSettings().entrySet().stream().map(Object::toString).toList());
     for (String name : List.of("anna", "ben")) {
       Object[] give = {
-        "custodian", "give", file, "--key", directory.resolve(name), "--password-file", password,
-        "--node", node.address().url(), "--rpc", newChain.url(), "--ca", target.tls.file(),
-        "--root", NITRO.root(), "--yes", "--moved-to", moved
+        "custodian",
+        "give",
+        file,
+        "--key",
+        directory.resolve(name),
+        "--password-file",
+        password,
+        "--node",
+        node.address().url(),
+        "--rpc",
+        newChain.url(),
+        "--ca",
+        target.tls.file(),
+        "--root",
+        NITRO.root(),
+        "--yes",
+        "--moved-to",
+        moved
       };
       assertThat(run(target, give).err()).contains("--moved-to requires --measurement");
       run(target, with(give, "--measurement", MOVED.measurement())).ok();
@@ -160,7 +181,8 @@ class MoveToAnotherChainTest {
     assertThat(until(target, "kv", "get", "kept", "--app-keys", keys)).isEqualTo("value");
     until(target, "kv", "put", "new", "--app-keys", keys);
     Object[] second = payment(1);
-    Result refused = await().atMost(PATIENCE).until(() -> run(target, second), r -> r.status() != 3);
+    Result refused =
+        await().atMost(PATIENCE).until(() -> run(target, second), r -> r.status() != 3);
     assertThat(refused.status()).isOne();
     assertThat(refused.err()).contains("budget");
   }
@@ -176,7 +198,14 @@ class MoveToAnotherChainTest {
     Path file = directory.resolve("payment");
     Files.writeString(file, PAYMENTS.pay(nonce, 7).get("transaction").toString());
     return new Object[] {
-      "sign", "agent", "--policy", directory.resolve("policy"), "--transaction", file, "--app-keys", keys
+      "sign",
+      "agent",
+      "--policy",
+      directory.resolve("policy"),
+      "--transaction",
+      file,
+      "--app-keys",
+      keys
     };
   }
 
@@ -190,7 +219,10 @@ class MoveToAnotherChainTest {
   private static void instance(Platform at, AppId app, Path files) {
     TeeKeys own = new AppKeyFiles(files).read(CryptoProviders.available());
     at.register(
-        app, own.walletKey().wallet(), URI.create("https://app.invalid"), own.envelopeKeys().publicKey());
+        app,
+        own.walletKey().wallet(),
+        URI.create("https://app.invalid"),
+        own.envelopeKeys().publicKey());
   }
 
   /** Repeats a command until it succeeds, and returns its output. */

@@ -1,9 +1,5 @@
 package io.novakms.security;
 
-import java.util.Objects;
-import io.novakms.tool.ToolException;
-import io.novakms.tool.NodeClient.ReportedIdentity;
-import io.novakms.tool.NodeClient;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,6 +20,9 @@ import io.novakms.model.Wallet;
 import io.novakms.testing.HttpsFront;
 import io.novakms.testing.HttpsFront.Call;
 import io.novakms.testing.HttpsFront.Reply;
+import io.novakms.tool.NodeClient;
+import io.novakms.tool.NodeClient.ReportedIdentity;
+import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
@@ -35,6 +34,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 

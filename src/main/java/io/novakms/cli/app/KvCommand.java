@@ -1,9 +1,9 @@
 package io.novakms.cli.app;
 
-import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
 import java.net.URLEncoder;

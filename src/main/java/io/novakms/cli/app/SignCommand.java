@@ -1,8 +1,8 @@
 package io.novakms.cli.app;
 
-import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.Output;
 import io.novakms.cli.keys.GenerationOption;
@@ -82,7 +82,7 @@ public final class SignCommand extends AppCommand {
     ObjectNode request = withPayload(identity.deepCopy());
     JsonNode signer =
         generation.checked(nodes.call("POST", "/kms/public-key", Optional.of(identity)));
-    JsonNode signed = 
+    JsonNode signed =
         generation.checked(
             identity.path("policy").has("budgets")
                 ? nodes.change(Change.ofApp("POST", "/kms/sign", request))

@@ -1,6 +1,5 @@
 package io.novakms.cli.keys;
 
-import io.novakms.tool.UnnamedImage;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
@@ -13,6 +12,7 @@ import io.novakms.model.Wallet;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.UnnamedImage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.novakms.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.caller.FailedAttempts;
-import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.auth.Binding;
 import io.novakms.caller.CallException;
+import io.novakms.caller.Change;
+import io.novakms.caller.FailedAttempts;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.caller.NodeCaller;
@@ -40,7 +40,10 @@ final class SignedAccess implements NodeAccess {
         if (e.status() == 404 && e.sealed().isMissingNode() && !isInDoubt) {
           throw new CommandException(
               ExitCode.UNAVAILABLE,
-              caller.node() + " has no /admin routes, which need release 1.1.0, or is too old for '" + operation.word() + "'. Use JMX, or upgrade the node");
+              caller.node()
+                  + " has no /admin routes, which need release 1.1.0, or is too old for '"
+                  + operation.word()
+                  + "'. Use JMX, or upgrade the node");
         }
         if (isInDoubt) {
           failed.add(e);

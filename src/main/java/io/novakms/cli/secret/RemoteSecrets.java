@@ -1,9 +1,9 @@
 package io.novakms.cli.secret;
 
-import io.novakms.caller.Change;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.Output;
@@ -67,8 +67,7 @@ final class RemoteSecrets implements AutoCloseable {
   private ObjectNode write(String operation, SecretName name, ObjectNode fields) {
     ObjectNode request =
         fields.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
-    return (ObjectNode)
-        caller.change(Change.ofPerson(route(operation), request, route("list")));
+    return (ObjectNode) caller.change(Change.ofPerson(route(operation), request, route("list")));
   }
 
   private String route(String operation) {

@@ -1,6 +1,5 @@
 package io.novakms.cli.secret;
 
-import io.novakms.tool.UnnamedImage;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
@@ -13,6 +12,7 @@ import io.novakms.model.SecretName;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.UnnamedImage;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;

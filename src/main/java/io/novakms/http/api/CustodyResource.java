@@ -1,18 +1,18 @@
 package io.novakms.http.api;
 
-import io.novakms.model.KmsException;
-import io.novakms.http.guard.Bindings;
-import io.novakms.auth.Binding;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
+import io.novakms.auth.Binding;
 import io.novakms.auth.RateLimits;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.BodyLimit;
 import io.novakms.http.guard.InboundRequest;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.message.Etags;
+import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFileReader;
@@ -58,7 +58,8 @@ public class CustodyResource {
 
   /** A resource over {@code custody}. */
   @Inject
-  public CustodyResource(Custody custody, Envelopes envelopes, Bindings bindings, RateLimits limits, AuditLog log) {
+  public CustodyResource(
+      Custody custody, Envelopes envelopes, Bindings bindings, RateLimits limits, AuditLog log) {
     this.custody = custody;
     this.envelopes = envelopes;
     this.bindings = bindings;

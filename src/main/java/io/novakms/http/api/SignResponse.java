@@ -1,14 +1,14 @@
 package io.novakms.http.api;
 
-import io.novakms.policy.Policy;
-import io.novakms.model.Wallet;
-import io.novakms.audit.SignatureFacts;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.audit.SignatureFacts;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.SigningAlgorithm;
 import io.novakms.model.AppId;
 import io.novakms.model.Hex;
+import io.novakms.model.Wallet;
+import io.novakms.policy.Policy;
 import io.novakms.signing.Authorization;
 import io.novakms.signing.EthereumTransaction;
 import io.novakms.signing.Signable;

@@ -110,7 +110,8 @@ public class Bindings {
   }
 
   /** Returns the refusal for {@code error}, whose sealed twin may say more than the plain body. */
-  public ResponseBuilder refusal(Binding binding, TeePublicKey key, String field, KmsException error) {
+  public ResponseBuilder refusal(
+      Binding binding, TeePublicKey key, String field, KmsException error) {
     Response refusal = Errors.answer(error);
     return refusal(binding, key, field, refusal, Errors.bodyInEnvelope(refusal, error));
   }

@@ -1,11 +1,11 @@
 package io.novakms.http.guard;
 
-import io.novakms.audit.SignatureFacts;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditEvent;
 import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.audit.AuditLog;
+import io.novakms.audit.SignatureFacts;
 import io.novakms.http.message.Errors;
 import io.novakms.http.message.RequestId;
 import io.novakms.model.AppId;
@@ -210,7 +210,7 @@ public final class RequestAudit {
               outcome,
               Optional.ofNullable(code),
               Optional.of(requestId),
- Optional.ofNullable(signature).filter(facts -> outcome != Outcome.REFUSED)));
+              Optional.ofNullable(signature).filter(facts -> outcome != Outcome.REFUSED)));
     }
   }
 }

@@ -1,16 +1,16 @@
 package io.novakms.secret.custody;
 
-import io.novakms.tee.Envelope;
-import io.novakms.auth.Binding;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.auth.Binding;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
+import io.novakms.tee.Envelope;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
