@@ -1,6 +1,9 @@
 package io.novakms.client;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
@@ -18,18 +21,32 @@ final class AppConfig {
 
   private AppConfig() {}
 
-  /** Returns the setting {@code name}, or null. */
-  static String lookup(String name) {
-    return fromConfig(name).orElseGet(() -> ClientSettings.ofProcess(name));
+  static ClientSettings settings() {
+    return new ClientSettings(
+        AppConfig::lookup, () -> guarded(() -> Optional.of(namesInFiles())).orElse(Set.of()));
   }
 
-  private static Optional<String> fromConfig(String name) {
+  /** Returns the setting {@code name}, or null. */
+  static String lookup(String name) {
+    return guarded(() -> otherSources().getOptionalValue(name, String.class))
+        .orElseGet(() -> ClientSettings.ofProcess(name));
+  }
+
+  /** A server's own sources are left alone, because listing them may need a database. */
+  private static Set<String> namesInFiles() {
+    return StreamSupport.stream(ConfigProvider.getConfig().getConfigSources().spliterator(), false)
+        .filter(source -> source.getOrdinal() == ConfigSource.DEFAULT_ORDINAL)
+        .flatMap(source -> source.getPropertyNames().stream())
+        .collect(Collectors.toSet());
+  }
+
+  private static <T> Optional<T> guarded(Supplier<Optional<T>> read) {
     if (IS_READING.get() != null) {
       return Optional.empty();
     }
     IS_READING.set(true);
     try {
-      return otherSources().getOptionalValue(name, String.class);
+      return read.get();
     } catch (NoClassDefFoundError | IllegalStateException e) {
       // The API is missing, or no implementation of it is ready.
       return Optional.empty();

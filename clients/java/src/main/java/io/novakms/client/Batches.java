@@ -91,8 +91,25 @@ final class Batches {
       singles.addAll(tooLarge);
       tooLarge.clear();
     }
-    singles.forEach(entry -> entry.sendAlone(cluster, deadline));
+    sendAlone(singles, deadline);
     return tooLarge;
+  }
+
+  /** Once one write or charge has failed for lack of the chain, the others would fail alike. */
+  private void sendAlone(List<Entry<?>> entries, Deadline deadline) {
+    Optional<NovaKmsException> outage = Optional.empty();
+    for (Entry<?> entry : entries) {
+      boolean isAlike = entry.needsChain && entry.single.hasEffect();
+      if (isAlike && outage.isPresent()) {
+        entry.report(outage.get());
+        continue;
+      }
+      Optional<NovaKmsException> failure = entry.sendAlone(cluster, deadline);
+      if (isAlike) {
+        outage =
+            failure.filter(e -> e.getCause() instanceof NodeException last && last.isChainOutage());
+      }
+    }
   }
 
   /** Returns one result per entry, or empty if the entries must be sent one by one. */
@@ -120,6 +137,7 @@ final class Batches {
     private final Request single;
     private final Results results;
     private boolean mayBeDone;
+    private boolean needsChain;
 
     Entry(Operation<T> operation, int generation, Results results) {
       this.operation = operation;
@@ -156,7 +174,9 @@ final class Batches {
       }
       Optional<NovaKmsException> failure = Failures.finalRefusal("the node", refusal);
       failure.ifPresent(this::report);
-      mayBeDone |= failure.isEmpty() && status >= 500;
+      mayBeDone |=
+          failure.isEmpty() && status >= 500 && !refusal.code().equals("service_unavailable");
+      needsChain = refusal.isChainOutage();
       return failure.isPresent();
     }
 
@@ -164,16 +184,21 @@ final class Batches {
       results.record(operation, () -> operation.read(new Outcome(content, false)));
     }
 
-    void sendAlone(Requests cluster, Deadline deadline) {
+    /**
+     * Records the result of a single request, and returns the cluster's failure if there is one.
+     */
+    Optional<NovaKmsException> sendAlone(Requests cluster, Deadline deadline) {
       if (deadline.hasPassed()) {
         report(new Unavailable("the batch's deadline passed before " + operation, null));
-        return;
+        return Optional.empty();
       }
       try {
         Outcome outcome = cluster.ask(single, deadline);
         results.record(operation, () -> operation.read(outcome));
+        return Optional.empty();
       } catch (NovaKmsException e) {
         report(e);
+        return Optional.of(e);
       }
     }
 

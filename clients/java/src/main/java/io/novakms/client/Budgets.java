@@ -34,10 +34,10 @@ final class Budgets {
   /** Returns the usage of each budget of {@code policy}, sorted by name. */
   static Map<String, BudgetUsage> usage(JsonNode response, Policy policy) {
     Map<String, BudgetUsage> usage = new TreeMap<>();
-    for (Map.Entry<String, JsonNode> budget : policy.json().path("budgets").properties()) {
-      JsonNode given = response.path("budgets").path(budget.getKey());
+    for (String name : new Fields("budgets", policy.json().path("budgets")).names()) {
+      JsonNode given = response.path("budgets").path(name);
       usage.put(
-          budget.getKey(),
+          name,
           new BudgetUsage(
               amount(given.path("max").asText()),
               amount(given.path("used").asText()),

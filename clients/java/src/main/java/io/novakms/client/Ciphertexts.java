@@ -29,6 +29,10 @@ final class Ciphertexts {
   private static final int HEADER_BYTES = 37;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
+
+  /** The ciphertext must fit into the longest array that every JVM allows. */
+  private static final int MAX_PLAINTEXT_BYTES = Integer.MAX_VALUE - 8 - HEADER_BYTES - TAG_BYTES;
+
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private Ciphertexts() {}
@@ -44,7 +48,7 @@ final class Ciphertexts {
       byte[] rootKey, int generation, byte[] salt, byte[] plaintext, byte[] associatedData) {
     byte[] header = TeeKeys.concat(MAGIC, new byte[] {VERSION, (byte) generation}, salt);
     byte[] ciphertext =
-        Arrays.copyOf(header, Math.addExact(HEADER_BYTES + TAG_BYTES, plaintext.length));
+        Arrays.copyOf(header, HEADER_BYTES + TAG_BYTES + checkedLength(plaintext.length));
     try {
       cipher(Cipher.ENCRYPT_MODE, rootKey, header, associatedData)
           .doFinal(plaintext, 0, plaintext.length, ciphertext, HEADER_BYTES);
@@ -52,6 +56,18 @@ final class Ciphertexts {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this Java cannot encrypt with AES-256-GCM", e);
     }
+  }
+
+  static int checkedLength(int plaintextBytes) {
+    if (plaintextBytes > MAX_PLAINTEXT_BYTES) {
+      throw new IllegalArgumentException(
+          "encrypt takes at most "
+              + MAX_PLAINTEXT_BYTES
+              + " bytes, not "
+              + plaintextBytes
+              + "; split the data into parts");
+    }
+    return plaintextBytes;
   }
 
   /** Derives the root key that {@code ciphertext} names, and decrypts it. */

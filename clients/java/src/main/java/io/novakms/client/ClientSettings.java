@@ -2,11 +2,14 @@ package io.novakms.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -14,10 +17,15 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -26,13 +34,23 @@ import javax.net.ssl.TrustManagerFactory;
  * or else its environment ({@code NOVA_KMS_CLIENT_VIA}). The README of the library has all of them.
  */
 final class ClientSettings {
-  private static final String PREFIX = "nova-kms.client.";
+  static final String PREFIX = "nova-kms.client.";
+  static final Logger LOG = System.getLogger(NovaKms.class.getName());
+
+  private static final String PIN = "cluster-key";
 
   private final UnaryOperator<String> lookup;
+  private final Supplier<Set<String>> otherProperties;
 
   /** Settings that {@code lookup} finds under their full names; null where there is none. */
   ClientSettings(UnaryOperator<String> lookup) {
+    this(lookup, Set::of);
+  }
+
+  /** The same, with the names of the properties that come from elsewhere than this process. */
+  ClientSettings(UnaryOperator<String> lookup, Supplier<Set<String>> otherProperties) {
     this.lookup = lookup;
+    this.otherProperties = otherProperties;
   }
 
   /** Those of this process. */
@@ -43,6 +61,8 @@ final class ClientSettings {
   /** Returns a system property, or else its environment variable, or else null. */
   static String ofProcess(String name) {
     return Optional.ofNullable(System.getProperty(name))
+        // A start script with an unset variable must not lift the pin.
+        .filter(text -> !text.isBlank() || !name.equals(PREFIX + PIN))
         .orElseGet(() -> System.getenv(variable(name)));
   }
 
@@ -63,32 +83,80 @@ final class ClientSettings {
   NovaKms connect() {
     URI capsule = setting("capsule-url", ClientSettings::url).orElse(CapsuleApi.LOCAL);
     Duration deadline = setting("deadline", ClientSettings::deadline).orElse(NovaKms.DEADLINE);
+    // A misspelled name explains a missing setting, so it is reported first.
+    pin(Optional.empty());
     String via = needed("via", text -> text);
-    Optional<String> pin = setting("cluster-key", ClientSettings::address);
-    if (via.equals("capsule") && pin.isPresent()) {
-      String why =
-          "needs NOVA_KMS_CLIENT_VIA=nodes, because in Capsule mode the runtime chooses the nodes";
-      throw wrong("cluster-key", why, null);
-    }
     return switch (via) {
       case "capsule" ->
-          new CapsuleKms(
-              new CapsuleApi(capsule),
-              setting("trusts-absence", Boolean::valueOf).orElse(false),
-              deadline);
-      case "nodes" -> NovaKms.nodes(nodes(pin), keys(capsule), http()).within(deadline);
+          capsule(capsule, setting("trusts-absence", Boolean::valueOf).orElse(false), deadline);
+      case "nodes" -> cluster(nodes(), keys(capsule), http()).within(deadline);
       default -> throw wrong("via", "must be 'capsule' or 'nodes', not '" + via + "'", null);
     };
   }
 
-  private Nodes nodes(Optional<String> pin) {
-    Nodes listed =
+  /** Returns a client of the Capsule runtime, unless a setting needs the nodes. */
+  NovaKms capsule(URI url, boolean trustsAbsence, Duration deadline) {
+    String why =
+        "needs NOVA_KMS_CLIENT_VIA=nodes or NovaKms.nodes(...), because in Capsule mode the runtime"
+            + " chooses the nodes";
+    if (pin(Optional.empty()).isPresent()) {
+      throw wrong(PIN, why, null);
+    }
+    if (find("fallback-nodes").isPresent()) {
+      throw wrong("fallback-nodes", why, null);
+    }
+    return new CapsuleKms(new CapsuleApi(url), trustsAbsence, deadline);
+  }
+
+  /** Returns a client of {@code given}, with the pin and the fallback that the code left open. */
+  NovaKms cluster(Nodes given, InstanceKeys keys, HttpClient http) {
+    Nodes nodes = pin(given.clusterKey()).map(given::pinnedTo).orElse(given);
+    if (nodes.fallback().isEmpty()) {
+      nodes = nodes.withFallback(setting("fallback-nodes", ClientSettings::urls).orElse(List.of()));
+    }
+    if (!nodes.fallback().isEmpty() && nodes.clusterKey().isEmpty()) {
+      String why =
+          "needs a pin, because nothing else proves that these nodes are genuine; set"
+              + " NOVA_KMS_CLIENT_CLUSTER_KEY, or call Nodes.pinnedTo";
+      throw wrong("fallback-nodes", why, null);
+    }
+    return new ClusterKms(new Cluster(nodes, keys, new Http(http)), NovaKms.DEADLINE);
+  }
+
+  /**
+   * Returns the pin of the code, or else that of the settings. Every client is built through here.
+   *
+   * @throws IllegalStateException if the setting is malformed, or its name seems misspelled
+   */
+  Optional<String> pin(Optional<String> inCode) {
+    Optional<String> configured = setting(PIN, ClientSettings::address);
+    if (inCode.isPresent() && configured.isPresent() && !inCode.equals(configured)) {
+      LOG.log(
+          Level.WARNING,
+          "Nova KMS: this client is pinned to %s in code, and not to %s of %s"
+              .formatted(inCode.get(), configured.get(), variable(PREFIX + PIN)));
+    }
+    Optional<String> pin = inCode.or(() -> configured);
+    Set<String> properties = new HashSet<>(System.getProperties().stringPropertyNames());
+    properties.addAll(otherProperties.get());
+    SettingNames.check(System.getenv().keySet(), properties, pin.isPresent());
+    return pin;
+  }
+
+  private Nodes nodes() {
+    Nodes nodes =
         Nodes.registered(
             needed("rpc-url", ClientSettings::url),
             needed("registry", Wallets::normal),
             needed("kms-app-id", BigInteger::new));
-    Nodes nodes = pin.map(listed::pinnedTo).orElse(listed);
     return setting("older-nodes", Boolean::valueOf).orElse(false) ? nodes.withOlderOnes() : nodes;
+  }
+
+  private static List<URI> urls(String text) {
+    return Stream.of(text.split("[,\\s\"']+"))
+        .filter(url -> !url.isEmpty())
+        .map(url -> Node.checked(url(url)))
+        .toList();
   }
 
   private InstanceKeys keys(URI capsule) {
@@ -130,7 +198,7 @@ final class ClientSettings {
   private static String read(String file) {
     try {
       return Json.withoutMark(Files.readString(Path.of(file))).strip();
-    } catch (IOException e) {
+    } catch (IOException | InvalidPathException e) {
       // The cause would quote the path, which is the private key if that was set by mistake.
       throw new IllegalArgumentException(
           "it must name a readable file in UTF-8 (" + e.getClass().getSimpleName() + ")");
@@ -170,7 +238,7 @@ final class ClientSettings {
   }
 
   /** Docker's --env-file and properties files keep the quotes that a shell would remove. */
-  private static String unquoted(String text) {
+  static String unquoted(String text) {
     return text.strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
   }
 

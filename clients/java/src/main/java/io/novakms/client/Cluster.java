@@ -29,7 +29,6 @@ final class Cluster implements Requests {
   private final Http http;
   private final Function<Deadline, Pauses> retries;
   private final Map<Node, NodeClient> clients = new ConcurrentHashMap<>();
-  private final Optional<ClusterKeyPin> pin;
   private final Slots slots = new Slots();
   private volatile Node answered;
 
@@ -40,10 +39,9 @@ final class Cluster implements Requests {
   /** One whose calls are repeated as {@code retries} says. */
   Cluster(Nodes nodes, InstanceKeys keys, Http http, Function<Deadline, Pauses> retries) {
     this.retries = retries;
-    this.nodes = nodes;
+    this.nodes = nodes.fallback().isEmpty() ? nodes : new FallbackNodes(nodes, http, retries);
     this.keys = keys;
     this.http = http;
-    this.pin = nodes.clusterKey().map(clusterKey -> new ClusterKeyPin(clusterKey, http));
   }
 
   @Override
@@ -59,6 +57,9 @@ final class Cluster implements Requests {
         Optional<Outcome> outcome = askEach(round, request, deadline, failures);
         if (outcome.isPresent()) {
           return outcome.get();
+        }
+        if (Thread.currentThread().isInterrupted() || failures.isChainOutage()) {
+          break;
         }
         nodes.noneAnswers();
         // After an upgrade each node has other keys, and refuses what was signed for its old ones.
@@ -80,10 +81,12 @@ final class Cluster implements Requests {
       List<Node> round, Request request, Deadline deadline, Failures failures) {
     failures.begin(round.size());
     for (int i = 0; i < round.size() && !deadline.hasPassed(); i++) {
+      if (Thread.currentThread().isInterrupted() || failures.isMajorityWithoutChain()) {
+        break;
+      }
       Node node = round.get(i);
       try {
         Deadline share = Deadline.in(patience(deadline, round.size() - i));
-        pin.ifPresent(pinned -> pinned.require(node, share.left()));
         if (request.hasEffect()) {
           client(node).requireAdmission(share.left());
         }
@@ -101,13 +104,11 @@ final class Cluster implements Requests {
           if (e.isProven()) {
             answered = node;
           }
-          // A node with "once" repeats the result of an earlier attempt, so its 404 is exact. Every
-          // certified node has it, whatever its unsigned status says.
+          // A node with "once" repeats the result of an earlier attempt, so its 404 is exact.
           boolean mayHaveDeleted =
               request.isWrite()
                   && failures.mayHaveDoneIt()
-                  && pin.isEmpty()
-                  && !client(node).announces("once", patience(deadline, 2));
+                  && !client(node).knowsOnce(patience(deadline, 2));
           return Optional.of(new Outcome(Optional.empty(), mayHaveDeleted));
         }
         failures.add(node, client(node).explain(e, request, patience(deadline, round.size() - i)));
@@ -118,7 +119,7 @@ final class Cluster implements Requests {
 
   private NodeClient client(Node node) {
     return clients.computeIfAbsent(
-        node, added -> new NodeClient(added, keys, http, Clock.systemUTC()));
+        node, added -> new NodeClient(added, keys, http, Clock.systemUTC(), nodes.clusterKey()));
   }
 
   /**
@@ -133,7 +134,6 @@ final class Cluster implements Requests {
     }
     // Whoever left the registry is asked no more.
     clients.keySet().retainAll(all);
-    pin.ifPresent(pinned -> pinned.retain(all));
     return turn;
   }
 

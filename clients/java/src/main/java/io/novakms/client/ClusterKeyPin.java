@@ -4,12 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.StreamSupport;
 
-/** Recognizes the nodes that a pinned cluster key has certified. Safe for use by many threads. */
+/** Checks that a pinned cluster key has certified a node. Safe for use by many threads. */
 final class ClusterKeyPin {
   static final String ROUTE = Endorsements.ROUTE;
 
@@ -17,39 +14,36 @@ final class ClusterKeyPin {
 
   private final String clusterKey;
   private final Http http;
-  private final Set<Node> certified = ConcurrentHashMap.newKeySet();
+  private final Node node;
+  private volatile boolean isCertified;
 
   /** Pins the cluster key with this address, which must be in lower case. */
-  ClusterKeyPin(String clusterKey, Http http) {
+  ClusterKeyPin(Node node, String clusterKey, Http http) {
+    this.node = node;
     this.clusterKey = clusterKey;
     this.http = http;
   }
 
   /**
-   * Checks that the pinned key has signed the wallet and the key that {@code node} is listed with.
-   * A node that has passed is not asked again.
+   * Checks that the pinned key has signed the wallet and the key that the node is listed with. A
+   * node that has passed is not asked again.
    *
    * @throws NodeException if it has not, or if the node can't say now
    */
-  void require(Node node, Duration limit) {
-    if (certified.contains(node)) {
+  void require(Duration limit) {
+    if (isCertified) {
       return;
     }
     String text = "NovaKMS:NodeKey:" + node.wallet() + ":" + TeeKeys.sha256(node.teePubkey());
-    if (StreamSupport.stream(certificates(node, limit).spliterator(), false)
+    if (StreamSupport.stream(certificates(limit).spliterator(), false)
         .limit(MAX_CERTIFICATES)
         .noneMatch(signature -> isByPinnedKey(text, signature.asText()))) {
       throw NodeException.notCertified(clusterKey);
     }
-    certified.add(node);
+    isCertified = true;
   }
 
-  /** Forgets the nodes that are no longer listed. */
-  void retain(Collection<Node> listed) {
-    certified.retainAll(listed);
-  }
-
-  private JsonNode certificates(Node node, Duration limit) {
+  private JsonNode certificates(Duration limit) {
     HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + ROUTE)).build();
     try {
       Answer answer = new Answer(http.send(request, limit), "GET", ROUTE, "");

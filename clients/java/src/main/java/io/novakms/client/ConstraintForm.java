@@ -22,14 +22,35 @@ import java.util.regex.Pattern;
  */
 final class ConstraintForm {
   private static final int MAX_DEPTH = 16;
-  private static final List<String> RANGE = List.of("min", "max", "charge");
+  private static final List<String> RANGE =
+      List.of("min", "max", "charge", "max_seconds_ahead", "min_ratio");
+  static final List<String> BOUNDED = List.of("max_seconds_ahead", "min_ratio", "halves");
+  private static final List<String> HALVES = List.of("uint128", "uint128");
   private static final List<String> MEMBERS =
-      List.of("one_of", "min", "max", "charge", "fields", "items", "each", "call");
+      List.of(
+          "one_of",
+          "min",
+          "max",
+          "charge",
+          "fields",
+          "items",
+          "each",
+          "call",
+          "max_seconds_ahead",
+          "min_ratio",
+          "halves");
   private static final Pattern BUDGET_NAME = Pattern.compile("[a-z][a-z0-9_]{0,31}");
   private static final JsonNode SELF = TextNode.valueOf("self");
 
+  /** The types of the parameters of a function or the parts of a tuple, and a place among them. */
+  private record Siblings(List<String> types, int own) {
+    static final Siblings NONE = new Siblings(List.of(), 0);
+  }
+
   private final Set<String> charged = new TreeSet<>();
   private boolean isNested;
+  private boolean isBounded;
+  private int charges;
 
   /** Returns the names of the budgets that are charged so far. */
   Set<String> charged() {
@@ -41,6 +62,16 @@ final class ConstraintForm {
     return isNested;
   }
 
+  /** Returns whether a constraint so far needs the extension {@code bounded_policies}. */
+  boolean isBounded() {
+    return isBounded;
+  }
+
+  /** Returns how many {@code charge} members were read so far. */
+  int charges() {
+    return charges;
+  }
+
   static void requireBudgetName(Fields place, String name) {
     place.require(
         BUDGET_NAME.matcher(name).matches(),
@@ -50,6 +81,7 @@ final class ConstraintForm {
 
   /** Reads the {@code charge} of a rule or a constraint. */
   JsonNode charge(Fields names) {
+    charges++;
     return set(
         names,
         name -> {
@@ -63,7 +95,7 @@ final class ConstraintForm {
   ObjectNode call(Fields call, int depth) {
     List<String> types = types(FunctionSignature.parse(call.get("function")));
     ObjectNode normal = Json.object().put("function", call.get("function").text());
-    optional(normal, call, "arguments", all -> list(all, types, StructTypes.NONE, depth));
+    optional(normal, call, "arguments", all -> list(all, types, true, StructTypes.NONE, depth));
     return normal;
   }
 
@@ -72,13 +104,15 @@ final class ConstraintForm {
     Map<String, String> members = structs.members(struct);
     ObjectNode normal = Json.object();
     for (String name : fields.only(List.copyOf(members.keySet())).names()) {
-      normal.set(name, constraint(fields.get(name), members.get(name), structs, depth));
+      normal.set(
+          name, constraint(fields.get(name), members.get(name), Siblings.NONE, structs, depth));
     }
     fields.require(!normal.isEmpty(), "must not be empty");
     return normal;
   }
 
-  private JsonNode list(Fields array, List<String> types, StructTypes structs, int depth) {
+  private JsonNode list(
+      Fields array, List<String> types, boolean isTuple, StructTypes structs, int depth) {
     List<Fields> constraints = array.elements();
     array.require(!constraints.isEmpty(), "must not be empty");
     array.require(
@@ -86,21 +120,30 @@ final class ConstraintForm {
         "must have one constraint for each of the " + types.size() + " parameters or parts");
     ArrayNode normal = Json.object().arrayNode();
     for (int i = 0; i < constraints.size(); i++) {
-      normal.add(constraint(constraints.get(i), types.get(i), structs, depth));
+      Siblings siblings = isTuple ? new Siblings(types, i) : Siblings.NONE;
+      normal.add(constraint(constraints.get(i), types.get(i), siblings, structs, depth));
     }
     return normal;
   }
 
-  private JsonNode constraint(Fields constraint, String type, StructTypes structs, int depth) {
+  private JsonNode constraint(
+      Fields constraint, String type, Siblings siblings, StructTypes structs, int depth) {
     constraint.require(depth <= MAX_DEPTH, "must not be nested more than 16 constraints deep");
     List<String> names = constraint.only(MEMBERS).names();
     constraint.require(
         names.size() < 2 || RANGE.containsAll(names),
-        "must have one member; only 'min', 'max' and 'charge' can be combined");
+        "must have one member; only 'min', 'max', 'charge', 'max_seconds_ahead' and 'min_ratio'"
+            + " can be combined");
     ObjectNode normal = Json.object();
     for (String name : names) {
-      normal.set(name, member(name, constraint.get(name), type, structs, depth + 1));
-      isNested |= !name.equals("max") && !name.equals("one_of");
+      Fields given = constraint.get(name);
+      normal.set(
+          name,
+          name.equals("min_ratio")
+              ? ratio(given, type, siblings)
+              : member(name, given, type, structs, depth + 1));
+      isBounded |= BOUNDED.contains(name);
+      isNested |= !name.equals("max") && !name.equals("one_of") && !BOUNDED.contains(name);
     }
     constraint.require(
         !normal.has("min")
@@ -118,17 +161,44 @@ final class ConstraintForm {
         given.require(structs.members(type) != null, "applies only to structs, not to " + type);
         return fields(given, type, structs, depth);
       case "items":
-        return list(given, parts(given, type), structs, depth);
+        return list(given, parts(given, type), !type.endsWith("]"), structs, depth);
+      case "halves":
+        given.require(type.equals("bytes32"), "applies only to bytes32, not to " + type);
+        return list(given, HALVES, false, structs, depth);
+      case "max_seconds_ahead":
+        requireUnsigned(given, type);
+        return PolicyValues.seconds(given, 1);
       case "each":
         given.require(type.endsWith("]"), "applies only to arrays, not to " + type);
-        return constraint(given, element(type), structs, depth);
+        return constraint(given, element(type), Siblings.NONE, structs, depth);
       case "call":
         given.require(type.equals("bytes"), "applies only to bytes, not to " + type);
         return call(given.only(List.of("function", "arguments")), depth);
       default:
-        given.require(AbiTypes.isSized(type, "uint"), "applies only to uintN, not to " + type);
+        requireUnsigned(given, type);
         return name.equals("charge") ? charge(given) : value(given, type);
     }
+  }
+
+  private static void requireUnsigned(Fields member, String type) {
+    member.require(AbiTypes.isSized(type, "uint"), "applies only to uintN, not to " + type);
+  }
+
+  private static JsonNode ratio(Fields ratio, String type, Siblings siblings) {
+    requireUnsigned(ratio, type);
+    List<String> types = siblings.types();
+    ratio.require(
+        !types.isEmpty(), "applies only directly in 'arguments' or in the 'items' of a tuple");
+    Fields of = ratio.only(List.of("of", "times", "per")).get("of");
+    ObjectNode normal = Json.object().set("of", PolicyValues.word(of));
+    int index = number(normal, "of").min(BigInteger.valueOf(types.size())).intValueExact();
+    of.require(
+        index < types.size()
+            && index != siblings.own()
+            && AbiTypes.isSized(types.get(index), "uint"),
+        "must be the index of another uintN in the same list, counted from 0");
+    normal.set("times", PolicyValues.positive(ratio.get("times")));
+    return normal.set("per", PolicyValues.positive(ratio.get("per")));
   }
 
   private JsonNode allowed(Fields one, String type) {

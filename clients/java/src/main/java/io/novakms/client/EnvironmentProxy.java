@@ -9,7 +9,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -17,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The proxy that {@code http_proxy}, {@code https_proxy} and {@code no_proxy} name, in small or
- * capital letters. Java doesn't read them, and an enclave has no other way out. Loopback is always
- * reached directly.
+ * The proxy that {@code http_proxy}, {@code https_proxy}, {@code all_proxy} and {@code no_proxy}
+ * name, in small or capital letters. Java doesn't read them, and an enclave has no other way out.
+ * Loopback is always reached directly.
  */
 final class EnvironmentProxy extends ProxySelector {
   private static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
@@ -35,20 +34,19 @@ final class EnvironmentProxy extends ProxySelector {
   private static final int DEFAULT_PORT = 80;
 
   private final Map<String, String> environment;
-  private final List<String> direct;
+  private final NoProxy direct;
 
   EnvironmentProxy(Map<String, String> environment) {
     this.environment = environment;
-    this.direct =
-        Arrays.stream(variable("no_proxy").orElse("").toLowerCase(Locale.ROOT).split(","))
-            .map(String::strip)
-            .filter(host -> !host.isEmpty())
-            .toList();
+    this.direct = new NoProxy(variable("no_proxy").orElse(""));
   }
 
   @Override
   public List<Proxy> select(URI uri) {
-    return setting(uri).map(EnvironmentProxy::proxy).map(List::of).orElse(DIRECT);
+    return address(uri)
+        .map(proxy -> new InetSocketAddress(proxy.getHostString(), proxy.getPort()))
+        .map(proxy -> List.of(new Proxy(Proxy.Type.HTTP, proxy)))
+        .orElse(DIRECT);
   }
 
   /** Returns the {@code Proxy-Authorization} header for a request to {@code uri}. */
@@ -64,17 +62,26 @@ final class EnvironmentProxy extends ProxySelector {
    * from {@code CONNECT} requests. A value that the user chose for the property stays.
    */
   void allowPassword() {
-    if (variable("https_proxy").flatMap(EnvironmentProxy::userInfo).isPresent()
+    if (forScheme("https").flatMap(EnvironmentProxy::userInfo).isPresent()
         && System.getProperty(DISABLED_SCHEMES) == null) {
       System.setProperty(DISABLED_SCHEMES, "");
     }
   }
 
   private Optional<String> setting(URI uri) {
-    return isDirect(uri.getHost().toLowerCase(Locale.ROOT))
+    return direct.covers(uri)
         ? Optional.empty()
-        : variable(uri.getScheme().toLowerCase(Locale.ROOT) + "_proxy")
-            .map(text -> text.replaceFirst("^[A-Za-z0-9]+://", ""));
+        : forScheme(uri.getScheme().toLowerCase(Locale.ROOT));
+  }
+
+  /** {@code all_proxy} often names a SOCKS proxy for other programs, which is ignored. */
+  private Optional<String> forScheme(String scheme) {
+    return variable(scheme + "_proxy")
+        .or(
+            () ->
+                variable("all_proxy")
+                    .filter(text -> !text.matches("(?i)(?!https?:)[a-z0-9]+://.*")))
+        .map(text -> text.replaceFirst("^[A-Za-z0-9]+://", ""));
   }
 
   /** Splits at the last '@', since passwords are often written without percent-encoding. */
@@ -88,25 +95,18 @@ final class EnvironmentProxy extends ProxySelector {
     return URLDecoder.decode(escaped, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8);
   }
 
-  private boolean isDirect(String host) {
-    boolean isLoopback =
-        host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
-    return isLoopback || direct.stream().anyMatch(name -> covers(name, host));
-  }
-
-  /** Whether {@code host} is {@code name}, or below it. */
-  private static boolean covers(String name, String host) {
-    String domain = name.startsWith(".") ? name.substring(1) : name;
-    return name.equals("*") || host.equals(domain) || host.endsWith("." + domain);
-  }
-
   /**
-   * Checks the proxy setting that applies to {@code uri}, without a DNS lookup.
+   * Returns the proxy for {@code uri}, without a DNS lookup.
    *
-   * @throws IllegalArgumentException if it is malformed
+   * @throws IllegalArgumentException if its setting is malformed
    */
-  void check(URI uri) {
-    setting(uri).ifPresent(EnvironmentProxy::parse);
+  Optional<InetSocketAddress> address(URI uri) {
+    return setting(uri)
+        .map(EnvironmentProxy::parse)
+        .map(
+            proxy ->
+                InetSocketAddress.createUnresolved(
+                    proxy.getHost(), proxy.getPort() < 0 ? DEFAULT_PORT : proxy.getPort()));
   }
 
   private static URI parse(String text) {
@@ -114,20 +114,14 @@ final class EnvironmentProxy extends ProxySelector {
       return new URI("http://" + text.substring(text.lastIndexOf('@') + 1)).parseServerAuthority();
     } catch (URISyntaxException e) {
       throw new IllegalArgumentException(
-          "http_proxy and https_proxy must have the form http://[user:password@]host:port");
+          "http_proxy, https_proxy and all_proxy must have the form http://[user:password@]host:port");
     }
-  }
-
-  private static Proxy proxy(String text) {
-    URI uri = parse(text);
-    int port = uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort();
-    return new Proxy(Proxy.Type.HTTP, new InetSocketAddress(uri.getHost(), port));
   }
 
   private Optional<String> variable(String name) {
     String small = environment.get(name);
     String value = small == null ? environment.get(name.toUpperCase(Locale.ROOT)) : small;
-    return Optional.ofNullable(value).map(String::strip).filter(text -> !text.isEmpty());
+    return Optional.ofNullable(value).map(ClientSettings::unquoted).filter(text -> !text.isEmpty());
   }
 
   /** The exchange fails; nothing is to be remembered. */

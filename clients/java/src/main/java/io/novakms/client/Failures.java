@@ -8,9 +8,11 @@ import io.novakms.client.NovaKmsException.StorageFull;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +27,9 @@ final class Failures {
   private final boolean isCharge;
   private final Map<Node, NodeException> latest = new LinkedHashMap<>();
   private final Set<Node> withoutValue = new HashSet<>();
+  private final Set<Node> withoutChain = new HashSet<>();
+  private final List<NodeException> sealedInRound = new ArrayList<>();
+  private final boolean isRead;
   private int nodes;
   private boolean doubtful;
 
@@ -32,11 +37,13 @@ final class Failures {
     this.isConditional = request.isConditional();
     this.isWrite = request.isWrite();
     this.isCharge = request.isCharge();
+    this.isRead = request.method().equals("GET") && !request.route().endsWith("&consistent=true");
   }
 
   /** Another round of {@code nodes} nodes begins. */
   void begin(int nodes) {
     this.nodes = nodes;
+    sealedInRound.clear();
   }
 
   /**
@@ -67,6 +74,11 @@ final class Failures {
     if (!failure.isWordOf(node)) {
       return;
     }
+    sealedInRound.add(failure);
+    if (failure.isChainOutage()) {
+      withoutChain.add(node);
+    }
+    doubtful |= isCharge && failure.code().equals("undecided");
     Optional<NovaKmsException> refusal = finalRefusal(node.toString(), failure);
     if (refusal.isPresent()) {
       throw doubtful && (isWrite || isCharge) && !coversEarlierAttempts(refusal.get())
@@ -117,6 +129,21 @@ final class Failures {
     return doubtful;
   }
 
+  /**
+   * Returns whether so many nodes can't read the chain that the others can't form a majority. A
+   * plain read needs none, because any node may hold the value.
+   */
+  boolean isMajorityWithoutChain() {
+    return !isRead && withoutChain.size() > nodes / 2;
+  }
+
+  /** Returns whether the round that has ended shows that the call must wait for the chain. */
+  boolean isChainOutage() {
+    return isMajorityWithoutChain()
+        || (!sealedInRound.isEmpty()
+            && sealedInRound.stream().allMatch(NodeException::isChainOutage));
+  }
+
   /** Returns whether every node failed in a way that waiting does not change. */
   boolean isHopeless() {
     return latest.size() >= nodes
@@ -165,6 +192,13 @@ final class Failures {
     }
     if ((isWrite || isCharge) && doubtful) {
       return new Unavailable((isWrite ? unknown : maybeCharged) + message, cause);
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      return new Unavailable("the call was interrupted: " + message, cause);
+    }
+    if (isChainOutage()) {
+      return new Unavailable(
+          "the cluster can't read the chain, and needs it for this call: " + message, cause);
     }
     if (!isHopeless()) {
       return new Unavailable("no node answered in time: " + message, cause);

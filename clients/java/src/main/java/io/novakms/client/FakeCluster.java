@@ -56,7 +56,7 @@ final class FakeCluster implements Requests {
     Fields body = new Fields("", request.body().orElseGet(() -> query(request.route())));
     boolean isOnlyPublicKey =
         request.route().equals("/kms/public-key") && !body.json().has("usage");
-    if (!isOnlyPublicKey && !request.extensions().isEmpty()) {
+    if (!isOnlyPublicKey && !PolicyCheck.canEvaluate(request.extensions(), body.get("policy"))) {
       throw new NovaKmsException.Refused(
           "the fake does not evaluate "
               + String.join(" or ", request.extensions())

@@ -139,7 +139,7 @@ final class FakeKeyRoutes {
     request.get("algorithm").require(algorithm == Algorithm.SECP256K1, "must be secp256k1");
     if (json.has("typed_data")) {
       TypedData data = new TypedData(request.get("typed_data"));
-      return new Input(data.digest(), rule -> PolicyCheck.mismatch(rule, data));
+      return new Input(data.digest(), rule -> check.mismatch(rule, data));
     }
     if (json.has("authorization")) {
       return new Input(

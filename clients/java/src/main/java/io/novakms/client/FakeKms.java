@@ -11,8 +11,9 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
  * An in-memory cluster for unit tests. It derives real keys from a seed, signs as a node does,
  * stores values with versions, conditions and lifetimes, and enforces policies. Anyone who knows
  * the seed has the keys, so never send real funds to its addresses. It refuses to use keys with
- * budgets, nested constraints or attested callers. It does not model quotas or rate limits, and no
- * cluster endorses its key proofs. Safe for use by many threads.
+ * budgets, nested constraints, attested callers, or constraints that need call data to be decoded
+ * completely. It does not model quotas or rate limits, and no cluster endorses its key proofs. Safe
+ * for use by many threads.
  */
 public final class FakeKms extends ClusterKms {
   /** A failure that {@link #failNext} injects, named after the exception that the call throws. */

@@ -86,6 +86,9 @@ final class Http {
 
   /** Sends {@code request}, which error messages call {@code label}. */
   HttpResponse<byte[]> send(HttpRequest request, String label, Duration limit) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw NodeException.noAnswer(label + ": interrupted", null).beforeRequest();
+    }
     HttpRequest complete = withProxyPassword(request);
     Future<HttpResponse<byte[]>> answer =
         exchanges.submit(() -> client.send(complete, head -> new BoundedBody(MAX_ANSWER_BYTES)));
@@ -118,7 +121,7 @@ final class Http {
       return request;
     }
     // In the caller's thread, so that a malformed setting is not retried as a failed exchange.
-    proxy.check(request.uri());
+    proxy.address(request.uri());
     Optional<String> authorization = proxy.authorization(request.uri());
     return authorization.isEmpty()
         ? request

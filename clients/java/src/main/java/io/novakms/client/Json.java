@@ -14,6 +14,7 @@ import java.util.TreeSet;
 
 /** JSON of which there is only one reading: no key twice, and nothing behind the value. */
 final class Json {
+  private static final int FIRST_WITH_LIMITS = 15;
   private static final ObjectReader READER = reader();
 
   private Json() {}
@@ -25,11 +26,13 @@ final class Json {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
-    // The length of an answer is bounded already.
-    mapper
-        .getFactory()
-        .setStreamReadConstraints(
-            StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build());
+    // The length of an answer is bounded already. Jackson has had a limit of its own since 2.15.
+    if (mapper.getFactory().version().getMinorVersion() >= FIRST_WITH_LIMITS) {
+      mapper
+          .getFactory()
+          .setStreamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build());
+    }
     return mapper.reader();
   }
 

@@ -3,6 +3,7 @@ package io.novakms.client;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.Registry.MemberList;
+import java.lang.System.Logger.Level;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -79,6 +80,11 @@ public final class KeyProofVerifier {
    */
   @Deprecated(since = "1.2.0")
   public static KeyProofVerifier of(URI rpc, String kmsRegistry, HttpClient http) {
+    ClientSettings.LOG.log(
+        Level.WARNING,
+        "Nova KMS: KeyProofVerifier.of(rpc, kmsRegistry) accepts proofs that the owner of KMSRegistry"
+            + " has forged. Use KeyProofVerifier.of(rpc, kmsRegistry, appRegistry, kmsAppId), or pin"
+            + " the cluster key.");
     return asking(new Endorsements(rpc, kmsRegistry, Optional.empty(), new Http(http)));
   }
 

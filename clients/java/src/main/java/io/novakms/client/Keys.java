@@ -14,4 +14,9 @@ public record Keys(List<String> names, boolean isComplete) {
   public Keys {
     names = List.copyOf(names);
   }
+
+  /** Returns these keys without those under {@code nova-kms/}: the app's secrets and admins. */
+  public Keys withoutReserved() {
+    return new Keys(Secrets.withoutReserved(names), isComplete);
+  }
 }

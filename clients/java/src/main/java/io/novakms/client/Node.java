@@ -15,6 +15,13 @@ import java.util.Locale;
 public record Node(URI url, String wallet, String teePubkey, boolean binds) {
   /** Checks them, and writes them in one way. */
   public Node {
+    url = checked(url);
+    wallet = Wallets.normal(wallet);
+    teePubkey = TeeKeys.normal(teePubkey);
+  }
+
+  /** Returns the URL of a node without trailing slashes, after checking it. */
+  static URI checked(URI url) {
     String scheme = url.getScheme();
     if (!("https".equals(scheme) || "http".equals(scheme)) || url.getHost() == null) {
       throw new IllegalArgumentException(
@@ -23,9 +30,7 @@ public record Node(URI url, String wallet, String teePubkey, boolean binds) {
     if (url.getUserInfo() != null || url.getQuery() != null || url.getFragment() != null) {
       throw new IllegalArgumentException("the URL of a node must have only a host and a port");
     }
-    url = URI.create(url.toString().replaceAll("/+$", ""));
-    wallet = Wallets.normal(wallet);
-    teePubkey = TeeKeys.normal(teePubkey);
+    return URI.create(url.toString().replaceAll("/+$", ""));
   }
 
   /** A node of the present release. */

@@ -38,16 +38,21 @@ public final class NodeClient {
   private final Clock clock;
   private final Nonces nonces = new Nonces();
   private final AnswerCheck check;
+  private final Optional<ClusterKeyPin> pin;
 
   /** Until when the node's last response is taken to show that it serves this instance. */
   private volatile Deadline admittedUntil = Deadline.in(Duration.ZERO);
 
-  /** A client with {@code keys} of {@code node}. */
+  /**
+   * A client with {@code keys} of {@code node}. If {@code NOVA_KMS_CLIENT_CLUSTER_KEY} is set, the
+   * node must have a certificate from that key.
+   */
   public NodeClient(Node node, InstanceKeys keys, HttpClient http, Clock clock) {
-    this(node, keys, new Http(http), clock);
+    this(node, keys, new Http(http), clock, ClientSettings.ofProcess().pin(Optional.empty()));
   }
 
-  NodeClient(Node node, InstanceKeys keys, Http http, Clock clock) {
+  NodeClient(Node node, InstanceKeys keys, Http http, Clock clock, Optional<String> clusterKey) {
+    this.pin = clusterKey.map(address -> new ClusterKeyPin(node, address, http));
     this.node = node;
     this.keys = keys;
     this.http = http;
@@ -101,6 +106,7 @@ public final class NodeClient {
    */
   JsonNode call(Request request, Duration limit, Runnable onDoubt) {
     Deadline deadline = Deadline.in(limit);
+    pin.ifPresent(pinned -> pinned.require(deadline.left()));
     try {
       return withNonce(request, deadline, onDoubt);
     } catch (NodeException e) {
@@ -185,10 +191,13 @@ public final class NodeClient {
     return route + (route.contains("?") ? "&r=" : "?r=") + Hex.encode(random);
   }
 
-  /** Returns whether the node's unsigned status lists a protocol extension; false if unknown. */
-  boolean announces(String extension, Duration limit) {
+  /**
+   * Returns whether the node recognizes the retries of a write; false if unknown. Every certified
+   * node does, whatever its unsigned status says.
+   */
+  boolean knowsOnce(Duration limit) {
     try {
-      return extensions(limit).contains(extension);
+      return pin.isPresent() || extensions(limit).contains("once");
     } catch (NodeException e) {
       return false;
     }
@@ -214,14 +223,20 @@ public final class NodeClient {
   }
 
   private Set<String> extensions(Duration limit) {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + "/status")).build();
+    return StreamSupport.stream(
+            status(http, node.url(), limit).path("protocol").spliterator(), false)
+        .map(JsonNode::asText)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns what the node at {@code url} says about itself. Nothing proves it. */
+  static JsonNode status(Http http, URI url, Duration limit) {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/status")).build();
     Answer answer = new Answer(http.send(request, limit), "GET", "/status", "");
     if (answer.status() != 200) {
       throw answer.refusal(false);
     }
-    return StreamSupport.stream(answer.error().at("/node/protocol").spliterator(), false)
-        .map(JsonNode::asText)
-        .collect(Collectors.toSet());
+    return answer.error().path("node");
   }
 
   /** A nonce of {@code GET /nonce}, which {@link #call} fetches for itself. */

@@ -27,6 +27,8 @@ public final class NodeException extends RuntimeException {
   /** The code with which a node asks for proof of the enclave that this instance runs in. */
   static final String ATTESTATION_REQUIRED = "attestation_required";
 
+  private static final String CHAIN_UNREACHABLE = "chain_unreachable";
+
   /** Statuses that a node or its front gives to a request that is too large to be read. */
   private static final Set<Integer> TOO_LARGE = Set.of(413, 414, 431);
 
@@ -86,7 +88,9 @@ public final class NodeException extends RuntimeException {
     String why =
         "the policy needs "
             + String.join(" and ", extensions)
-            + "; upgrade the node to 1.2.0 or later";
+            + "; upgrade the node to "
+            + (extensions.contains(Policy.BOUNDED) ? "1.3.0" : "1.2.0")
+            + " or later";
     return new NodeException(
         200, UNSUPPORTED, why, MissingNode.getInstance(), true, Duration.ZERO, true, null);
   }
@@ -179,6 +183,16 @@ public final class NodeException extends RuntimeException {
   /** Returns whether {@code node} sealed this refusal, or signed it and is too old to seal it. */
   boolean isWordOf(Node node) {
     return isProven() || (signed && !node.binds());
+  }
+
+  /** Returns whether the node sealed that it can't do this while it can't read the chain. */
+  boolean isChainOutage() {
+    // Release 1.2.0 names the reason only in the message.
+    return isProven()
+        && status == 503
+        && (proven("reason").equals(CHAIN_UNREACHABLE)
+            || (code.equals("service_unavailable")
+                && said.contains("(" + CHAIN_UNREACHABLE + ")")));
   }
 
   /** Whether the node sealed just this refusal for just this request. */

@@ -40,25 +40,7 @@ public abstract class Nodes {
    * request they are to, and a majority of all nodes has to say that there is no value.
    */
   public Nodes withOlderOnes() {
-    Nodes all = this;
-    return new Nodes() {
-      @Override
-      List<Node> now(Deadline deadline) {
-        return all.now(deadline).stream()
-            .map(node -> new Node(node.url(), node.wallet(), node.teePubkey(), false))
-            .toList();
-      }
-
-      @Override
-      void noneAnswers() {
-        all.noneAnswers();
-      }
-
-      @Override
-      Optional<String> clusterKey() {
-        return all.clusterKey();
-      }
-    };
+    return new AdjustedNodes(this, true, clusterKey(), fallback());
   }
 
   /**
@@ -70,25 +52,39 @@ public abstract class Nodes {
    * @throws IllegalArgumentException if that is not an address
    */
   public Nodes pinnedTo(String clusterKey) {
-    Optional<String> pin = Optional.of(Wallets.checked(clusterKey));
-    Nodes all = this;
-    return new Nodes() {
-      @Override
-      List<Node> now(Deadline deadline) {
-        return all.now(deadline);
-      }
-
-      @Override
-      void noneAnswers() {
-        all.noneAnswers();
-      }
-
-      @Override
-      Optional<String> clusterKey() {
-        return pin;
-      }
-    };
+    return new AdjustedNodes(this, false, Optional.of(Wallets.checked(clusterKey)), fallback());
   }
+
+  /**
+   * Returns the same nodes, with others to use if the registry can't be read and the client has not
+   * read it before. That lets an app restart during an outage of the chain. The client must be
+   * {@linkplain #pinnedTo pinned}, and it uses only nodes that the pinned key has certified.
+   *
+   * @param urls the nodes' URLs, as they are registered
+   * @throws IllegalArgumentException if one is not the URL of a node
+   */
+  public Nodes withFallback(List<URI> urls) {
+    List<URI> checked = urls.stream().map(Node::checked).distinct().toList();
+    return new AdjustedNodes(this, false, clusterKey(), checked);
+  }
+
+  /** Returns the URLs of the nodes to fall back on. */
+  List<URI> fallback() {
+    return List.of();
+  }
+
+  /** Returns whether {@link #now} has a list without reading the registry. */
+  boolean isKnown() {
+    return true;
+  }
+
+  /**
+   * Reads the registry once, unless a list is known.
+   *
+   * @throws NodeException if the provider does not answer before {@code deadline}
+   * @throws IllegalArgumentException if its answer is an error
+   */
+  void readUnlessKnown(Deadline deadline) {}
 
   /** Returns the address of the pinned cluster key, in lower case. */
   Optional<String> clusterKey() {

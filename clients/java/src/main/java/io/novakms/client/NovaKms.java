@@ -36,13 +36,17 @@ public interface NovaKms {
    *
    * @param trustsAbsence whether to believe the runtime that there is no value. It believes that of
    *     any one node, and of whoever answers in a node's place
+   * @throws IllegalStateException if {@code NOVA_KMS_CLIENT_CLUSTER_KEY} is set, because the
+   *     runtime can't honour a pin
    */
   static NovaKms capsule(boolean trustsAbsence) {
-    return new CapsuleKms(new CapsuleApi(CapsuleApi.LOCAL), trustsAbsence, DEADLINE);
+    return ClientSettings.ofProcess().capsule(CapsuleApi.LOCAL, trustsAbsence, DEADLINE);
   }
 
   /**
-   * Speaks to the nodes, over the way out that the environment names ({@code https_proxy}).
+   * Speaks to the nodes, over the way out that the environment names ({@code https_proxy}). If
+   * {@code nodes} has no pin or no fallback, those of {@code NOVA_KMS_CLIENT_CLUSTER_KEY} and
+   * {@code NOVA_KMS_CLIENT_FALLBACK_NODES} apply.
    *
    * @param nodes where they are: {@link Nodes#listed} or {@link Nodes#registered}
    * @param keys those of this instance: {@link InstanceKeys#inEnclave} or {@link InstanceKeys#of}
@@ -57,7 +61,7 @@ public interface NovaKms {
    * @param http must follow no redirects
    */
   static NovaKms nodes(Nodes nodes, InstanceKeys keys, HttpClient http) {
-    return new ClusterKms(new Cluster(nodes, keys, new Http(http)), DEADLINE);
+    return ClientSettings.ofProcess().cluster(nodes, keys, http);
   }
 
   /**
@@ -109,7 +113,8 @@ public interface NovaKms {
   /**
    * Encrypts {@code plaintext} so that only this app can decrypt it. It derives a key of the latest
    * generation, or of the one chosen with {@link #inGeneration}, and encrypts in this process. The
-   * result is 53 bytes longer, and the Python and TypeScript clients can decrypt it too.
+   * result is 53 bytes longer, and the Python and TypeScript clients can decrypt it too. The
+   * plaintext may have up to 2,147,483,586 bytes, and must fit into memory twice.
    *
    * @param associatedData context that is authenticated but not stored, such as a row's id
    * @throws NovaKmsException.Refused in Capsule mode, unless you choose {@code inGeneration(0)}
@@ -240,7 +245,10 @@ public interface NovaKms {
    */
   boolean delete(String key, Write write);
 
-  /** Returns the keys of all values of the app, as {@link #keys(String)} does. */
+  /**
+   * Returns the keys of all values of the app, as {@link #keys(String)} does. They include its
+   * secrets and its list of admins; use {@link Keys#withoutReserved} before you delete them all.
+   */
   Keys keys();
 
   /** The public half of the signing key with this name. There is one under each name. */

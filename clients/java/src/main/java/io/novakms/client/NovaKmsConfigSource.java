@@ -60,7 +60,7 @@ public final class NovaKmsConfigSource implements ConfigSource {
 
   /** Uses the app's {@code nova-kms.client.*} settings, from any of its config sources. */
   public NovaKmsConfigSource() {
-    this(new ConfiguredCluster(new ClientSettings(AppConfig::lookup)));
+    this(new ConfiguredCluster(AppConfig.settings()));
   }
 
   NovaKmsConfigSource(Supplier<Optional<NovaKms>> cluster) {

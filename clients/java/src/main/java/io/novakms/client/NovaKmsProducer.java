@@ -17,6 +17,6 @@ public class NovaKmsProducer {
   @Produces
   @ApplicationScoped
   public NovaKms cluster() {
-    return new ClientSettings(AppConfig::lookup).connect();
+    return AppConfig.settings().connect();
   }
 }

@@ -214,7 +214,7 @@ public final class Operation<T> {
     if (policy.isEmpty()) {
       return new Request("POST", route, Optional.of(fields));
     }
-    ObjectNode body = fields.deepCopy().set("policy", policy.get().json());
+    ObjectNode body = fields.deepCopy().set("policy", policy.get().asWritten());
     String hash = policy.get().hash();
     return new Request(
         "POST",

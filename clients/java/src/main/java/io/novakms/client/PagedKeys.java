@@ -16,6 +16,9 @@ import java.util.function.Function;
  * The keys of an app's values, sorted by their UTF-8 bytes. An iterator fetches one page at a time,
  * each within the client's deadline, so {@code hasNext} can throw a {@link NovaKmsException}. Keys
  * that are written or deleted during the iteration may or may not appear.
+ *
+ * <p>The keys include the app's secrets and its list of admins. Use {@link #withoutReserved} before
+ * you delete every key.
  */
 public final class PagedKeys implements Iterable<String> {
   static final int DEFAULT_PAGE_SIZE = 1000;
@@ -41,6 +44,19 @@ public final class PagedKeys implements Iterable<String> {
    */
   public boolean isComplete() {
     return isComplete;
+  }
+
+  /**
+   * Returns a new listing without the keys under {@code nova-kms/}: the app's secrets and admins.
+   * Ask that listing whether it {@link #isComplete}.
+   */
+  public PagedKeys withoutReserved() {
+    return new PagedKeys(
+        DEFAULT_PAGE_SIZE,
+        after -> {
+          Page page = pageAfter.apply(after);
+          return new Page(Secrets.withoutReserved(page.names()), page.isComplete(), page.next());
+        });
   }
 
   /** Fetches all pages. */

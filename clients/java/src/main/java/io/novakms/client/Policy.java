@@ -14,9 +14,12 @@ import java.util.Set;
  * or hex numbers all give the same hash. Immutable.
  */
 public final class Policy {
+  static final String BOUNDED = "bounded_policies";
+
   private static final int MAX_BYTES = 8192;
 
   private final JsonNode json;
+  private final JsonNode asWritten;
   private final String normalForm;
   private final String hash;
   private final Set<String> extensions;
@@ -24,6 +27,7 @@ public final class Policy {
   Policy(JsonNode given) {
     PolicyForm form = new PolicyForm(new Fields("policy", given));
     json = form.json();
+    asWritten = form.asWritten();
     extensions = form.extensions();
     normalForm = Json.canonical(json);
     byte[] bytes = normalForm.getBytes(StandardCharsets.UTF_8);
@@ -73,6 +77,11 @@ public final class Policy {
   /** Returns the normal form as a tree, which the caller must not change. */
   JsonNode json() {
     return json;
+  }
+
+  /** Returns the form to send: a denial numbers the rules in the order in which they were sent. */
+  JsonNode asWritten() {
+    return asWritten;
   }
 
   @Override

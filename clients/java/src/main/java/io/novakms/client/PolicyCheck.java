@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -17,9 +18,22 @@ import java.util.function.Function;
  */
 record PolicyCheck(PolicyCheck.Caller caller, long blockTime) {
   private static final int SELECTOR_BYTES = 4;
+  private static final int HALF_BITS = 128;
 
   /** The registry's record of the calling version; {@code enrolledAt} is in Unix seconds. */
   record Caller(long version, long enrolledAt, String measurement) {}
+
+  /**
+   * Returns whether the fake can evaluate a policy with these extensions. Of bounded policies it
+   * lacks only those that need call data to be decoded completely.
+   */
+  static boolean canEvaluate(Set<String> extensions, Fields policy) {
+    return Set.of(Policy.BOUNDED).containsAll(extensions)
+        && policy.json().findValues("transaction").stream()
+            .noneMatch(
+                rule ->
+                    ConstraintForm.BOUNDED.stream().anyMatch(name -> rule.findValue(name) != null));
+  }
 
   void requireCaller(Policy policy) {
     Fields callers = new Fields("callers", policy.json().path("callers"));
@@ -40,7 +54,7 @@ record PolicyCheck(PolicyCheck.Caller caller, long blockTime) {
 
   /** Requires that the policy has no rules, or one without a mismatch. */
   static void requireRule(Policy policy, Function<Fields, Optional<String>> mismatch) {
-    Fields allow = new Fields("allow", policy.json().path("allow"));
+    Fields allow = new Fields("allow", policy.asWritten().path("allow"));
     if (!allow.isPresent()) {
       return;
     }
@@ -62,7 +76,7 @@ record PolicyCheck(PolicyCheck.Caller caller, long blockTime) {
     return unless(startsWith(message, rule.get("message").get("prefix").utf8()), "prefix");
   }
 
-  static Optional<String> mismatch(Fields anyRule, TypedData data) {
+  Optional<String> mismatch(Fields anyRule, TypedData data) {
     Fields rule = anyRule.get("typed_data");
     if (!rule.isPresent()) {
       return Optional.of("not a rule for typed_data");
@@ -82,23 +96,36 @@ record PolicyCheck(PolicyCheck.Caller caller, long blockTime) {
     if (!rule.isPresent() || transaction.type > 2) {
       return Optional.of("not a rule for this transaction type");
     }
-    return unless(transaction.chainId.equals(rule.get("chain_id").integer()), "chain_id")
-        .or(() -> unless(contains(rule.get("to"), transaction.to), "to"))
-        .or(() -> unless(isAtMost(transaction.value, rule.get("max_value")), "max_value"))
-        .or(() -> unless(isAtMost(transaction.maxFee, rule.get("max_fee")), "max_fee"))
+    Fields chain = rule.get("chain_id");
+    Fields to = rule.get("to");
+    return unless(
+            isAny(chain)
+                ? transaction.chainId.signum() > 0
+                : transaction.chainId.equals(chain.integer()),
+            "chain_id")
+        .or(
+            () ->
+                unless(isAny(to) ? !transaction.to.isEmpty() : contains(to, transaction.to), "to"))
+        .or(
+            () ->
+                excess(transaction.value, rule.get("max_value").integer()).map("max_value"::concat))
+        .or(() -> excess(transaction.maxFee, rule.get("max_fee").integer()).map("max_fee"::concat))
         .or(() -> callMismatch(rule, transaction.data))
         .or(() -> unless(allowsNonce(rule.get("nonce_limit"), transaction.nonce), "nonce_limit"));
   }
 
-  private static Optional<String> fieldMismatch(Fields fields, TypedData data) {
+  private Optional<String> fieldMismatch(Fields fields, TypedData data) {
     return (fields.isPresent() ? fields.names() : List.<String>of())
         .stream()
-            .filter(name -> !allows(fields.get(name), data.memberType(name), data.memberWord(name)))
-            .map(name -> "fields." + name)
+            .flatMap(
+                name ->
+                    violation(fields.get(name), data.memberType(name), data.memberWord(name))
+                        .map(("fields." + name)::concat)
+                        .stream())
             .findFirst();
   }
 
-  private static Optional<String> callMismatch(Fields rule, byte[] data) {
+  private Optional<String> callMismatch(Fields rule, byte[] data) {
     Fields function = rule.get("function");
     if (!function.isPresent()) {
       return unless(data.length == 0, "data must be empty without a function");
@@ -112,12 +139,14 @@ record PolicyCheck(PolicyCheck.Caller caller, long blockTime) {
     BigInteger words = BigInteger.valueOf((data.length - SELECTOR_BYTES) / AbiTypes.WORD_BYTES);
     BigInteger index = BigInteger.ZERO;
     for (int i = 0; i < arguments.size(); i++) {
-      boolean isAllowed =
-          arguments.get(i).json().isEmpty()
-              || (index.compareTo(words) < 0
-                  && allows(arguments.get(i), parameters.get(i).type(), word(data, index)));
-      if (!isAllowed) {
-        return Optional.of("arguments[" + i + "]");
+      if (!arguments.get(i).json().isEmpty()) {
+        Optional<String> violation =
+            index.compareTo(words) < 0
+                ? violation(arguments.get(i), parameters.get(i).type(), word(data, index))
+                : Optional.of(" is missing");
+        if (violation.isPresent()) {
+          return violation.map(("arguments[" + i + "]")::concat);
+        }
       }
       index = index.add(parameters.get(i).headWords());
     }
@@ -129,13 +158,38 @@ record PolicyCheck(PolicyCheck.Caller caller, long blockTime) {
     return Arrays.copyOfRange(data, start, start + AbiTypes.WORD_BYTES);
   }
 
-  private static boolean allows(Fields constraint, String type, byte[] word) {
-    if (constraint.get("max").isPresent()) {
-      return isAtMost(new BigInteger(1, word), constraint.get("max"));
+  /** Returns the text that follows a field's name if its value violates {@code constraint}. */
+  private Optional<String> violation(Fields constraint, String type, byte[] word) {
+    BigInteger value = new BigInteger(1, word);
+    if (constraint.get("halves").isPresent()) {
+      List<Fields> halves = constraint.get("halves").elements();
+      BigInteger[] parts = value.divideAndRemainder(BigInteger.ONE.shiftLeft(HALF_BITS));
+      return violation(halves.get(0), "uint128", AbiTypes.word(parts[0]))
+          .or(() -> violation(halves.get(1), "uint128", AbiTypes.word(parts[1])));
     }
-    return !constraint.get("one_of").isPresent()
-        || constraint.get("one_of").elements().stream()
-            .anyMatch(value -> Arrays.equals(AbiTypes.word(type, value), word));
+    if (constraint.get("one_of").isPresent()) {
+      return unless(
+          constraint.get("one_of").elements().stream()
+              .anyMatch(listed -> Arrays.equals(AbiTypes.word(type, listed), word)),
+          " is not listed");
+    }
+    Optional<BigInteger> latest =
+        limit(constraint.get("max_seconds_ahead")).map(BigInteger.valueOf(blockTime)::add);
+    return limit(constraint.get("max"))
+        .flatMap(max -> excess(value, max))
+        .or(() -> latest.flatMap(time -> excess(value, time)));
+  }
+
+  private static Optional<BigInteger> limit(Fields member) {
+    return Optional.of(member).filter(Fields::isPresent).map(Fields::integer);
+  }
+
+  private static Optional<String> excess(BigInteger value, BigInteger limit) {
+    return unless(value.compareTo(limit) <= 0, " is " + value + ", but the limit is " + limit);
+  }
+
+  private static boolean isAny(Fields member) {
+    return member.json().equals(PolicyForm.ANY);
   }
 
   private boolean allowsNonce(Fields limit, BigInteger nonce) {

@@ -7,9 +7,9 @@ import static io.novakms.client.PolicyValues.value;
 import static io.novakms.client.PolicyValues.word;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -20,14 +20,18 @@ import java.util.TreeSet;
  * must never change for a policy that was once accepted.
  */
 final class PolicyForm {
+  /** Stands for every contract or every chain in a transaction rule. */
+  static final JsonNode ANY = TextNode.valueOf("any");
+
   private static final int MAX_RULES = 32;
   private static final int MAX_BUDGETS = 8;
   private static final int PCR_BYTES = 48;
-  private static final BigInteger MIN_SECONDS = BigInteger.valueOf(60);
-  private static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
+  private static final int MIN_SECONDS = 60;
 
   private final ConstraintForm constraints = new ConstraintForm();
   private final ObjectNode json = Json.object().put("policy", "1");
+  private final ArrayNode rulesAsWritten = json.arrayNode();
+  private boolean hasAny;
 
   PolicyForm(Fields policy) {
     policy.only(List.of("policy", "callers", "allow", "budgets"));
@@ -51,11 +55,19 @@ final class PolicyForm {
     return json;
   }
 
+  /** Returns the normal form, but with the rules in the user's order and with duplicates. */
+  JsonNode asWritten() {
+    return json.has("allow") ? json.deepCopy().set("allow", rulesAsWritten) : json;
+  }
+
   /** Returns what a node must list in its status to accept the policy. */
   Set<String> extensions() {
     Set<String> names = new TreeSet<>();
     if (constraints.isNested()) {
       names.add("nested_policies");
+    }
+    if (constraints.isBounded() || hasAny) {
+      names.add(Policy.BOUNDED);
     }
     if (json.has("budgets")) {
       names.add("budgets");
@@ -98,16 +110,9 @@ final class PolicyForm {
       Fields budget = budgets.get(name).only(List.of("max", "seconds"));
       ConstraintForm.requireBudgetName(budget, name);
       budget.require(constraints.charged().contains(name), "limits nothing: name it in a 'charge'");
-      BigInteger seconds = new BigInteger(word(budget.get("seconds")).asText());
-      budget
-          .get("seconds")
-          .require(
-              seconds.compareTo(MIN_SECONDS) >= 0 && seconds.compareTo(MAX_SECONDS) <= 0,
-              "must be from " + MIN_SECONDS + " to " + MAX_SECONDS);
-      normal
-          .putObject(name)
-          .put("seconds", seconds.toString())
-          .set("max", positive(budget.get("max")));
+      ObjectNode limits = normal.putObject(name);
+      limits.set("seconds", PolicyValues.seconds(budget.get("seconds"), MIN_SECONDS));
+      limits.set("max", positive(budget.get("max")));
     }
     return normal;
   }
@@ -122,7 +127,9 @@ final class PolicyForm {
           case "typed_data" -> typedData(rule.get(kind));
           default -> message(rule.get(kind));
         };
-    return Json.object().set(kind, normal);
+    ObjectNode whole = Json.object().set(kind, normal);
+    rulesAsWritten.add(whole);
+    return whole;
   }
 
   private JsonNode transaction(Fields rule) {
@@ -137,8 +144,11 @@ final class PolicyForm {
             "nonce_limit",
             "charge"));
     ObjectNode normal = Json.object();
-    normal.set("chain_id", positive(rule.get("chain_id")));
-    normal.set("to", set(rule.get("to"), to -> value(to, "address")));
+    int earlierCharges = constraints.charges();
+    boolean isAnyChain = rule.get("chain_id").json().equals(ANY);
+    boolean isAnyContract = rule.get("to").json().equals(ANY);
+    normal.set("chain_id", isAnyChain ? ANY : positive(rule.get("chain_id")));
+    normal.set("to", isAnyContract ? ANY : set(rule.get("to"), to -> value(to, "address")));
     normal.set("max_value", word(rule.get("max_value")));
     normal.set("max_fee", word(rule.get("max_fee")));
     optional(normal, rule, "nonce_limit", PolicyForm::nonceLimit);
@@ -148,6 +158,15 @@ final class PolicyForm {
     } else {
       rule.get("arguments").require(!rule.json().has("arguments"), "needs 'function'");
     }
+    rule.get("to")
+        .require(
+            !isAnyContract
+                || (normal.has("function") && normal.get("max_value").asText().equals("0")),
+            "can be \"any\" only with a 'function' and a 'max_value' of 0");
+    rule.require(
+        !(isAnyChain || isAnyContract) || constraints.charges() == earlierCharges,
+        "must not have both \"any\" and a 'charge': amounts of different tokens or chains do not add up");
+    hasAny |= isAnyChain || isAnyContract;
     return normal;
   }
 

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 final class PolicyValues {
   private static final int WORD_BITS = 256;
   private static final int EXACT_BITS = 53;
+  private static final BigInteger MAX_SECONDS = BigInteger.valueOf(31_622_400);
   private static final Pattern INTEGER = Pattern.compile("0x0*([0-9a-fA-F]{1,64})|0*([0-9]{1,78})");
 
   private PolicyValues() {}
@@ -47,6 +48,16 @@ final class PolicyValues {
     JsonNode number = word(value);
     value.require(!number.asText().equals("0"), "must be at least 1");
     return number;
+  }
+
+  /** Reads a span of time from {@code min} seconds up to a leap year. */
+  static JsonNode seconds(Fields value, int min) {
+    JsonNode normal = word(value);
+    BigInteger seconds = new BigInteger(normal.asText());
+    value.require(
+        seconds.compareTo(BigInteger.valueOf(min)) >= 0 && seconds.compareTo(MAX_SECONDS) <= 0,
+        "must be from " + min + " to " + MAX_SECONDS);
+    return normal;
   }
 
   private static JsonNode integer(Fields value, int bits) {

@@ -18,9 +18,9 @@ final class RegisteredNodes extends Nodes {
   private static final Duration BETWEEN = Duration.ofSeconds(5);
 
   /** Each attempt delays one call. If no node answers, the registry is asked sooner. */
-  private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
+  static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
 
-  private static final int READ_SHARE = 4;
+  static final int READ_SHARE = 4;
 
   private final Registry registry;
   private final BigInteger appId;
@@ -84,8 +84,14 @@ final class RegisteredNodes extends Nodes {
     }
   }
 
+  @Override
+  boolean isKnown() {
+    return !known.isEmpty();
+  }
+
   /** The first calls of a burst share one read. */
-  private void readUnlessKnown(Deadline deadline) {
+  @Override
+  void readUnlessKnown(Deadline deadline) {
     try {
       if (!reading.tryLock(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
         throw NodeException.noAnswer("the chain provider did not answer in time", null);

@@ -16,12 +16,18 @@ import java.util.regex.Pattern;
 final class Secrets {
   static final String ADMINS_KEY = "nova-kms/admins";
 
+  private static final String RESERVED = "nova-kms/";
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}");
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
   private static final Duration MIN_ATTEMPT = Duration.ofSeconds(2);
 
   private Secrets() {}
+
+  /** Returns {@code keys} without those under which Nova KMS itself stores values. */
+  static List<String> withoutReserved(List<String> keys) {
+    return keys.stream().filter(key -> !key.startsWith(RESERVED)).toList();
+  }
 
   static boolean isName(String name) {
     return NAME.matcher(name).matches();

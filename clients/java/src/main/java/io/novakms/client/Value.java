@@ -1,15 +1,18 @@
 package io.novakms.client;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A stored value.
+ * A stored value. Neither {@code toString} nor Jackson writes its bytes, so that loggers and error
+ * reporters do not get a secret. Other serializers, such as Gson and JSON-B, do write them.
  *
  * @param bytes the plaintext
  * @param updatedAtMs when it was written, in Unix milliseconds; 0 where that is not told
  * @param version names this very value, for {@link Write#ifVersion}; empty where that is not told
  */
 @SuppressWarnings("ArrayRecordComponent")
+@JsonIgnoreProperties(value = "bytes", allowSetters = true)
 public record Value(byte[] bytes, long updatedAtMs, String version) {
   /** The plaintext, read as UTF-8. */
   public String text() {

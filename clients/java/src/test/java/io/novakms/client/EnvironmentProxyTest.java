@@ -3,15 +3,20 @@ package io.novakms.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class EnvironmentProxyTest {
   private static final Map<String, String> ENCLAVE =
@@ -37,6 +42,24 @@ class EnvironmentProxyTest {
     if (port != 0) {
       assertThat(((InetSocketAddress) proxy.address()).getPort()).isEqualTo(port);
     }
+  }
+
+  static Stream<JsonNode> table() {
+    return Vectors.cases("proxies", "cases");
+  }
+
+  @ParameterizedTest
+  @MethodSource("table")
+  void choosesTheSameProxyAsTheOtherClients(JsonNode known) {
+    Fields given = new Fields("", known.get("environment"));
+    Map<String, String> environment = new HashMap<>();
+    given.names().forEach(name -> environment.put(name, given.get(name).text()));
+
+    assertThat(
+            new EnvironmentProxy(environment)
+                .address(URI.create(known.get("url").asText()))
+                .map(proxy -> "http://" + proxy.getHostString() + ":" + proxy.getPort()))
+        .isEqualTo(Optional.ofNullable(known.get("proxy").textValue()));
   }
 
   @Test

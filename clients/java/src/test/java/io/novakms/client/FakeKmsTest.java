@@ -10,6 +10,7 @@ import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.SecretNotSet;
 import io.novakms.client.NovaKmsException.Undecided;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,17 @@ class FakeKmsTest implements StorageContract, SigningContract, GenerationContrac
     rotated.rotate();
     rotated.rotate();
     return rotated;
+  }
+
+  @Test
+  void listingCanLeaveOutSecretsAndAdmins() {
+    FakeKms app = new FakeKms("seed").setSecret("name", "value");
+    app.setAdmins(List.of());
+    app.putMany(Map.of("a", new byte[1], "z", new byte[1]));
+
+    assertThat(app.keys().names()).hasSize(4);
+    assertThat(app.keys().withoutReserved().names()).containsExactly("a", "z");
+    assertThat(app.iterateKeys("", 1).withoutReserved()).containsExactly("a", "z");
   }
 
   @Test

@@ -61,6 +61,7 @@ final class FakeNode implements AutoCloseable {
   volatile boolean lacksBatches;
 
   volatile String status = "{}";
+  volatile String certificates = "{}";
   volatile int errorStatus;
   volatile String errorCode = "a_code";
   volatile String rawBody;
@@ -84,6 +85,7 @@ final class FakeNode implements AutoCloseable {
     server.createContext("/nonce", exchange -> send(exchange, 200, nonceAnswer()));
     server.createContext("/kms/", this::kms);
     server.createContext("/status", exchange -> send(exchange, 200, status));
+    server.createContext(ClusterKeyPin.ROUTE, exchange -> send(exchange, 200, certificates));
     server.setExecutor(threads);
     server.start();
   }

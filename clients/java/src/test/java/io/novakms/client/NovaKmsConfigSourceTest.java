@@ -158,6 +158,14 @@ class NovaKmsConfigSourceTest {
   }
 
   @Test
+  void misspelledPinInTheAppsPropertiesFileIsAnError(@TempDir Path app) {
+    String properties = "nova-kms.client.via=capsule\nnova-kms.client.cluster_key=0x12";
+
+    assertThatThrownBy(() -> inApp(app, properties, () -> new NovaKmsConfigSource().getValue(NAME)))
+        .hasMessageContaining("rename it to nova-kms.client.cluster-key");
+  }
+
+  @Test
   void valueIsNotProtectedIfTheAppTurnsExpressionsOff(@TempDir Path app) throws IOException {
     value("a${b");
 

@@ -8,20 +8,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The client accepts exactly the policies that a node accepts, and gives them the same hash. */
 class PolicyCorpusTest {
   private static final JsonNode AGENTS = Json.object(Vectors.text("/vectors/agents.json"));
 
-  @Test
-  void everyPolicyOfTheCorpusGetsTheVerdictOfTheNode() {
+  @ParameterizedTest
+  @CsvSource({"policy-corpus, 500", "policy-corpus-bounded, 300"})
+  void everyPolicyOfTheCorpusGetsTheVerdictOfTheNode(String corpus, int size) {
     List<? extends JsonNode> cases =
-        Vectors.text("/vectors/policy-corpus.jsonl").lines().map(Json::object).toList();
+        Vectors.text("/vectors/" + corpus + ".jsonl").lines().map(Json::object).toList();
 
-    assertThat(cases).hasSizeGreaterThan(500).filteredOn(known -> !agrees(known)).isEmpty();
+    assertThat(cases).hasSizeGreaterThan(size).filteredOn(known -> !agrees(known)).isEmpty();
   }
 
   private static boolean agrees(JsonNode known) {
@@ -37,7 +38,7 @@ class PolicyCorpusTest {
   }
 
   static Stream<JsonNode> valid() {
-    return Vectors.cases("agents", "policies");
+    return Stream.concat(Vectors.cases("agents", "policies"), Vectors.cases("bounded", "policies"));
   }
 
   @ParameterizedTest
@@ -52,7 +53,7 @@ class PolicyCorpusTest {
   }
 
   static Stream<JsonNode> invalid() {
-    return Vectors.cases("agents", "invalid");
+    return Stream.concat(Vectors.cases("agents", "invalid"), Vectors.cases("bounded", "invalid"));
   }
 
   @ParameterizedTest

@@ -57,6 +57,22 @@ class TrustIT {
   }
 
   @Test
+  void pinnedAppStartsFromItsFallbackWhileTheProviderIsDown() {
+    String urls = "\"http://127.0.0.1:1, " + node.description().path("url").asText() + "/\"\r";
+    NovaKms kms =
+        node.client(
+            Map.of(
+                SETTING,
+                clusterKey,
+                "NOVA_KMS_CLIENT_RPC_URL",
+                "http://127.0.0.1:1",
+                "NOVA_KMS_CLIENT_FALLBACK_NODES",
+                urls));
+
+    assertThat(kms.derive("p")).isEqualTo(node.direct().derive("p"));
+  }
+
+  @Test
   void pinThatCannotBeHonouredIsAnError() {
     assertThatThrownBy(
             () -> node.client(Map.of(SETTING, clusterKey, "NOVA_KMS_CLIENT_VIA", "capsule")))

@@ -1,0 +1,55 @@
+package io.novakms.client;
+
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+
+/** Other nodes, with the options that an app has chosen for them. */
+final class AdjustedNodes extends Nodes {
+  private final Nodes source;
+  private final boolean mayBeOlder;
+  private final Optional<String> clusterKey;
+  private final List<URI> fallback;
+
+  AdjustedNodes(Nodes source, boolean mayBeOlder, Optional<String> clusterKey, List<URI> fallback) {
+    this.source = source;
+    this.mayBeOlder = mayBeOlder;
+    this.clusterKey = clusterKey;
+    this.fallback = fallback;
+  }
+
+  @Override
+  List<Node> now(Deadline deadline) {
+    List<Node> all = source.now(deadline);
+    return mayBeOlder
+        ? all.stream()
+            .map(node -> new Node(node.url(), node.wallet(), node.teePubkey(), false))
+            .toList()
+        : all;
+  }
+
+  @Override
+  void noneAnswers() {
+    source.noneAnswers();
+  }
+
+  @Override
+  boolean isKnown() {
+    return source.isKnown();
+  }
+
+  @Override
+  void readUnlessKnown(Deadline deadline) {
+    source.readUnlessKnown(deadline);
+  }
+
+  @Override
+  Optional<String> clusterKey() {
+    return clusterKey;
+  }
+
+  @Override
+  List<URI> fallback() {
+    return fallback;
+  }
+}

@@ -1,0 +1,128 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.math.BigInteger;
+import java.net.http.HttpClient;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No way of building a client drops the pin, or ignores a misspelled setting, without a word. */
+class PinSettingTest {
+  private static final String PROPERTY = "nova-kms.client.cluster-key";
+  private static final String PIN = "0x" + "11".repeat(20);
+
+  private final InstanceKeys keys = TestKeys.random();
+  @AutoClose private final FakeNode node = new FakeNode(keys.teePubkey());
+  private final Nodes nodes = Nodes.listed(node.node());
+  private final Logger log = Logger.getLogger(NovaKms.class.getName());
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+
+  PinSettingTest() {
+    log.setFilter(entry -> !warnings.add(entry.getMessage()));
+  }
+
+  @AfterEach
+  void restore() {
+    log.setFilter(null);
+    System.clearProperty(PROPERTY);
+    System.clearProperty("nova-kms.client.clusterKey");
+  }
+
+  @Test
+  void clientsThatAreBuiltInCodeUseThePin() {
+    System.setProperty(PROPERTY, PIN);
+    NodeClient single =
+        new NodeClient(node.node(), keys, HttpClient.newHttpClient(), Clock.systemUTC());
+
+    assertThatThrownBy(() -> NovaKms.nodes(nodes, keys).derive("p"))
+        .hasMessageContaining("not_certified");
+    assertThatThrownBy(() -> single.call("GET", Requests.DATA, Optional.empty(), NovaKms.DEADLINE))
+        .hasMessageContaining("not_certified");
+    assertThatIllegalStateException().isThrownBy(NovaKms::capsule).withMessageContaining(PROPERTY);
+    assertThat(node.requests).isEmpty();
+  }
+
+  @Test
+  void pinInCodeWinsWithAWarning() {
+    System.setProperty(PROPERTY, PIN);
+    String own = "0x" + "22".repeat(20);
+
+    assertThatThrownBy(() -> NovaKms.nodes(nodes.pinnedTo(own), keys).derive("p"))
+        .hasMessageContaining(own);
+    assertThat(warnings).singleElement().asString().contains(own, PIN);
+  }
+
+  @Test
+  void misspelledPropertyStopsEveryWayOfBuildingAClient() {
+    System.setProperty("nova-kms.client.clusterKey", PIN);
+
+    assertThat(
+            List.<Runnable>of(
+                NovaKms::configured, NovaKms::capsule, () -> NovaKms.nodes(nodes, keys)))
+        .allSatisfy(
+            build ->
+                assertThatThrownBy(build::run).hasMessageContaining("rename it to " + PROPERTY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "NOVA_KMS_CLIENT_CLUSTERKEY",
+        "NOVA_KMS_CLIENT_CLUSTER_KYE",
+        "nova_kms_client_cluster_key",
+        "NOVA_KMS_CLEINT_CLUSTER_KEY",
+        "\uFEFFNOVA_KMS_CLIENT_CLUSTER_KEY"
+      })
+  void misspelledPinIsAnErrorUnlessAPinIsSet(String name) {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> SettingNames.check(List.of(name), List.of(), false))
+        .withMessageContaining("rename it to NOVA_KMS_CLIENT_CLUSTER_KEY");
+
+    SettingNames.check(List.of(name), List.of(), true);
+    assertThat(warnings).singleElement().asString().endsWith("NOVA_KMS_CLIENT_CLUSTER_KEY");
+  }
+
+  @Test
+  void unknownVariableIsReportedOnceWithTheClosestName() {
+    List<String> names = List.of("NOVA_KMS_CLIENT_RPC_ULR", "NOVA_KMS_CLIENT_VIA", "NOVA_KMS_URL");
+
+    SettingNames.check(names, List.of(), false);
+    SettingNames.check(names, List.of(), false);
+
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("RPC_ULR")
+        .endsWith("NOVA_KMS_CLIENT_RPC_URL");
+  }
+
+  @Test
+  void fallbackWithoutAPinIsRefused() {
+    Nodes unpinned = nodes.withFallback(List.of(node.node().url()));
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> NovaKms.nodes(unpinned, keys))
+        .withMessageContaining("needs a pin");
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void verifierThatTrustsTheRegistrysOwnerLogsAWarning() {
+    KeyProofVerifier.of(node.node().url(), PIN, PIN, BigInteger.ONE);
+    assertThat(warnings).isEmpty();
+
+    KeyProofVerifier.of(node.node().url(), PIN);
+    assertThat(warnings).singleElement().asString().contains("forged");
+  }
+}
