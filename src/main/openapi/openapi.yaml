@@ -2019,8 +2019,13 @@ components:
         - secrets
         - batches
         - cluster
+        - vitals
       properties:
         now: {description: When this was said, type: string, format: date-time}
+        vitals:
+          $ref: "#/components/schemas/ConsoleResponse.VitalsView"
+          description: What an operator asks first
+          type: object
         node:
           $ref: "#/components/schemas/ConsoleResponse.NodeView"
           description: This node
@@ -2199,6 +2204,41 @@ components:
           $ref: "#/components/schemas/StatusResponse.AttestationView"
           description: What it runs, and which other images may have the master secret
           type: object
+    ConsoleResponse.VitalsView:
+      description: >-
+        What an operator asks first. In an enclave, `requests` and `backup` are null unless the
+        caller may read the metrics.
+      type: object
+      required: [development, requests, backup, certificate, balance_wei]
+      properties:
+        development: {description: Whether this is a development node, type: boolean}
+        requests:
+          description: The latest requests of all apps
+          type: [object, "null"]
+          required: [window_ms, answered, refused, failed]
+          properties:
+            window_ms: {description: The time that is covered, type: integer, format: int64}
+            answered: {description: All requests, type: integer, format: int64, minimum: 0}
+            refused: {description: Status 4xx except 404, type: integer, format: int64, minimum: 0}
+            failed: {description: Status 5xx, type: integer, format: int64, minimum: 0}
+        backup:
+          description: The last backup since the node started
+          type: [object, "null"]
+          required: [completed_at]
+          properties:
+            completed_at: {description: When it ended, type: [string, "null"], format: date-time}
+        certificate:
+          description: The TLS certificate of the node's server
+          type: object
+          required: [expires_at, problem, reload_failed]
+          properties:
+            expires_at: {description: When it expires, type: [string, "null"], format: date-time}
+            problem: {description: Why clients reject it, type: [string, "null"]}
+            reload_failed: {description: Whether a new key store was refused, type: boolean}
+        balance_wei:
+          description: The balance of the node's wallet
+          type: [string, "null"]
+          pattern: "^[0-9]+$"
     ConsoleResponse.PastTick:
       description: A tick in short.
       type: object

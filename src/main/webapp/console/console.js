@@ -8,6 +8,7 @@ import { renderGate, renderGateClock } from './gate.js';
 import { renderPicture } from './picture.js';
 import { Poller } from './poller.js';
 import { layOutTicks, renderTicks, renderTicksClock } from './ticks.js';
+import { renderVitals } from './vitals.js';
 
 const CLOCK_MS = 250;
 
@@ -24,6 +25,7 @@ function take(answer) {
   state = { ...answer, saidAt: Date.parse(answer.now), seenAt: Date.now(), gotAt: now };
   lost = null;
   renderGate(state, false);
+  renderVitals(state);
   renderFacts(state);
   renderTicks(state);
   renderCluster(state);

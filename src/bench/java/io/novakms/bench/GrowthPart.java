@@ -57,9 +57,10 @@ final class GrowthPart implements Part {
       addAnswer(
           "/status", new StatusResource(node.observer(), node.config(), node.audit())::status);
       addAnswer("/nodes", new NodesResource(node.observer(), node.health())::nodes);
-      addAnswer(
-          "/console/state",
-          new ConsoleResource(node.observer(), node.config(), node.metrics())::state);
+      ConsoleResource console =
+          new ConsoleResource(
+              node.observer(), node.config(), node.metrics(), node.clients());
+      addAnswer("/console/state", () -> console.stateOf(true));
       node.heartbeat().stop();
     }
 

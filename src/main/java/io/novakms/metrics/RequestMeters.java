@@ -25,6 +25,8 @@ public final class RequestMeters {
   private static final Set<String> METHODS =
       Set.of("GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS");
   private static final String APP_ROUTES = "/kms/";
+  private static final int FIRST_OF_CLIENT = 400;
+  private static final int NOT_FOUND = 404;
   private static final int FIRST_OF_SERVER = 500;
 
   /** With which this node refuses what is right; any other is counted as {@link #OTHER}. */
@@ -36,10 +38,12 @@ public final class RequestMeters {
   private final Ticker ticker;
   private final ConcurrentMap<Kind, Timer> timers = new ConcurrentHashMap<>();
   private final Counts<String> failures = new Counts<>(FAILURES);
+  private final RecentRequests recent;
 
   RequestMeters(Meters meters, Ticker ticker) {
     this.meters = meters;
     this.ticker = ticker;
+    this.recent = new RecentRequests(ticker);
     meters.counters(
         "app.requests.failed",
         "Requests of apps that this node answered with 500 or above, by status",
@@ -67,8 +71,14 @@ public final class RequestMeters {
         .computeIfAbsent(new Kind(known, route, status), this::timer)
         .record(ticker.nanos() - start, TimeUnit.NANOSECONDS);
     if (route.startsWith(APP_ROUTES)) {
+      recent.answered(status >= FIRST_OF_CLIENT && status < FIRST_OF_SERVER && status != NOT_FOUND);
       countIfFailed(status);
     }
+  }
+
+  /** Returns the counts of the apps' latest requests. */
+  public RecentRequests.Totals recent() {
+    return recent.totals();
   }
 
   /** Counts a request of an app as failed if {@code status} is 500 or above. */
@@ -76,6 +86,7 @@ public final class RequestMeters {
     if (status >= FIRST_OF_SERVER) {
       String word = Integer.toString(status);
       failures.add(FAILURES.contains(word) ? word : OTHER);
+      recent.failed();
     }
   }
 

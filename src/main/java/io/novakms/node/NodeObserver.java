@@ -121,6 +121,11 @@ public final class NodeObserver {
     return new ClusterSnapshot(members, health::of, push::status);
   }
 
+  /** Returns what the node's page shows first. */
+  public NodeVitals vitals() {
+    return vitals;
+  }
+
   /** Returns the state of the server's TLS certificates at their latest check. */
   public CertificateStatus certificates() {
     return certificates;

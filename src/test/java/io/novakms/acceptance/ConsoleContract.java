@@ -53,7 +53,7 @@ interface ConsoleContract extends NodeContract {
     Answer moved = http().send("GET", "/console");
 
     assertThat(moved.status()).isEqualTo(302);
-    assertThat(moved.header("Location")).isEqualTo("/console/");
+    assertThat(moved.header("Location")).isEqualTo("console/");
   }
 
   @Test

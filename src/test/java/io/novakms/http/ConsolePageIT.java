@@ -130,6 +130,42 @@ class ConsolePageIT {
   }
 
   @Test
+  void firstCardsShowRequestsBackupCertificateAndEther() {
+    visit("Open");
+
+    assertThat(browser.text(".facts"))
+        .containsSubsequence("18,204 requests", "0 failed, 7 refused in the last 5 min")
+        .containsSubsequence("Last backup", "3 h ago", "61 days left", "0.04987 ETH", "Chain");
+    assertThat(browser.count("[data-urgent]")).isZero();
+    assertThat(browser.text("#development")).isEmpty();
+  }
+
+  @Test
+  void failuresAnExpiredCertificateAndADevelopmentNodeStandOut() {
+    console.lastNodeIsUnreachable = true;
+    console.certificateLeft = Duration.ofDays(-1);
+    console.isDevelopment = true;
+
+    visit("Open");
+
+    assertThat(browser.text("[data-urgent] #requests-note")).startsWith("12 failed");
+    assertThat(browser.text("[data-urgent] #certificate-value")).isEqualTo("Expired");
+    assertThat(browser.text("#development")).startsWith("Development node.");
+    assertThat(browser.faults()).isEmpty();
+    browser.screenshot("urgent");
+  }
+
+  @Test
+  void whatAnEnclaveHidesIsNotShownAsZeroOrNone() {
+    console.showsTraffic = false;
+
+    visit("Open");
+
+    assertThat(browser.text("#requests-value")).isEqualTo("Not shown");
+    assertThat(browser.text("#backup-value")).isEqualTo("Not shown");
+  }
+
+  @Test
   void changesOfAppSecretsAreCounted() {
     visit("Open");
 

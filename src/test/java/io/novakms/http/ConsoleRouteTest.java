@@ -19,6 +19,7 @@ import io.novakms.testing.Members;
 import io.novakms.testing.RawHttp.Answer;
 import io.novakms.testing.TestCaller;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -121,7 +122,8 @@ class ConsoleRouteTest extends ServedNode {
     Answer moved = http.send("GET", "/console");
 
     assertThat(moved.status()).isEqualTo(302);
-    assertThat(moved.header("Location")).isEqualTo("/console/");
+    assertThat(URI.create("https://front.example/kms-1/console").resolve(moved.header("Location")))
+        .hasToString("https://front.example/kms-1/console/");
     assertThat(moved.header("Cache-Control")).isEqualTo("no-store");
   }
 
@@ -219,7 +221,8 @@ class ConsoleRouteTest extends ServedNode {
             "signatures",
             "secrets",
             "batches",
-            "cluster");
+            "cluster",
+            "vitals");
     assertThat(state.at("/gate/open").booleanValue()).isFalse();
     assertThat(state.at("/gate/reason").textValue()).isEqualTo("starting");
     assertThat(state.at("/gate/lease_left_ms").isNull()).isTrue();
@@ -228,6 +231,37 @@ class ConsoleRouteTest extends ServedNode {
     assertThat(state.at("/chain/block").isNull()).isTrue();
     assertThat(state.at("/cluster/members")).hasSize(1);
     assertThat(state.at("/cluster/members/0/state").textValue()).isEqualTo("closed");
+  }
+
+  @Test
+  void stateCountsTheRequestsOfAppsAndTellsUnknownFromNone() {
+    http.send("GET", "/kms/data/some-key");
+
+    JsonNode vitals = state().path("vitals");
+
+    assertThat(vitals.at("/requests/answered").longValue()).isOne();
+    assertThat(vitals.at("/requests/failed").longValue()).isOne();
+    assertThat(vitals.at("/backup/completed_at").isNull()).isTrue();
+    assertThat(vitals.at("/balance_wei").isNull()).isTrue();
+    assertThat(vitals.at("/development").booleanValue()).isFalse();
+  }
+
+  @Test
+  void nodeThatLetsAppsInWithoutASignatureIsADevelopmentNode() {
+    serve(Map.of("KMS_DEV_IDENTITY", "true"));
+
+    assertThat(state().at("/vitals/development").booleanValue()).isTrue();
+  }
+
+  @Test
+  void enclaveShowsItsTrafficAndBackupOnlyToThoseWhoMayReadItsMetrics() {
+    String token = "0123456789abcdef0123456789abcdef";
+    serve(Map.of("IN_ENCLAVE", "true", "KMS_METRICS_TOKEN", token));
+
+    assertThat(state().at("/vitals/requests").isNull()).isTrue();
+    assertThat(state().at("/vitals/backup").isNull()).isTrue();
+    assertThat(http.send("GET", "/console/state", "Authorization: Bearer " + token).body())
+        .contains("answered", "completed_at");
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,9 @@ final class ScriptedConsole implements AutoCloseable {
   volatile String host = "localhost";
   volatile long tick = 100;
   volatile int status = 200;
+  volatile boolean isDevelopment;
+  volatile boolean showsTraffic = true;
+  volatile Duration certificateLeft = Duration.ofDays(61).plusHours(1);
 
   ScriptedConsole() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -172,9 +176,32 @@ final class ScriptedConsole implements AutoCloseable {
           .put("since", now.toString());
     }
     state.set("replication", replication());
+    state.set("vitals", vitals(now));
     state.withObject("/cluster").put("total", nodes);
     IntStream.range(0, nodes).forEach(i -> state.withArray("/cluster/members").add(member(i, now)));
     return state;
+  }
+
+  private JsonNode vitals(Instant now) {
+    Facts requests =
+        new Facts()
+            .with("window_ms", 300_000)
+            .with("answered", 18_204)
+            .with("refused", 7)
+            .with("failed", lastNodeIsUnreachable ? 12 : 0);
+    Facts backup = new Facts().with("completed_at", now.minus(Duration.ofHours(3)));
+    return new Facts()
+        .with("development", isDevelopment)
+        .with("requests", showsTraffic ? requests : null)
+        .with("backup", showsTraffic ? backup : null)
+        .with(
+            "certificate",
+            new Facts()
+                .with("expires_at", now.plus(certificateLeft))
+                .with("problem", certificateLeft.isNegative() ? "certificate_expired" : null)
+                .with("reload_failed", false))
+        .with("balance_wei", "49871234567890123")
+        .json();
   }
 
   private JsonNode replication() {

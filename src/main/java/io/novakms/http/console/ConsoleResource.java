@@ -1,11 +1,15 @@
 package io.novakms.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.auth.ClientAddressResolver;
 import io.novakms.config.KmsConfig;
 import io.novakms.http.console.ConsoleFiles.ConsoleFile;
+import io.novakms.http.guard.InboundRequest;
 import io.novakms.http.guard.PubliclyLimited;
+import io.novakms.http.guard.ScrapeAccess;
 import io.novakms.http.message.Etags;
 import io.novakms.metrics.NodeMetrics;
+import io.novakms.metrics.RecentRequests.Totals;
 import io.novakms.node.NodeObserver;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -24,6 +28,7 @@ import jakarta.ws.rs.core.Request;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.Status;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * {@code /console/}: a page that shows this node and its cluster to people. It only reads, and
@@ -60,18 +65,20 @@ public class ConsoleResource {
   private final NodeObserver observer;
   private final KmsConfig config;
   private final NodeMetrics metrics;
+  private final ClientAddressResolver clients;
 
   /** For the container's proxy, which calls no method of it. */
   public ConsoleResource() {
-    this(null, null, null);
+    this(null, null, null, null);
   }
 
   /** A console that shows what {@code observer} sees and {@code metrics} counted. */
   @Inject
-  public ConsoleResource(NodeObserver observer, KmsConfig config, NodeMetrics metrics) {
+  public ConsoleResource(NodeObserver observer, KmsConfig config, NodeMetrics metrics, ClientAddressResolver clients) {
     this.observer = observer;
     this.config = config;
     this.metrics = metrics;
+    this.clients = clients;
   }
 
   /** The page; without the slash at the end, where it is, since its files are beside it. */
@@ -85,18 +92,32 @@ public class ConsoleResource {
     if (request.getRequestURI().endsWith("/")) {
       return file(ConsoleFiles.PAGE, response, conditions, war);
     }
-    // Not by JAX-RS, which would make the address absolute, as it is seen behind a proxy.
-    response.setHeader(HttpHeaders.LOCATION, request.getContextPath() + PATH + "/");
+    // Relative, so that it stays inside a front's path prefix. JAX-RS would make it absolute.
+    response.setHeader(HttpHeaders.LOCATION, PATH.substring(1) + "/");
     return Response.status(Status.FOUND).build();
   }
 
-  /** What the page shows. */
+  /** What the page shows. An enclave tells about its traffic only those who may read metrics. */
   @GET
   @Path("state")
   @Produces(MediaType.APPLICATION_JSON)
-  public JsonNode state() {
+  public JsonNode state(@Context HttpServletRequest request) {
     requireOn();
-    return ConsoleResponse.of(observer.snapshot(), config, metrics).json();
+    return stateOf(!config.inEnclave() || mayReadMetrics(request));
+  }
+
+  /** Returns what the page shows, with or without the apps' requests and the last backup. */
+  public JsonNode stateOf(boolean showsTraffic) {
+    Optional<Totals> requests =
+        showsTraffic ? Optional.of(metrics.requests().recent()) : Optional.empty();
+    return ConsoleResponse.of(observer.snapshot(), config, metrics)
+        .with("vitals", ConsoleVitals.of(observer.vitals(), observer.certificates(), requests))
+        .json();
+  }
+
+  private boolean mayReadMetrics(HttpServletRequest request) {
+    return config.metrics().enabled()
+        && new ScrapeAccess(config.metrics(), clients).admits(new InboundRequest(request));
   }
 
   /** One of its files. */

@@ -36,25 +36,31 @@ public final class ScrapeAccess {
    *     address is not allowed
    */
   public void require(InboundRequest request) {
-    if (settings.token().isPresent()) {
-      boolean right =
-          request
-              .header("Authorization")
-              .filter(sent -> sent.regionMatches(true, 0, BEARER, 0, BEARER.length()))
-              .map(sent -> sent.substring(BEARER.length()).strip())
-              .filter(sent -> !sent.isEmpty())
-              // In constant time.
-              .filter(sent -> new SensitiveText(sent).equals(settings.token().get()))
-              .isPresent();
-      if (!right) {
-        throw new KmsException(
-            Kind.UNAUTHORIZED, "reading the metrics requires KMS_METRICS_TOKEN as a bearer token");
-      }
-    } else if (!isAllowed(request)) {
-      throw new KmsException(
-          Kind.FORBIDDEN,
-          "this address may not read the metrics: add it to KMS_METRICS_ALLOW, or set a token");
+    if (admits(request)) {
+      return;
     }
+    throw settings.token().isPresent()
+        ? new KmsException(
+            Kind.UNAUTHORIZED, "reading the metrics requires KMS_METRICS_TOKEN as a bearer token")
+        : new KmsException(
+            Kind.FORBIDDEN,
+            "this address may not read the metrics: add it to KMS_METRICS_ALLOW, or set a token");
+  }
+
+  /** Returns whether the caller of {@code request} may read the metrics. */
+  public boolean admits(InboundRequest request) {
+    return settings.token().map(token -> sends(request, token)).orElseGet(() -> isAllowed(request));
+  }
+
+  private static boolean sends(InboundRequest request, SensitiveText token) {
+    return request
+        .header("Authorization")
+        .filter(sent -> sent.regionMatches(true, 0, BEARER, 0, BEARER.length()))
+        .map(sent -> sent.substring(BEARER.length()).strip())
+        .filter(sent -> !sent.isEmpty())
+        // In constant time.
+        .filter(sent -> new SensitiveText(sent).equals(token))
+        .isPresent();
   }
 
   private boolean isAllowed(InboundRequest request) {

@@ -1,0 +1,44 @@
+package io.novakms.http.console;
+
+import io.novakms.http.api.Facts;
+import io.novakms.metrics.RecentRequests;
+import io.novakms.node.CertificateStatus;
+import io.novakms.node.NodeVitals;
+import java.math.BigInteger;
+import java.util.Optional;
+
+/** The first row of the console: what an operator asks first. It has nothing about single apps. */
+final class ConsoleVitals {
+  private ConsoleVitals() {}
+
+  /**
+   * Returns the row. The certificate and the balance are public anyway.
+   *
+   * @param requests empty if the reader may not see what is otherwise only in the metrics; the last
+   *     backup is then left out too
+   */
+  static Facts of(
+      NodeVitals node, CertificateStatus certificate, Optional<RecentRequests.Totals> requests) {
+    return new Facts()
+        .with("development", node.isDevelopment())
+        .with("requests", requests.map(ConsoleVitals::requests))
+        .with(
+            "backup",
+            requests.map(shown -> new Facts().with("completed_at", node.lastBackup().get())))
+        .with(
+            "certificate",
+            new Facts()
+                .with("expires_at", certificate.expiry())
+                .with("problem", certificate.problem())
+                .with("reload_failed", certificate.reloadFailed()))
+        .with("balance_wei", node.balance().get().map(BigInteger::toString));
+  }
+
+  private static Facts requests(RecentRequests.Totals totals) {
+    return new Facts()
+        .with("window_ms", RecentRequests.WINDOW)
+        .with("answered", totals.answered())
+        .with("refused", totals.refused())
+        .with("failed", totals.failed());
+  }
+}

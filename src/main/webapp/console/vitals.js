@@ -1,0 +1,70 @@
+// What an operator asks first: requests, the last backup, the certificate and the wallet.
+
+import { $, attr, show, text } from './dom.js';
+import { ago, count, some, span } from './format.js';
+
+const DAY = 24 * 60 * 60 * 1000;
+const RENEW_WITHIN = 7 * DAY;
+const WEI_PER_ETHER = 1e18;
+const HIDDEN = 'an enclave shows this only to addresses that may read its metrics';
+
+/**
+ * Shows the first row of cards, and marks a development node.
+ *
+ * @param {{now: string, vitals: object}} state the node's latest answer
+ */
+export function renderVitals({ now, vitals }) {
+  show($('development'), vitals.development);
+  card('requests', requests(vitals.requests));
+  card('backup', backup(vitals.backup, Date.parse(now)));
+  card('certificate', certificate(vitals.certificate, Date.parse(now)));
+  card('wallet', wallet(vitals.balance_wei));
+}
+
+/** @typedef {{value: string, note: string, isUrgent?: boolean}} Card */
+
+/**
+ * @param {string} name
+ * @param {Card} content
+ */
+function card(name, { value, note, isUrgent }) {
+  text($(`${name}-value`), value);
+  text($(`${name}-note`), note);
+  attr($(`${name}-value`).parentElement, 'data-urgent', isUrgent ? '' : null);
+}
+
+/** @returns {Card} */
+function requests(recent) {
+  if (recent === null) return { value: 'Not shown', note: HIDDEN };
+  return {
+    value: some(recent.answered, 'request'),
+    note: `${count(recent.failed)} failed, ${count(recent.refused)} refused in the last ${span(recent.window_ms)}`,
+    isUrgent: recent.failed > 0,
+  };
+}
+
+/** @returns {Card} */
+function backup(last, now) {
+  if (last === null) return { value: 'Not shown', note: HIDDEN };
+  return last.completed_at === null
+    ? { value: 'None', note: 'since this node started' }
+    : { value: ago(now - Date.parse(last.completed_at)), note: 'made at this node' };
+}
+
+/** @returns {Card} */
+function certificate({ expires_at: expiry, problem, reload_failed: reloadFailed }, now) {
+  if (expiry === null) return { value: 'Not known', note: 'this node sees no TLS certificate; a front may hold it' };
+  const left = Date.parse(expiry) - now;
+  const value = problem === 'certificate_not_yet_valid' ? 'Not valid yet'
+    : left <= 0 ? 'Expired'
+    : `${left < 2 * DAY ? span(left) : some(Math.floor(left / DAY), 'day')} left`;
+  const advice = reloadFailed ? '; the new key store could not be loaded' : left < RENEW_WITHIN ? '; renew it' : '';
+  return { value, note: `valid until ${expiry.slice(0, 10)}${advice}`, isUrgent: problem !== null || advice !== '' };
+}
+
+/** @returns {Card} */
+function wallet(wei) {
+  if (wei === null) return { value: 'Not known', note: 'the chain has not reported the balance' };
+  const ether = (Number(wei) / WEI_PER_ETHER).toLocaleString('en', { maximumSignificantDigits: 4 });
+  return { value: `${ether} ETH`, note: 'needed only to publish the master secret’s hash' };
+}
