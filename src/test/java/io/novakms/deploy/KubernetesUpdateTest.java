@@ -1,33 +1,61 @@
 package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.config.KmsConfig;
+import io.novakms.http.api.StatusResource;
+import io.novakms.http.message.Json;
+import io.novakms.secret.TestSecrets;
+import io.novakms.testing.ManualTime;
+import io.novakms.testing.TestNode;
+import io.novakms.testing.TestSettings;
+import io.novakms.testing.TestWorld;
+import io.novakms.wiring.NodeGraph;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * {@code kubernetes/update.sh}, with a {@code kubectl} that prints a file of pods in the script's
- * columns: name, revision, readiness and the time of deletion.
+ * columns: name, revision, readiness and the time of deletion. A pod's other files hold its facts
+ * (phase, restarts, the reason for waiting, its start, and the last change of its readiness), its
+ * node's status and its log; {@code kubectl} fails if one is missing.
  */
 class KubernetesUpdateTest {
   private static final String KUBECTL =
       """
       case $* in
-        *"get statefulset"*) echo "2,$OBSERVED,3,$(($(grep -c ',True,$' pods) - YOUNG)),new" ;;
+        *"get statefulset"*) echo "2,$OBSERVED,$(grep -c . pods),$(($(grep -c ',True,$' pods) - YOUNG)),new" ;;
         *"get pods"*) cat pods ;;
         *"create --raw"*/eviction*)
           pod=$(sed 's/.*"name":"//; s/".*//')
           [ "$BUDGET" = 1 ] || exit 1
           echo "$pod" >>evicted
           sed "s/^$pod,.*/$pod,new,$NEW_IS_READY,/" pods >next && mv next pods ;;
+        *"get pod "*) cat "$6.facts" ;;
+        *"get --raw"*/proxy/status) cat "$(echo "$6" | cut -d: -f2).status" ;;
+        *" logs "*) cat "$5.log" ;;
+        *"delete pod"*)
+          echo "$6" >>evicted
+          sed "s/^$6,.*/$6,new,$NEW_IS_READY,/" pods >next && mv next pods ;;
         *) exit 64 ;;
       esac
       """;
+
+  private static final String STARTED = "2026-01-01T00:00:00Z";
+  private static final String NEVER_READY = "," + STARTED + "," + STARTED;
+  private static final String ONCE_READY = "," + STARTED + ",2026-01-02T00:00:00Z";
+  private static final String[] NONE_READY = {"old,False,", "old,False,", "old,False,"};
 
   private final ProcessBuilder script =
       new ProcessBuilder(Path.of("server-config/kubernetes/update.sh").toAbsolutePath().toString());
@@ -88,6 +116,90 @@ class KubernetesUpdateTest {
     set("BUDGET", "0");
 
     assertStops("was refused", "old,True,", "old,True,", "old,True,");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Running,0,", "Running,7,CrashLoopBackOff"})
+  void replacesAllPodsThatRefusedTheirSettingsSinceTheirStart(String container) throws Exception {
+    allPodsHave("facts", container + NEVER_READY);
+    allPodsHave("log", refusal());
+
+    assertThat(run(NONE_READY).status()).isZero();
+    assertThat(evicted()).containsExactly("nova-kms-0", "nova-kms-1", "nova-kms-2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Pending,,,,", "Pending,0,ImagePullBackOff" + NEVER_READY})
+  void replacesAllPodsThatHaveNeverRun(String facts) throws Exception {
+    allPodsHave("facts", facts);
+
+    assertThat(run(NONE_READY).status()).isZero();
+    assertThat(evicted()).hasSize(3);
+  }
+
+  @Test
+  void replacesThePodsWithoutTheSecretAndKeepsItsLastHolder() throws Exception {
+    set("NEW_IS_READY", "False");
+    allPodsHave("facts", "Running,0," + NEVER_READY);
+    allPodsHave("status", status(nodeWithoutSecret()));
+    Files.writeString(
+        directory.resolve("nova-kms-1.status"), status(TestNode.serving(TestSecrets.verified(1)).graph));
+
+    Tool.Outcome outcome = run(NONE_READY);
+
+    assertThat(evicted()).containsExactly("nova-kms-0", "nova-kms-2");
+    assertThat(outcome.status()).isEqualTo(1);
+    assertThat(outcome.printed()).contains("nova-kms-1 may hold the master secret or data");
+  }
+
+  @Test
+  void keepsPodsOfWhichNothingIsKnown() throws Exception {
+    assertStops("may hold the master secret", NONE_READY);
+
+    allPodsHave("facts", "Running,0," + NEVER_READY);
+    allPodsHave("status", "<html>502 Bad Gateway</html>");
+    allPodsHave("log", "gate closed: chain_unreachable");
+    assertStops("may hold the master secret", NONE_READY);
+  }
+
+  @Test
+  void keepsRestartedPodsWhoseVolumesMayHoldAJournal() throws Exception {
+    allPodsHave("facts", "Running,1,CrashLoopBackOff" + ONCE_READY);
+    allPodsHave("log", refusal());
+    assertStops("may hold the master secret", NONE_READY);
+
+    allPodsHave("facts", "Running,1," + ONCE_READY);
+    allPodsHave("status", status(nodeWithoutSecret()));
+    assertStops("may hold the master secret", NONE_READY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"old,True,", "old,False,"})
+  void keepsTheOnlyPod(String pod) throws Exception {
+    assertStops("is the only pod", pod);
+  }
+
+  private static String refusal() {
+    return catchThrowable(() -> TestSettings.with(Map.of("KMS_APP_ID", "4g"))).getMessage();
+  }
+
+  private static NodeGraph nodeWithoutSecret() {
+    ManualTime time = new ManualTime();
+    KmsConfig config = TestSettings.with(Map.of());
+    return new NodeGraph(config, new TestWorld(config, time, time, Runnable::run));
+  }
+
+  private static String status(NodeGraph node) {
+    try (node) {
+      JsonNode status = new StatusResource(node.observer(), node.config(), node.audit()).status();
+      return new String(Json.bytes(status), StandardCharsets.UTF_8);
+    }
+  }
+
+  private void allPodsHave(String file, String content) throws IOException {
+    for (int i = 0; i < NONE_READY.length; i++) {
+      Files.writeString(directory.resolve("nova-kms-" + i + "." + file), content);
+    }
   }
 
   private void assertStops(String why, String... pods) throws Exception {
