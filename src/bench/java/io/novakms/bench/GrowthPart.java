@@ -58,8 +58,7 @@ final class GrowthPart implements Part {
           "/status", new StatusResource(node.observer(), node.config(), node.audit())::status);
       addAnswer("/nodes", new NodesResource(node.observer(), node.health())::nodes);
       ConsoleResource console =
-          new ConsoleResource(
-              node.observer(), node.config(), node.metrics(), node.clients());
+          new ConsoleResource(node.observer(), node.config(), node.metrics(), node.clients());
       addAnswer("/console/state", () -> console.stateOf(true));
       node.heartbeat().stop();
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -46,11 +47,22 @@ final class UnknownSettings {
     Set<String> unknown = new LinkedHashSet<>();
     for (String name : config.getPropertyNames()) {
       boolean isMeant = isOwn(name) ? !isFromKubernetes(config, name) : isAlmostKnown(name);
-      if (isMeant && !known.contains(name)) {
+      if (isMeant && !known.contains(name) && !isReadInCapitals(config, name)) {
         unknown.add(name);
       }
     }
     return unknown.stream().sorted().map(this::warning).toList();
+  }
+
+  /** Payara lists a password alias in lower case, and finds it in any case. */
+  private boolean isReadInCapitals(Config config, String name) {
+    return known.contains(capitals(name))
+        && StreamSupport.stream(config.getConfigSources().spliterator(), false)
+            .filter(source -> source.getPropertyNames().contains(name))
+            .allMatch(
+                source ->
+                    !source.getPropertyNames().contains(capitals(name))
+                        && source.getValue(capitals(name)) != null);
   }
 
   private static boolean isOwn(String name) {

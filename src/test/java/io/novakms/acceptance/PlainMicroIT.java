@@ -56,7 +56,8 @@ class PlainMicroIT {
           .untilAsserted(
               () ->
                   assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
-                      .contains("set up without server-config/payara, see docs/deploy-payara.md")
+                      .contains(
+                          "set up without server-config/payara", "docs/guide/payara-console.md")
                       .contains("404 to every request", "can't delete values", "HTTP/2 is on")
                       .contains("probes have no threads of their own"));
     } finally {

@@ -26,7 +26,9 @@ class EnclaveUserTest {
   @ParameterizedTest
   @CsvSource({"1, 0", "0, 1"})
   void nodeWarnsAndStaysRootIfTheMountAdmitsNoOtherUser(int chown, int probe) throws Exception {
-    assertThat(printed(chown, probe)).contains("runs as root", "expected on Capsule's mount").endsWith("[a b][c]");
+    assertThat(printed(chown, probe))
+        .contains("runs as root", "expected on Capsule's mount")
+        .endsWith("[a b][c]");
   }
 
   private String printed(int chownStatus, int setprivStatus) throws Exception {

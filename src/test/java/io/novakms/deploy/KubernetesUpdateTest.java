@@ -143,7 +143,8 @@ class KubernetesUpdateTest {
     allPodsHave("facts", "Running,0," + NEVER_READY);
     allPodsHave("status", status(nodeWithoutSecret()));
     Files.writeString(
-        directory.resolve("nova-kms-1.status"), status(TestNode.serving(TestSecrets.verified(1)).graph));
+        directory.resolve("nova-kms-1.status"),
+        status(TestNode.serving(TestSecrets.verified(1)).graph));
 
     Tool.Outcome outcome = run(NONE_READY);
 

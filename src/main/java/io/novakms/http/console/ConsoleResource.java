@@ -74,7 +74,8 @@ public class ConsoleResource {
 
   /** A console that shows what {@code observer} sees and {@code metrics} counted. */
   @Inject
-  public ConsoleResource(NodeObserver observer, KmsConfig config, NodeMetrics metrics, ClientAddressResolver clients) {
+  public ConsoleResource(
+      NodeObserver observer, KmsConfig config, NodeMetrics metrics, ClientAddressResolver clients) {
     this.observer = observer;
     this.config = config;
     this.metrics = metrics;

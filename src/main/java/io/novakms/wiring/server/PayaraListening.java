@@ -238,6 +238,7 @@ final class PayaraListening {
     try {
       ServerCheck.ofPayara(alwaysOn, PayaraListener.all(payara))
           .ifPresent(warning -> LOG.log(Level.WARNING, warning));
+      PayaraReadiness.checkEnabled(payara);
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.log(Level.WARNING, "the node cannot check how this Payara is configured", e);
     }

@@ -21,7 +21,18 @@ final class PayaraReadiness {
   /** What Payara takes for the name of the application that a check is of. */
   private static final String NAME = "nova-kms-deployed";
 
+  private static final String TURNED_OFF =
+      "MicroProfile Health is turned off, so every probe at /health fails even while the node serves";
+
   private PayaraReadiness() {}
+
+  /** Logs an error if MicroProfile Health is turned off. */
+  static void checkEnabled(PayaraServices payara) throws ReflectiveOperationException {
+    Method isEnabled = payara.type(SERVICE).getMethod("isEnabled");
+    if (Boolean.FALSE.equals(PayaraServices.call(isEnabled, payara.get(SERVICE)))) {
+      LOG.log(Level.ERROR, ServerCheck.withoutHealthChecks("payara", TURNED_OFF));
+    }
+  }
 
   /** The node is there: its own checks count. */
   static void leaveToNode(PayaraServices payara) {

@@ -50,24 +50,50 @@ final class ServerCheck {
     if (listeners.stream().map(PayaraListener::pool).distinct().count() < 2) {
       lacks.add("probes have no threads of their own, so that a flood of requests delays them");
     }
-    return lacks.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "the server was set up without server-config/payara, see docs/deploy-payara.md: "
-                + String.join("; ", lacks));
+    return warning("payara", lacks);
   }
 
   private static String names(Stream<PayaraListener> listeners) {
     return listeners.map(PayaraListener::name).collect(Collectors.joining(" and "));
   }
 
-  /** What a WildFly lacks. */
-  static Optional<String> ofWildFly(boolean http2) {
-    return http2
-        ? Optional.of(
-            "the server was set up without server-config/wildfly, see docs/deploy-wildfly.md: "
-                + HTTP2
-                + " requests")
-        : Optional.empty();
+  /** Returns what a WildFly lacks besides its health checks. */
+  static Optional<String> ofWildFly(boolean http2, boolean answers404, boolean redirectsConsole) {
+    List<String> lacks = new ArrayList<>();
+    if (answers404) {
+      lacks.add(
+          "while the deployment is disabled or replaced, the server returns 404 to every request,"
+              + " so apps may conclude that their keys are lost");
+    }
+    if (redirectsConsole) {
+      lacks.add("/console/ leads to WildFly's own console instead of the node's page");
+    }
+    if (http2) {
+      lacks.add(HTTP2 + " requests");
+    }
+    return warning("wildfly", lacks);
+  }
+
+  /**
+   * Returns the error for a server that does not run the node's health checks.
+   *
+   * @param directory the server's directory in {@code server-config}
+   * @param cause why it does not, and what its probes say instead
+   */
+  static String withoutHealthChecks(String directory, String cause) {
+    return "THIS SERVER DOES NOT RUN THE NODE'S HEALTH CHECKS: " + cause + ". " + remedy(directory);
+  }
+
+  private static Optional<String> warning(String directory, List<String> lacks) {
+    return lacks.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the server was set up without server-config/%s: %s. %s"
+                .formatted(directory, String.join("; ", lacks), remedy(directory)));
+  }
+
+  private static String remedy(String directory) {
+    return "Stop the server and run server-config/%1$s/configure.sh; see docs/guide/%1$s-console.md"
+        .formatted(directory);
   }
 }

@@ -21,6 +21,7 @@ import javax.management.openmbean.CompositeData;
  */
 record WildFlyBeans(MBeanServer server) {
   private static final String LISTENERS = "jboss.as:subsystem=undertow,server=*,*";
+  private static final String HOSTS = "jboss.as:subsystem=undertow,server=*,host=*";
   private static final String ELYTRON = "jboss.as:subsystem=elytron,";
   private static final Set<String> FILES = Set.of("PKCS12", "JKS");
 
@@ -35,6 +36,45 @@ record WildFlyBeans(MBeanServer server) {
       }
     }
     return false;
+  }
+
+  /** Returns whether the server has the subsystem that runs an application's health checks. */
+  boolean runsHealthChecks() throws JMException {
+    return server.isRegistered(new ObjectName("jboss.as:subsystem=microprofile-health-smallrye"));
+  }
+
+  /** Returns whether a host answers 404 while it has no application. */
+  boolean answers404() throws JMException {
+    for (ObjectName host : server.queryNames(new ObjectName(HOSTS), null)) {
+      ObjectName root = new ObjectName(host + ",location=/");
+      boolean answers404 =
+          server.isRegistered(root)
+              ? server.queryNames(new ObjectName(root + ",filter-ref=*"), null).isEmpty()
+              : value(host, "defaultResponseCode").map(String::valueOf).equals(Optional.of("404"));
+      if (answers404) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether a host sends requests for {@code /console} to WildFly's own console. */
+  boolean redirectsConsole() throws JMException {
+    for (ObjectName host : server.queryNames(new ObjectName(HOSTS), null)) {
+      if (Boolean.FALSE.equals(value(host, "disableConsoleRedirect").orElse(true))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether the configuration file has the value of a system property, not an expression.
+   */
+  boolean storesLiteral(String property) throws JMException {
+    ObjectName bean = new ObjectName("jboss.as.expr:system-property=" + property);
+    return server.isRegistered(bean)
+        && text(bean, "value").filter(value -> !value.startsWith("${")).isPresent();
   }
 
   /** The URL of a listener that speaks plain HTTP; empty where there is none. */

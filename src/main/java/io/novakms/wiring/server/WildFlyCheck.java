@@ -1,5 +1,6 @@
 package io.novakms.wiring.server;
 
+import io.novakms.config.SecretSettings;
 import io.novakms.diagnostics.LogContext;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
@@ -14,7 +15,7 @@ import javax.management.NotificationListener;
 import javax.management.ObjectName;
 
 /**
- * Looks at the WildFly that runs this node, once, and logs what is wrong with its listeners. While
+ * Looks at the WildFly that runs this node, once, and logs what is wrong with its setup. While
  * WildFly boots, it does not tell how it is set up, so that is when it has started.
  */
 final class WildFlyCheck implements NotificationListener {
@@ -23,6 +24,14 @@ final class WildFlyCheck implements NotificationListener {
   private static final String BOOTING = "starting";
   private static final String CANNOT_CHECK =
       "the node cannot read the configuration of this WildFly, so it neither monitors nor reloads its TLS certificate";
+  private static final String NO_HEALTH =
+      "it lacks the subsystem microprofile-health-smallrye, so /health/ready on its management port"
+          + " answers 200 even while the node is closed or drained. Only GET /health on the"
+          + " node's own port is reliable";
+  private static final String EXPOSED =
+      " is a system property, so its value is in the server's configuration file and its history,"
+          + " which other users may be able to read. Change the value, and set it in the server's"
+          + " environment instead; see docs/guide/wildfly-console.md";
 
   private final MBeanServer beans;
   private final ObjectName state;
@@ -95,8 +104,16 @@ final class WildFlyCheck implements NotificationListener {
 
   private void look() throws JMException {
     WildFlyBeans server = new WildFlyBeans(beans);
-    ServerCheck.ofWildFly(server.speaksHttp2())
+    ServerCheck.ofWildFly(server.speaksHttp2(), server.answers404(), server.redirectsConsole())
         .ifPresent(warning -> LOG.log(Level.WARNING, warning));
+    for (String name : SecretSettings.NAMES) {
+      if (server.storesLiteral(name)) {
+        LOG.log(Level.WARNING, name + EXPOSED);
+      }
+    }
+    if (!server.runsHealthChecks()) {
+      LOG.log(Level.ERROR, ServerCheck.withoutHealthChecks("wildfly", NO_HEALTH));
+    }
     List<TlsListener> listeners = server.tlsListeners();
     found.accept(() -> listeners);
   }

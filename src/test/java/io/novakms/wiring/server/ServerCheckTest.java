@@ -23,7 +23,7 @@ class ServerCheckTest {
         .hasValueSatisfying(
             warning ->
                 assertThat(warning)
-                    .contains("server-config/payara", "docs/deploy-payara.md")
+                    .contains("server-config/payara", "docs/guide/payara-console.md")
                     .contains("404", "can't delete values", "HTTP/2", "probes"));
   }
 
@@ -40,7 +40,8 @@ class ServerCheckTest {
         .hasValueSatisfying(
             warning ->
                 assertThat(warning)
-                    .contains("404", "keys are lost (https-listener)", "docs/deploy-payara.md")
+                    .contains(
+                        "404", "keys are lost (https-listener)", "docs/guide/payara-console.md")
                     .doesNotContain("HTTP/2", "probes", "delete"));
   }
 
@@ -71,11 +72,12 @@ class ServerCheckTest {
 
   @Test
   void wildFlyIsToldOfHttp2() {
-    assertThat(ServerCheck.ofWildFly(true))
+    assertThat(ServerCheck.ofWildFly(true, false, false))
         .hasValueSatisfying(
             warning ->
-                assertThat(warning).contains("server-config/wildfly", "docs/deploy-wildfly.md"));
-    assertThat(ServerCheck.ofWildFly(false)).isEmpty();
+                assertThat(warning)
+                    .contains("server-config/wildfly", "docs/guide/wildfly-console.md"));
+    assertThat(ServerCheck.ofWildFly(false, false, false)).isEmpty();
   }
 
   @Test

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class WildFlyCheckTest {
   private static final String LISTENER = "jboss.as:subsystem=undertow,server=default-server,";
+  private static final String HEALTH = "jboss.as:subsystem=microprofile-health-smallrye";
   private static final String ELYTRON = "jboss.as:subsystem=elytron,";
 
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
@@ -59,6 +60,7 @@ class WildFlyCheckTest {
     CertificateAuthority.create(directory.resolve("ca.pem")).issue(file);
     CompositeData password = password(CertificateAuthority.PASSWORD);
     state = bean("jboss.root:type=state").with("ProcessState", "ok");
+    bean(HEALTH);
     https = bean(LISTENER + "https-listener=https").with("sslContext", "tls");
     bean(ELYTRON + "server-ssl-context=tls").with("keyManager", "keys");
     manager = bean(ELYTRON + "key-manager=keys").with("keyStore", "file");
@@ -90,6 +92,36 @@ class WildFlyCheckTest {
         .satisfiesExactly(
             line -> assertThat(line).contains("HTTP/2 is on"),
             line -> assertThat(line).contains("can work at https", "alias wrong;"));
+  }
+
+  @Test
+  void stockServerIsToldEverythingThatItLacksWithTheRemedy() throws JMException {
+    server.unregisterMBean(new ObjectName(HEALTH));
+    names.remove(new ObjectName(HEALTH));
+    bean(LISTENER + "host=default-host").with("disableConsoleRedirect", false);
+    bean(LISTENER + "host=default-host,location=/");
+
+    WildFlyCheck.onceStarted(listeners -> {});
+
+    assertThat(log.lines())
+        .allMatch(line -> line.contains("run server-config/wildfly/configure.sh"))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("returns 404", "/console/ leads to"),
+            line -> assertThat(line).contains("DOES NOT RUN THE NODE'S HEALTH CHECKS", "drained"));
+  }
+
+  @Test
+  void secretInTheConfigurationFileIsNamedAndNotShown() throws JMException {
+    bean("jboss.as.expr:system-property=KMS_KEYSTORE_PASSWORD").with("value", "hunter2");
+    bean("jboss.as.expr:system-property=KMS_METRICS_TOKEN").with("value", "${env.TOKEN}");
+
+    WildFlyCheck.onceStarted(listeners -> {});
+
+    assertThat(log.lines())
+        .singleElement()
+        .asString()
+        .contains("KMS_KEYSTORE_PASSWORD is a system property")
+        .doesNotContain("hunter2");
   }
 
   @Test
