@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.DataKey;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.StoredValues;
 import io.novakms.crypto.SyncMac;
@@ -64,7 +63,7 @@ final class PushingPeer implements AutoCloseable {
     this.client =
         new PeerClient(
             http,
-            new PeerProof(tee, new Eip191(crypto), Clock.systemUTC()),
+            new PeerProof(tee, crypto, Clock.systemUTC()),
             new Envelopes(tee, new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY)),
             PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
             new ExecutorScheduler(threads),

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.management.OperatingSystemMXBean;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.message.RepairRequest;
 import io.novakms.peer.PeerClient;
@@ -64,7 +63,7 @@ final class RepairMain {
     client =
         new PeerClient(
             http,
-            new PeerProof(tee, new Eip191(crypto), Clock.systemUTC()),
+            new PeerProof(tee, crypto, Clock.systemUTC()),
             new Envelopes(tee, new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY)),
             PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
             scheduler,

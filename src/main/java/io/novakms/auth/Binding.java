@@ -24,6 +24,7 @@ public record Binding(String method, String route, String request) {
 
   private static final String METHOD = "method";
   private static final String ROUTE = "route";
+  private static final String QUERY = "query";
   private static final String REQUEST = "request";
   private static final String STATUS = "status";
   private static final String AT_MS = "at_ms";
@@ -56,8 +57,8 @@ public record Binding(String method, String route, String request) {
   }
 
   /**
-   * The {@code bound} of the request itself, as nodes send it to each other. It names no route:
-   * proxies may change the path of {@code /sync}, and peers have no other route.
+   * The {@code bound} of the request itself, as nodes send it to each other. It names the query and
+   * not the whole route, because proxies may change the path of {@code /sync}.
    *
    * @param atMs when it is sent, in Unix milliseconds
    */
@@ -65,8 +66,24 @@ public record Binding(String method, String route, String request) {
     return JsonNodeFactory.instance
         .objectNode()
         .put(METHOD, method)
+        .put(QUERY, query(route))
         .put(REQUEST, request)
         .put(AT_MS, atMs);
+  }
+
+  /** Returns whether the plaintext of a request names its query, as peers do from 1.3.0 on. */
+  public static boolean coversQuery(JsonNode body) {
+    return body.path(FIELD).has(QUERY);
+  }
+
+  /** Returns whether {@code bound} is of a response to a request with this query. */
+  public boolean hasQueryOf(JsonNode bound) {
+    return query(route).equals(query(bound.path(ROUTE).asText()));
+  }
+
+  private static String query(String route) {
+    int mark = route.indexOf('?');
+    return mark < 0 ? "" : route.substring(mark + 1);
   }
 
   /** Whether {@code bound} is of an answer with {@code status} to this request of a peer. */
@@ -94,6 +111,7 @@ public record Binding(String method, String route, String request) {
     }
     requireText(bound, METHOD, method);
     requireText(bound, ROUTE, route);
+    requireText(bound, QUERY, query(route));
     requireText(bound, REQUEST, request);
     JsonNode at = bound.path(AT_MS);
     if (at.isMissingNode()) {

@@ -5,6 +5,7 @@ import io.novakms.crypto.Eip191;
 import io.novakms.crypto.Sha256;
 import io.novakms.crypto.WalletSignature;
 import io.novakms.model.KmsException;
+import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -135,6 +136,11 @@ public final class ProofOfPossession {
    */
   public static String responseMessage(String signature, Wallet responder) {
     return "NovaKMS:Response:" + signature + ":" + responder;
+  }
+
+  /** Returns the text that a node signs at {@code GET /identity}, only while it is unregistered. */
+  public static String identityMessage(String nonce, TeePublicKey key) {
+    return "NovaKMS:Identity:" + nonce + ":" + key.hex();
   }
 
   private static Nonce nonce(CallerKind kind, Credentials credentials) {

@@ -55,7 +55,7 @@ public final class ResponseSigner {
   public ProvenIdentity identity(String nonce) {
     TeeIdentity identity = new TeeIdentity(tee.wallet(), tee.publicKey());
     return new ProvenIdentity(
-        identity, tee.sign("NovaKMS:Identity:" + nonce + ":" + identity.publicKey().hex()));
+        identity, tee.sign(ProofOfPossession.identityMessage(nonce, identity.publicKey())));
   }
 
   /** Returns the statement by which a cluster key certifies this node's two keys. */

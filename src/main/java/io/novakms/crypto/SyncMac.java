@@ -2,6 +2,7 @@ package io.novakms.crypto;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Hex;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import javax.crypto.SecretKey;
 
@@ -13,10 +14,33 @@ import javax.crypto.SecretKey;
 public final class SyncMac {
   private final HmacSha256 hmac;
   private final SecretKey key;
+  private final String keyId;
 
   SyncMac(CryptoProviders providers, SecretKey key) {
     this.hmac = new HmacSha256(providers);
     this.key = key;
+    this.keyId = signStatement("NovaKMS:SyncKeyId");
+  }
+
+  /** Returns a value that is equal for two instances only if they have the same key. */
+  public String keyId() {
+    return keyId;
+  }
+
+  /**
+   * Signs a text that begins with {@code NovaKMS:}, which the JSON of an envelope never does.
+   *
+   * @return 64 lower-case hex digits
+   */
+  public String signStatement(String text) {
+    return Hex.encode(hmac.with(key, mac -> mac.doFinal(text.getBytes(StandardCharsets.UTF_8))));
+  }
+
+  /** Returns whether {@code signature} is that of {@code text}, compared in constant time. */
+  public boolean verifyStatement(String text, String signature) {
+    return MessageDigest.isEqual(
+        signStatement(text).getBytes(StandardCharsets.UTF_8),
+        signature.getBytes(StandardCharsets.UTF_8));
   }
 
   /**

@@ -37,19 +37,20 @@ final class PeerAnswers {
    * What {@code answer} holds, an object.
    *
    * @param request the proof of the request that it answers
-   * @param binds whether it counts only where it is bound to that
    * @throws PeerException where it is a refusal, not the peer's, or no such object
    * @throws TeeException where this node's own TEE does not answer
    */
-  JsonNode read(Peer peer, PeerHttp.Answer answer, Signed request, boolean binds) {
-    if (answer.status() != PeerHttp.Head.OK && binds) {
-      throw refusal(peer, answer, request);
+  JsonNode read(Peer peer, PeerHttp.Answer answer, Signed request) {
+    boolean binds = binding.bind(peer);
+    if (answer.status() != PeerHttp.Head.OK) {
+      throw refusal(peer, answer, request, binds);
     }
     JsonNode opened = open(peer, PeerJson.object(answer.okBody()));
     if (!opened.isObject()) {
       throw new PeerException(Fault.GARBLED, "its answer is not a JSON object");
     }
-    if (binds) {
+    // Both directions share a key, so a request of the peer would open here, too.
+    if (binds || opened.has(Binding.FIELD) || opened.has("type")) {
       requireBound(peer, opened, request, PeerHttp.Head.OK);
     }
     return opened;
@@ -59,14 +60,14 @@ final class PeerAnswers {
    * The refusal in {@code answer}. A peer seals it once it knows the caller; what the peer, its
    * server or a proxy says before that is believed only where it means to try again.
    */
-  private PeerException refusal(Peer peer, PeerHttp.Answer answer, Signed request) {
+  private PeerException refusal(Peer peer, PeerHttp.Answer answer, Signed request, boolean binds) {
     JsonNode error = PeerJson.error(answer.body());
     if (error.has("sealed")) {
       JsonNode opened = open(peer, error.path("sealed"));
       requireBound(peer, opened, request, answer.status());
       return PeerException.refused(answer.status(), PeerJson.code(opened));
     }
-    if (UNSEALED.contains(answer.status()) || answer.status() >= FIRST_OF_SERVER) {
+    if (!binds || UNSEALED.contains(answer.status()) || answer.status() >= FIRST_OF_SERVER) {
       return PeerException.refused(answer.status(), PeerJson.code(error));
     }
     return new PeerException(
@@ -75,8 +76,16 @@ final class PeerAnswers {
   }
 
   private void requireBound(Peer peer, JsonNode opened, Signed request, int status) {
-    if (!request.binding().isOfAnswerToPeer(opened.path(Binding.FIELD), status)) {
+    Binding expected = request.binding();
+    JsonNode bound = opened.path(Binding.FIELD);
+    if (!expected.isOfAnswerToPeer(bound, status)) {
       throw new PeerException(Fault.UNTRUSTED, "its response belongs to another request");
+    }
+    if (!expected.hasQueryOf(bound)) {
+      throw new PeerException(
+          Fault.UNTRUSTED,
+          "its response belongs to a request with another query: a proxy in front of it must pass"
+              + " the query on unchanged");
     }
     binding.proved(peer);
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.auth.Binding;
+import io.novakms.auth.ProofOfPossession;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CanonicalJson;
 import io.novakms.crypto.SyncMac;
@@ -28,8 +29,8 @@ import java.util.function.Function;
  */
 public final class PeerClient implements PeerTransport {
   /**
-   * The name under {@code node.protocol} of nodes that bind the answers of {@code /sync}. Towards
-   * them a request has {@code bound}, and no answer counts that has not.
+   * The name under {@code node.protocol} of nodes that bind the answers of {@code /sync}. None of
+   * their answers counts without {@code bound}. Every request has it, whatever a status says.
    */
   public static final String BOUND_ANSWER = "bound_answer";
 
@@ -50,6 +51,7 @@ public final class PeerClient implements PeerTransport {
   private final Ticker ticker;
   private final PeerClocks clocks;
   private final BindingPeers binding = new BindingPeers();
+  private final SecretHolders holders = new SecretHolders();
   private final PeerAnswers answers;
 
   /**
@@ -73,7 +75,7 @@ public final class PeerClient implements PeerTransport {
   }
 
   /** A request that is ready to be sent, and the proof in it that its answer has to refer to. */
-  private record Prepared(PeerHttp.Request request, Signed signed, boolean binds) {}
+  private record Prepared(PeerHttp.Request request, Signed signed) {}
 
   /**
    * A client of every peer.
@@ -117,6 +119,42 @@ public final class PeerClient implements PeerTransport {
         steps
             .step(() -> http.send(request, limits.requestTime(), head -> MAX_STATUS_BYTES))
             .thenApply(answer -> status(peer, answer, asked)));
+  }
+
+  /** Returns the members that have proved that they hold the master secret. */
+  public SecretHolders holders() {
+    return holders;
+  }
+
+  /** Fetches {@code GET /.well-known/cluster-key}. The caller must verify what it uses. */
+  public CompletableFuture<JsonNode> clusterKey(Peer peer) {
+    return document(peer, "/.well-known/cluster-key");
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isUnregistered(Peer peer) {
+    String nonce = proof.unique();
+    return document(peer, "/identity?nonce=" + nonce)
+        .thenApply(
+            identity ->
+                proof.isBy(
+                    peer.wallet(),
+                    ProofOfPossession.identityMessage(nonce, peer.publicKey()),
+                    identity.path("signature").asText()));
+  }
+
+  private CompletableFuture<JsonNode> document(Peer peer, String route) {
+    if (peer.fault().isPresent()) {
+      return CompletableFuture.failedFuture(peer.unusable());
+    }
+    return new AsyncDeadline<JsonNode>(scheduler)
+        .step(
+            () ->
+                http.send(
+                    PeerHttp.Request.get(url(peer, route)),
+                    limits.requestTime(),
+                    head -> MAX_STATUS_BYTES))
+        .thenApply(answer -> PeerJson.object(answer.okBody()));
   }
 
   /**
@@ -232,16 +270,14 @@ public final class PeerClient implements PeerTransport {
 
     private Prepared prepare(String nonce) {
       Signed signed = proof.sign(peer.wallet(), nonce);
-      boolean binds = binding.bind(peer);
-      ObjectNode plain = body.apply(signed.signature());
-      ObjectNode sent = binds ? bound(plain, signed) : plain;
+      ObjectNode sent = bound(body.apply(signed.signature()), signed);
       ObjectNode envelope = envelopes.seal(peer.publicKey(), sent, Envelope.FIELD);
       Map<String, String> headers = new HashMap<>(signed.headers());
       headers.put("accept", "application/json");
       headers.put("content-type", "application/json");
       mac.ifPresent(key -> headers.put("x-sync-signature", key.sign(envelope)));
       Optional<byte[]> bytes = Optional.of(CanonicalJson.encode(envelope));
-      return new Prepared(new PeerHttp.Request(url(peer, "/sync"), headers, bytes), signed, binds);
+      return new Prepared(new PeerHttp.Request(url(peer, signed.route()), headers, bytes), signed);
     }
 
     /** {@code body}, with what it belongs to. */
@@ -265,11 +301,19 @@ public final class PeerClient implements PeerTransport {
     }
 
     private JsonNode read(PeerHttp.Answer answer, Prepared prepared, long asked) {
-      JsonNode opened = answers.read(peer, answer, prepared.signed(), prepared.binds());
-      if (prepared.binds()) {
+      JsonNode opened = answers.read(peer, answer, prepared.signed());
+      if (mac.isPresent() && isOfHolder(opened, mac.get(), prepared.signed())) {
         clocks.noteBound(peer.wallet(), opened, asked);
       }
       return opened;
+    }
+
+    private boolean isOfHolder(JsonNode opened, SyncMac key, Signed request) {
+      if (!holders.contains(peer, key)
+          && HolderStatement.isProven(opened, key, peer.wallet(), request.signature())) {
+        holders.add(peer, key);
+      }
+      return holders.contains(peer, key);
     }
 
     /**

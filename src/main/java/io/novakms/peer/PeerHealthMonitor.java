@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The last {@link Probe} of each peer. Probes run in the background, a bounded number at once, and
@@ -50,7 +51,7 @@ public final class PeerHealthMonitor {
   private long lookedAt;
 
   /** A result, the peer that it is about, and when it came. */
-  private record Entry(Peer peer, Probe result, long nanos) {}
+  private record Entry(Peer peer, Probe result, long nanos, AtomicReference<Probe> corrected) {}
 
   /**
    * A monitor without results.
@@ -111,7 +112,7 @@ public final class PeerHealthMonitor {
   public synchronized void retry(Peer peer, Duration pause) {
     Entry entry = entries.get(peer.wallet());
     if (entry == null
-        || entry.result().status().isPresent()
+        || confirmed(entry).status().isPresent()
         || ticker.nanos() - entry.nanos() < pause.toNanos()
         || underWay.contains(peer.wallet())
         || waiting.contains(peer)) {
@@ -129,7 +130,7 @@ public final class PeerHealthMonitor {
    */
   public synchronized CompletableFuture<Void> renew(Peer peer) {
     boolean hangs =
-        of(peer.wallet())
+        confirmed(peer.wallet())
             .filter(last -> last.status().isEmpty() && last.took().compareTo(PATIENCE) >= 0)
             .isPresent();
     CompletableFuture<Void> probed =
@@ -145,6 +146,27 @@ public final class PeerHealthMonitor {
   /** The last result for the peer with this wallet; empty where none came yet. Returns at once. */
   public Optional<Probe> of(Wallet wallet) {
     return Optional.ofNullable(entries.get(wallet)).map(Entry::result);
+  }
+
+  /**
+   * As {@link #of}, with the status that {@link PeerTransport#confirmed} leaves. Replication must
+   * use this one to decide what a member supports.
+   */
+  public Optional<Probe> confirmed(Wallet wallet) {
+    return Optional.ofNullable(entries.get(wallet)).map(this::confirmed);
+  }
+
+  private Probe confirmed(Entry entry) {
+    Probe told = entry.result();
+    Optional<PeerStatus> status = told.status().flatMap(s -> transport.confirmed(entry.peer(), s));
+    if (status.orElse(null) == told.status().orElse(null)) {
+      return told;
+    }
+    Optional<PeerException.Fault> fault =
+        status.isEmpty() ? Optional.of(PeerException.Fault.UNTRUSTED) : Optional.empty();
+    Probe now = new Probe(told.httpCode(), told.took(), told.checkedAt(), status, fault);
+    // Callers recognize a new probe by its identity.
+    return entry.corrected().updateAndGet(last -> now.equals(last) ? last : now);
   }
 
   private static boolean end(Map.Entry<Wallet, CompletableFuture<Void>> gone) {
@@ -239,7 +261,7 @@ public final class PeerHealthMonitor {
     if (unexpected != null) {
       LOG.log(Level.WARNING, "The probe of peer " + peer.wallet() + " failed", unexpected);
     } else if (isWanted(peer)) {
-      entries.put(peer.wallet(), new Entry(peer, result, ticker.nanos()));
+      entries.put(peer.wallet(), new Entry(peer, result, ticker.nanos(), new AtomicReference<>()));
     }
     if (awaited.containsKey(peer.wallet())) {
       waiting.addFirst(peer);

@@ -3,38 +3,67 @@ package io.novakms.peer;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
+import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
+import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
+import io.novakms.tee.ReplayGuard;
 import io.novakms.tee.Tee;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 
 /** The caller's side of proof of possession between peers (protocol, section 5). */
 public final class PeerProof {
+  /** At least this many of the latest proofs are remembered, in at most 2 MiB. */
+  private static final int REMEMBERED = 1 << 16;
+
+  private static final int UNIQUE_BYTES = 16;
+
   private final Tee tee;
   private final Eip191 signatures;
   private final Clock clock;
+  private final SecureRandom random;
+  private final ReplayGuard signed;
 
-  /** Proofs that {@code tee} signs, stamped by {@code clock}; {@code signatures} verifies. */
-  public PeerProof(Tee tee, Eip191 signatures, Clock clock) {
+  /** Proofs that {@code tee} signs, stamped by {@code clock}; {@code crypto} verifies. */
+  public PeerProof(Tee tee, CryptoProviders crypto, Clock clock) {
     this.tee = tee;
-    this.signatures = signatures;
+    this.signatures = new Eip191(crypto);
     this.clock = clock;
+    this.random = crypto.random();
+    this.signed = new ReplayGuard(crypto, REMEMBERED);
   }
 
   /**
    * Headers that prove to {@code recipient}, once, that this node calls.
    *
    * @param nonce of that peer
+   * @throws PeerException UNTRUSTED if an earlier request had the same signature
    * @throws io.novakms.tee.TeeException where the TEE does not sign
    */
   Signed sign(Wallet recipient, String nonce) {
     Instant now = clock.instant();
     String timestamp = Long.toString(now.getEpochSecond());
     String message = ProofOfPossession.message(CallerKind.PEER, nonce, recipient, timestamp);
-    return new Signed(recipient, tee.wallet(), nonce, timestamp, tee.signProof(message), now);
+    // Nobody signs a nonce, and the same message gives the same signature.
+    if (!signed.remember(tee.publicKey(), message.getBytes(StandardCharsets.UTF_8))) {
+      throw new PeerException(PeerException.Fault.UNTRUSTED, "it gave the same nonce twice");
+    }
+    // The route tells requests apart even if a restart has made this node forget its signatures.
+    String route = "/sync?r=" + unique();
+    return new Signed(
+        recipient, tee.wallet(), nonce, timestamp, tee.signProof(message), now, route);
+  }
+
+  /** Returns fresh random bytes in hex. */
+  String unique() {
+    byte[] unique = new byte[UNIQUE_BYTES];
+    random.nextBytes(unique);
+    return Hex.encode(unique);
   }
 
   /**
@@ -49,7 +78,8 @@ public final class PeerProof {
         .isPresent();
   }
 
-  private boolean isBy(Wallet wallet, String message, String signature) {
+  /** Returns whether {@code wallet} signed {@code message}. */
+  boolean isBy(Wallet wallet, String message, String signature) {
     try {
       return signatures.recover(message, signature).equals(wallet);
     } catch (KmsException e) {
@@ -57,17 +87,18 @@ public final class PeerProof {
     }
   }
 
-  /** The headers of one request. */
+  /** The headers and the route of one request. */
   record Signed(
       Wallet recipient,
       Wallet caller,
       String nonce,
       String timestamp,
       String signature,
-      Instant at) {
+      Instant at,
+      String route) {
     /** What belongs to the request that is proven with them. */
     Binding binding() {
-      return Binding.of("POST", "/sync", signature);
+      return Binding.of("POST", route, signature);
     }
 
     Map<String, String> headers() {

@@ -87,11 +87,26 @@ public record PeerStatus(
         initialized || holds,
         initialized || holds ? held(node, secret, servesPeers) : notHeld(node, secret),
         word(node.path("boot_epoch")),
-        StreamSupport.stream(node.path("protocol").spliterator(), false)
-            .flatMap(name -> word(name).stream())
-            .limit(MAX_PROTOCOL_NAMES)
-            .toList(),
+        names(node.path("protocol")),
         PeerDetails.of(json));
+  }
+
+  /** Returns this status if it names all of {@code extensions}, and otherwise a copy that does. */
+  public PeerStatus including(List<String> extensions) {
+    if (protocol.containsAll(extensions)) {
+      return this;
+    }
+    List<String> all = Stream.concat(protocol.stream(), extensions.stream()).distinct().toList();
+    return new PeerStatus(
+        wallet, serviceAvailable, servesPeers, secret, hasSecret, holding, bootEpoch, all, details);
+  }
+
+  /** Returns the well-formed names in a list of extensions. */
+  static List<String> names(JsonNode list) {
+    return StreamSupport.stream(list.spliterator(), false)
+        .flatMap(name -> word(name).stream())
+        .limit(MAX_PROTOCOL_NAMES)
+        .toList();
   }
 
   /** Nodes before release 1.2.0 report a fetched or recovered secret only with the chain's hash. */

@@ -23,6 +23,24 @@ public interface PeerTransport {
   CompletableFuture<PeerStatus> status(Peer peer);
 
   /**
+   * Returns {@code status} as far as the peer's sealed responses confirm it; empty if it would turn
+   * a safeguard off and they have not confirmed that. Sends nothing.
+   */
+  default Optional<PeerStatus> confirmed(Peer peer, PeerStatus status) {
+    return Optional.of(status);
+  }
+
+  /**
+   * Returns whether the peer's wallet signs a fresh challenge at {@code GET /identity}, which a
+   * node does only while its own reading of the registry does not list it.
+   *
+   * @return fails with a {@link PeerException} if the peer refuses or does not respond
+   */
+  default CompletableFuture<Boolean> isUnregistered(Peer peer) {
+    return CompletableFuture.completedFuture(false);
+  }
+
+  /**
    * Sends {@code POST /sync}: proves possession of this node's wallet, seals {@code body} for the
    * peer's registered key, and returns the body that the peer's registered key sealed, from an
    * answer that the peer's registered wallet signed for this very request.

@@ -42,11 +42,9 @@ import io.novakms.node.StaleData;
 import io.novakms.node.WalletBalance;
 import io.novakms.node.WarmUp;
 import io.novakms.peer.PeerCache;
-import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerClocks;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerHttp;
-import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.UrlPolicy;
 import io.novakms.quorum.CatchUp;
@@ -187,16 +185,9 @@ public final class NodeGraph implements AutoCloseable {
         new PeerCache(
             tee::wallet, config.chain().kmsAppId(), urls, ticker, clock, config.tick().lease());
     PeerClocks peerClocks = new PeerClocks(clock, ticker, storage.agreed);
-    this.transport =
-        substitutes.peers(
-            new PeerClient(
-                http,
-                new PeerProof(tee, signatures, clock),
-                envelopes,
-                PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
-                scheduler,
-                ticker,
-                peerClocks));
+    PeerGraph.Local local = new PeerGraph.Local(tee, crypto, envelopes, secret, handovers);
+    PeerGraph calls = new PeerGraph(config, world, local, http, peers, peerClocks);
+    this.transport = calls.transport;
     this.health =
         new PeerHealthMonitor(
             transport, scheduler, ticker, clock, config.peers().cacheTtl(), PROBES_AT_ONCE);
@@ -244,7 +235,7 @@ public final class NodeGraph implements AutoCloseable {
                 gate,
                 this::tickSoon),
             new ReplicationGraph.Cluster(
-                peers, transport, health, storage.incarnations, registry.registered),
+                peers, transport, calls.proofs, health, storage.incarnations, registry.registered),
             grace.handlersBeside(rotation.handlers),
             metrics);
     this.budgets =

@@ -5,6 +5,7 @@ import io.novakms.crypto.StoredValues;
 import io.novakms.journal.DurableLog;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
+import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MembershipReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
@@ -26,6 +27,7 @@ import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataStore;
 import io.novakms.sync.DeltaHandler;
+import io.novakms.sync.HolderProofs;
 import io.novakms.sync.Payload;
 import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
@@ -77,6 +79,7 @@ public final class ReplicationGraph {
   record Cluster(
       PeerCache peers,
       PeerTransport transport,
+      HolderProofs proofs,
       PeerHealthMonitor health,
       KnownIncarnations incarnations,
       RegisteredApps apps) {}
@@ -131,12 +134,12 @@ public final class ReplicationGraph {
             new KnownMemberships.Node(
                 local.wallet(),
                 cluster.peers()::current,
-                health::of,
+                health::confirmed,
                 local.tickSoon(),
                 clock,
                 ticker),
             config.tick().lease());
-    ClaimCapableMembers capable = new ClaimCapableMembers(health::of);
+    ClaimCapableMembers capable = new ClaimCapableMembers(health::confirmed);
     MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capable);
     this.context =
         new SyncContext(
@@ -151,7 +154,8 @@ public final class ReplicationGraph {
     // Anti-entropy.
     this.refused = new RefusedRecords(config.store().maxClockSkew(), clock, ticker);
     this.repaired = new ReceivedRecords(intake, refused);
-    this.repair = new Repair(context, repaired, store.feed(), health::of, local.gate()::openings);
+    this.repair =
+        new Repair(context, repaired, store.feed(), health::confirmed, local.gate()::openings);
 
     // Writes.
     this.concern = config.writes().concern();
@@ -166,7 +170,7 @@ public final class ReplicationGraph {
             intake,
             push,
             new Claims.Surroundings(
-                cluster.peers()::current, health::of, capable, clock, world.random()),
+                cluster.peers()::current, health::confirmed, capable, clock, world.random()),
             config);
     this.claims = new ClaimedWrites(keptClaims, writes, local.hasDisk(), config.writes());
     this.createOnly = new CreateOnlyKeys(config.writes(), claims);
@@ -212,6 +216,10 @@ public final class ReplicationGraph {
     handlers.put(MembershipReport.TYPE, membership::answer);
     handlers.replaceAll((type, handler) -> gossip.around(handler));
     handlers.putAll(secretHandlers);
+    // Only the request for the secret comes without an HMAC, so it proves nothing.
+    handlers.replaceAll(
+        (type, handler) ->
+            type.equals(MasterSecretRequest.TYPE) ? handler : cluster.proofs().around(handler));
     this.sync = new SyncService(world.substitutes().handlers(handlers));
   }
 

@@ -3,7 +3,6 @@ package io.novakms.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SecretSealing;
@@ -77,7 +76,7 @@ final class NativeNode implements AutoCloseable {
     this.client =
         new PeerClient(
             http,
-            new PeerProof(server.tee(), new Eip191(crypto), Clock.systemUTC()),
+            new PeerProof(server.tee(), crypto, Clock.systemUTC()),
             new Envelopes(server.tee(), new ReplayGuard(crypto, ReplayGuard.DEFAULT_CAPACITY)),
             PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
             new ExecutorScheduler(threads),

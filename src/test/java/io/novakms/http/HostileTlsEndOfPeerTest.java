@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerClocks;
@@ -24,12 +23,19 @@ import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
 import io.novakms.testing.TlsEnd;
+import io.novakms.testing.TlsEnd.Asked;
 import io.novakms.testing.TlsEnd.Told;
 import io.novakms.transport.PeerHttpClient;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,15 +60,9 @@ class HostileTlsEndOfPeerTest extends ServedNode {
               PLENTY, true, Optional.empty(), Duration.ofSeconds(10), Duration.ofSeconds(10)),
           new UrlPolicy(false, true),
           new ExecutorScheduler(executor));
-  private final PeerClient client =
-      new PeerClient(
-          connections,
-          new PeerProof(tee, new Eip191(PROVIDERS), Clock.systemUTC()),
-          new Envelopes(tee, new ReplayGuard(PROVIDERS, 1000)),
-          new PeerClient.Limits(PLENTY, 1_000_000, Duration.ofSeconds(90)),
-          new ExecutorScheduler(executor),
-          System::nanoTime,
-          new PeerClocks(Clock.systemUTC(), System::nanoTime));
+  // Two requests with one nonce then have the same signature, however slow the machine is.
+  private final Clock stopped = Clock.fixed(Instant.now(), ZoneOffset.UTC);
+  private PeerClient client = restarted();
   private TlsEnd end;
   private Peer peer;
 
@@ -178,6 +178,94 @@ class HostileTlsEndOfPeerTest extends ServedNode {
     assertThat(refusal.fault()).isEqualTo(Fault.REFUSED);
     assertThat(refusal.status()).hasValue(403);
     assertThat(node.answered).isEmpty();
+  }
+
+  @Test
+  void repeatedNonceIsNotSignedAgain() {
+    List<Asked> withheld = repeatNonceAndWithhold();
+
+    fails(echo("1"));
+
+    assertThat(fails(echo("2"))).hasMessage("it gave the same nonce twice");
+    assertThat(withheld).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void requestFromBeforeARestartDoesNotStandInForOneWithTheSameSignature(boolean keepsItsUrl) {
+    List<Asked> withheld = repeatNonceAndWithhold();
+    fails(echo("1"));
+    Asked old = withheld.get(0);
+    client = restarted();
+    end.does(
+        (node, asked) -> {
+          if (asked.target().equals("/nonce")) {
+            return new Told(200, Map.of(), "{\"nonce\": \"" + nonceOf(old) + "\"}");
+          }
+          String target = keepsItsUrl ? old.target() : asked.target();
+          return node.ask(new Asked("POST", target, old.headers(), old.body()));
+        });
+
+    PeerException failure = fails(echo("2"));
+
+    assertThat(failure.fault()).isEqualTo(keepsItsUrl ? Fault.UNTRUSTED : Fault.REFUSED);
+    assertThat(node.answered).hasSize(keepsItsUrl ? 1 : 0);
+  }
+
+  @Test
+  void responsesAreBoundEvenIfTheFirstStatusHidesTheExtension() {
+    client = restarted();
+    end.withholdsAnswers();
+    fails(echo("1"));
+    end.givesWhatItKept(200);
+
+    assertThat(fails(echo("2"))).hasMessage("its response belongs to another request");
+  }
+
+  @Test
+  void proxyThatDropsTheQueryIsNamed() {
+    end.does(
+        (node, asked) ->
+            node.ask(
+                new Asked(
+                    asked.method(),
+                    asked.target().replaceFirst("[?].*", ""),
+                    asked.headers(),
+                    asked.body())));
+
+    assertThat(fails(echo("1"))).hasMessageContaining("must pass the query on");
+  }
+
+  private List<Asked> repeatNonceAndWithhold() {
+    List<Asked> withheld = new CopyOnWriteArrayList<>();
+    AtomicReference<Told> nonce = new AtomicReference<>();
+    end.does(
+        (node, asked) -> {
+          if (asked.target().equals("/nonce")) {
+            return nonce.updateAndGet(first -> first == null ? node.ask(asked) : first);
+          }
+          withheld.add(asked);
+          return new Told(502, Map.of(), "{}");
+        });
+    return withheld;
+  }
+
+  private static String nonceOf(Asked request) {
+    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    headers.putAll(request.headers());
+    return headers.get("x-kms-nonce");
+  }
+
+  /** Returns the client of a new process with the same keys. */
+  private PeerClient restarted() {
+    return new PeerClient(
+        connections,
+        new PeerProof(tee, PROVIDERS, stopped),
+        new Envelopes(tee, new ReplayGuard(PROVIDERS, 1000)),
+        new PeerClient.Limits(PLENTY, 1_000_000, Duration.ofSeconds(90)),
+        new ExecutorScheduler(executor),
+        System::nanoTime,
+        new PeerClocks(Clock.systemUTC(), System::nanoTime));
   }
 
   private JsonNode ask(ObjectNode request) throws Exception {

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
 import io.novakms.crypto.SecretSealing;
@@ -75,7 +74,7 @@ class PeerClientTest {
     JsonNode answer = get(ask(peer));
 
     assertThat(SEALING.open(fresh, MasterSecretResponse.of(answer).sealed())).isEqualTo(secret);
-    assertThat(peer.asked()).containsExactly(secretRequest());
+    assertThat(peer.asked()).map(PeerClientTest::unbound).containsExactly(secretRequest());
   }
 
   @Test
@@ -97,8 +96,14 @@ class PeerClientTest {
 
   @Test
   void requestBearsTheSyncSignature() throws Exception {
-    assertThat(get(client.sync(peer.peer(), delta(), mac, PLENTY)).path("you_said"))
+    assertThat(unbound(get(client.sync(peer.peer(), delta(), mac, PLENTY)).path("you_said")))
         .isEqualTo(delta());
+  }
+
+  /** Returns a request without {@code bound}, which it must have for every peer. */
+  private static JsonNode unbound(JsonNode request) {
+    assertThat(request.at("/bound/query").asText()).matches("r=[0-9a-f]{32}");
+    return ((ObjectNode) request).deepCopy().without("bound");
   }
 
   @Test
@@ -450,7 +455,7 @@ class PeerClientTest {
   private PeerClient client(Duration requestTime, Tee opening) {
     return new PeerClient(
         http,
-        new PeerProof(tee, new Eip191(PROVIDERS), Clock.systemUTC()),
+        new PeerProof(tee, PROVIDERS, Clock.systemUTC()),
         new Envelopes(opening, new ReplayGuard(PROVIDERS, 1000)),
         new PeerClient.Limits(requestTime, LIMIT, Duration.ofSeconds(90)),
         new ExecutorScheduler(executor),

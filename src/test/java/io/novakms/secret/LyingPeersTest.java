@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.peer.Lie;
@@ -97,7 +96,7 @@ class LyingPeersTest {
     PeerClient client =
         new PeerClient(
             http,
-            new PeerProof(tee, new Eip191(PROVIDERS), Clock.systemUTC()),
+            new PeerProof(tee, PROVIDERS, Clock.systemUTC()),
             new Envelopes(tee, new ReplayGuard(PROVIDERS, 1000)),
             new PeerClient.Limits(Duration.ofSeconds(4), 100_000, Duration.ofSeconds(90)),
             new ExecutorScheduler(executor),

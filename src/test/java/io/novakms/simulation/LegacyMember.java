@@ -7,7 +7,6 @@ import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.message.Errors;
@@ -94,7 +93,7 @@ final class LegacyMember implements Network.Host {
     this.client =
         new PeerClient(
             network.open(name, process),
-            new PeerProof(tee, new Eip191(crypto), clock),
+            new PeerProof(tee, crypto, clock),
             envelopes,
             new PeerClient.Limits(PATIENCE, MOST_BYTES, Duration.ofSeconds(60)),
             process,

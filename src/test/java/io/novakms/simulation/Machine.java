@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A machine with the keys of one node, on which a process of it runs, or none. */
 final class Machine implements Network.Host {
@@ -52,6 +53,7 @@ final class Machine implements Network.Host {
   private int openedIn;
   private TeeKeys keys;
   private Consumer<Machine> onTaken = machine -> {};
+  private UnaryOperator<SimulatedTee> equipment = UnaryOperator.identity();
   private Process process;
   private NodeGraph node;
   private Entry entry;
@@ -101,6 +103,16 @@ final class Machine implements Network.Host {
   /** From its next process on it speaks {@code /sync} as a node of commit ee606d3. */
   void speakEarlierProtocol() {
     isEarlier = true;
+  }
+
+  /** Has {@code change} adapt the TEE of each later process. */
+  void equipWith(UnaryOperator<SimulatedTee> change) {
+    equipment = change;
+  }
+
+  /** Returns {@code tee} as {@link #equipWith} adapts it. */
+  SimulatedTee equip(SimulatedTee tee) {
+    return equipment.apply(tee);
   }
 
   boolean isEarlier() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.crypto.SyncMac;
 import io.novakms.model.AppId;
@@ -156,7 +155,7 @@ final class QuietNodes implements AutoCloseable {
     PeerClient client =
         new PeerClient(
             network.open(from.name(), world),
-            new PeerProof(tee, new Eip191(crypto), from.clock()),
+            new PeerProof(tee, crypto, from.clock()),
             new Envelopes(tee, new ReplayGuard(crypto, 1 << 12)),
             new PeerClient.Limits(time, 1 << 20, time),
             world,

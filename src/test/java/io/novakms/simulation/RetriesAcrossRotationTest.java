@@ -35,7 +35,7 @@ class RetriesAcrossRotationTest {
         outcomes.put(attempt, ok(calls.send(0, attempt)));
         ok(calls.send(1, value(attempt.path("key").asText(), "later")));
       }
-      operator.rotate();
+      rotate();
     }
 
     outcomes.forEach(
@@ -52,7 +52,7 @@ class RetriesAcrossRotationTest {
   void retryLeavesAValueThatIsStillThereUnchanged() {
     ObjectNode put = calls.once(value("k", "v"));
     JsonNode first = ok(calls.send(0, put));
-    operator.rotate();
+    rotate();
 
     assertThat(ok(calls.send(1, retry(put))).path("version")).isEqualTo(first.path("version"));
     assertThat(ok(calls.read(2, "k")).path("version")).isEqualTo(first.path("version"));
@@ -63,7 +63,7 @@ class RetriesAcrossRotationTest {
     ObjectNode put = calls.once(value("k", "old"));
     ok(calls.send(1, retry(put)));
     ok(calls.send(1, value("k", "new")));
-    operator.rotate();
+    rotate();
 
     calls.send(0, put);
 
@@ -73,10 +73,7 @@ class RetriesAcrossRotationTest {
   @Test
   void callWhoseFirstAttemptMetAClosedGateSucceedsAfterTheRotation() {
     ObjectNode put = calls.once(value("k", "v"));
-    operator.rotate();
-    // Nodes tick every second after a commit, which leaves this seed's provider no calls to look
-    // up a new caller.
-    calls.nodes.pass(Duration.ofSeconds(15));
+    rotate();
 
     ok(calls.send(1, retry(put)));
 
@@ -89,7 +86,7 @@ class RetriesAcrossRotationTest {
     ok(calls.send(0, value("gone", "1")));
     ObjectNode deletion = calls.once(key("gone"));
     ok(calls.send(0, deletion));
-    operator.rotate();
+    rotate();
     ok(calls.send(1, value("gone", "back")));
 
     ok(calls.send(2, retry(deletion)));
@@ -97,6 +94,13 @@ class RetriesAcrossRotationTest {
 
     assertThat(calls.send(2, value("k", "3").put("if_version", version)).status()).isEqualTo(409);
     assertThat(text(calls.read(0, "gone"))).isEqualTo("back");
+  }
+
+  private void rotate() {
+    operator.rotate();
+    // Nodes tick every second after a commit, which leaves this seed's provider no calls to look
+    // up a new caller.
+    calls.nodes.pass(Duration.ofSeconds(15));
   }
 
   /** Returns a plain write, a retry, and a conditional write, each for a key of its own. */

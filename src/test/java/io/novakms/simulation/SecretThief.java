@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.EnclaveKey;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.Eip191;
 import io.novakms.crypto.RepeatableCrypto;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.dev.capsule.EnclaveImage;
@@ -58,7 +57,7 @@ final class SecretThief implements Network.Host {
     this.client =
         new PeerClient(
             network.open(name, process),
-            new PeerProof(tee, new Eip191(crypto), clock),
+            new PeerProof(tee, crypto, clock),
             new Envelopes(tee, new ReplayGuard(crypto, 1 << 12)),
             new PeerClient.Limits(PATIENCE, MOST_BYTES, Duration.ofSeconds(60)),
             process,

@@ -35,6 +35,8 @@ final class SimulatedTee implements Tee {
   private final KeystoreTee real;
   private final Optional<SealedSecrets> secrets;
   private Optional<CapsuleAttestation> attestation = Optional.empty();
+  private boolean hasRealEnvelopes;
+  private boolean hidesQuery;
 
   /** A TEE that holds {@code keys}; {@code crypto} signs, and draws nonces. */
   SimulatedTee(TeeKeys keys, CryptoProviders crypto) {
@@ -52,6 +54,21 @@ final class SimulatedTee implements Tee {
   /** The same, which proves by {@code documents} what runs. */
   SimulatedTee proving(Optional<CapsuleAttestation> documents) {
     attestation = documents;
+    return this;
+  }
+
+  /** The same with real envelopes, for a caller that is not simulated. */
+  SimulatedTee real() {
+    hasRealEnvelopes = true;
+    return this;
+  }
+
+  /**
+   * The same for a node that answers peers as release 1.2.0 does. It never sees {@code
+   * bound.query}, so it neither checks the query nor adds an HMAC to its response.
+   */
+  SimulatedTee asRelease120() {
+    hidesQuery = true;
     return this;
   }
 
@@ -94,6 +111,9 @@ final class SimulatedTee implements Tee {
 
   @Override
   public EncryptedPayload encrypt(TeePublicKey receiver, String plaintext) {
+    if (hasRealEnvelopes) {
+      return real.encrypt(receiver, plaintext);
+    }
     byte[] nonce = random(NONCE_BYTES);
     byte[] text = plaintext.getBytes(StandardCharsets.UTF_8);
     return new EncryptedPayload(
@@ -102,6 +122,11 @@ final class SimulatedTee implements Tee {
 
   @Override
   public String decrypt(TeePublicKey sender, EncryptedPayload sealed) {
+    String text = hasRealEnvelopes ? real.decrypt(sender, sealed) : decryptCheaply(sender, sealed);
+    return hidesQuery ? text.replaceFirst("\"query\":\"r=[0-9a-f]*\",", "") : text;
+  }
+
+  private String decryptCheaply(TeePublicKey sender, EncryptedPayload sealed) {
     return cipher(Cipher.DECRYPT_MODE, sender, sealed.nonce(), sealed.ciphertext())
         .map(text -> new String(text, StandardCharsets.UTF_8))
         .orElseThrow(

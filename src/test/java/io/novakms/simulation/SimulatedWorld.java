@@ -90,7 +90,8 @@ final class SimulatedWorld implements World {
 
   @Override
   public Tee tee(KmsConfig config, CryptoProviders unused) {
-    SimulatedTee tee = new SimulatedTee(machine.keys(), crypto, machine.sealedSecrets());
+    SimulatedTee tee =
+        machine.equip(new SimulatedTee(machine.keys(), crypto, machine.sealedSecrets()));
     return tee.proving(SimulatedEnclaves.of(config, tee.identityNow(), machine.clock()));
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.message.MembershipReport;
+import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
@@ -17,10 +18,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Removes the extension {@code memberships} from the sealed messages of an earlier release. */
+/**
+ * Removes later fields, such as those of {@code memberships}, from the sealed messages of an
+ * earlier release.
+ */
 final class WithoutMemberships implements Substitutes {
   private static final List<String> FIELDS =
-      List.of("membership_digest", "memberships", "without_claims");
+      List.of("membership_digest", "memberships", "without_claims", HolderStatement.FIELD);
 
   @Override
   public Map<String, SyncHandler> handlers(Map<String, SyncHandler> real) {

@@ -3,7 +3,9 @@ package io.novakms.testing;
 import io.novakms.auth.ClientAddressResolver;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppsResource;
+import io.novakms.http.api.ClusterKeyResource;
 import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.IdentityResource;
 import io.novakms.http.api.KeyOperations;
 import io.novakms.http.api.StatusResource;
 import io.novakms.http.api.SyncResource;
@@ -36,6 +38,8 @@ public final class NodeEntry {
       DateTimeFormatter.RFC_1123_DATE_TIME.withZone(ZoneOffset.UTC);
 
   private final StatusResource status;
+  private final ClusterKeyResource clusterKey;
+  private final IdentityResource identity;
   private final SyncResource sync;
   private final AppsResource apps;
   private final DirectRoutes routes;
@@ -62,6 +66,8 @@ public final class NodeEntry {
             node.audit(),
             node.metrics());
     this.status = new StatusResource(node.observer(), node.config(), node.audit());
+    this.clusterKey = new ClusterKeyResource(node.gate(), node.chainFacts(), node.signer());
+    this.identity = new IdentityResource(guard, node.observer());
     this.sync = new SyncResource(guard, node.sync());
     AppData data =
         new AppData(
@@ -104,6 +110,13 @@ public final class NodeEntry {
     String path = request.url().getPath();
     if (path.equals("/status")) {
       return Response.ok(status.status()).build();
+    }
+    if (path.equals("/.well-known/cluster-key")) {
+      return Response.ok(clusterKey.clusterKey()).build();
+    }
+    if (path.equals("/identity")) {
+      String nonce = request.url().getQuery().substring("nonce=".length());
+      return Response.ok(identity.identity(nonce)).build();
     }
     if (path.equals("/sync")) {
       return sync.sync(received);

@@ -58,10 +58,11 @@ public final class LegacyMembers {
       LongSupplier openings) {
     this.peers = peers;
     this.health = health;
-    this.kinds = new MemberKinds(health::of);
+    this.kinds = new MemberKinds(health::confirmed);
     this.catchUp = context.catchUp();
     this.scheduler = context.scheduler();
-    this.pull = new LegacyPull(context, intake, health::of, openings, store::values, push::deliver);
+    this.pull =
+        new LegacyPull(context, intake, health::confirmed, openings, store::values, push::deliver);
   }
 
   /**
@@ -90,7 +91,7 @@ public final class LegacyMembers {
   public LegacyHoldings holdings(AppId app) {
     List<Peer> silent =
         peers.get().peers().stream()
-            .filter(peer -> health.of(peer.wallet()).flatMap(Probe::status).isEmpty())
+            .filter(peer -> health.confirmed(peer.wallet()).flatMap(Probe::status).isEmpty())
             .toList();
     return new LegacyHoldings(app, silent, legacyByNow());
   }

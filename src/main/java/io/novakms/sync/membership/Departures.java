@@ -113,11 +113,21 @@ public final class Departures {
       return transport
           .sync(peer, report.toRequest(), Optional.of(secret.syncMac()), requestTime)
           .thenApply(response -> MembershipJson.log(response).isPresent())
-          .exceptionallyCompose(
-              refused -> transport.status(peer).thenApply(s -> hasLeft(s, report)));
+          .exceptionallyCompose(refused -> confirmsRemoval(peer, report));
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Nobody signs a status, so the member's wallet must confirm it. */
+  private CompletableFuture<Boolean> confirmsRemoval(Peer peer, MembershipReport report) {
+    return transport
+        .status(peer)
+        .thenCompose(
+            status ->
+                hasLeft(status, report)
+                    ? transport.isUnregistered(peer)
+                    : CompletableFuture.completedFuture(false));
   }
 
   /** A node whose provider has not reached its registration yet is not registered either. */

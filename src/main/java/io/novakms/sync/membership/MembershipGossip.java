@@ -61,6 +61,16 @@ public final class MembershipGossip implements PeerTransport {
   }
 
   @Override
+  public Optional<PeerStatus> confirmed(Peer peer, PeerStatus status) {
+    return transport.confirmed(peer, status);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isUnregistered(Peer peer) {
+    return transport.isUnregistered(peer);
+  }
+
+  @Override
   public CompletableFuture<JsonNode> sync(
       Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
     return exchange(peer, body, request -> transport.sync(peer, request, mac, deadline));

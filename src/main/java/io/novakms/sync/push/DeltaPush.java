@@ -341,7 +341,7 @@ public final class DeltaPush {
   /** Whether a peer names the comparison of digests, and answers. */
   private boolean compares(Wallet peer) {
     return health
-        .of(peer)
+        .confirmed(peer)
         .flatMap(Probe::status)
         .filter(status -> status.protocol().contains(SyncExtensions.REPAIR))
         .isPresent();

@@ -72,7 +72,7 @@ final class PeerReplicators {
   }
 
   private void look(PeerReplicator replicator, Peer peer, long head, long now) {
-    Optional<Probe> probe = health.of(peer.wallet());
+    Optional<Probe> probe = health.confirmed(peer.wallet());
     probe.ifPresent(latest -> probes.put(peer.wallet(), latest));
     replicator.look(peer, probe, head, now);
   }
@@ -85,7 +85,7 @@ final class PeerReplicators {
   void hurry(long head, long now) {
     for (PeerReplicator replicator : all()) {
       health.retry(replicator.peer(), PROBE_PAUSE);
-      Probe latest = health.of(replicator.wallet()).orElse(null);
+      Probe latest = health.confirmed(replicator.wallet()).orElse(null);
       if (!replicator.isSeen() || latest != probes.get(replicator.wallet())) {
         look(replicator, replicator.peer(), head, now);
       }

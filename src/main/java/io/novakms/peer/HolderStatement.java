@@ -1,0 +1,58 @@
+package io.novakms.peer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.SyncMac;
+import io.novakms.model.Wallet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The field {@code holder} in a sealed response of {@code /sync}: the responder's proof that it
+ * holds the master secret, and the extensions that it supports.
+ *
+ * <p>The HMAC covers the responder's wallet and the request's signature, so it fits no other member
+ * and no other request. The envelope ties it to the responder's key and to the rest of the body.
+ */
+public final class HolderStatement {
+  /** The name of the field. */
+  public static final String FIELD = "holder";
+
+  private static final String MAC = "mac";
+  private static final String PROTOCOL = "protocol";
+
+  private HolderStatement() {}
+
+  /**
+   * Adds the statement to {@code response}.
+   *
+   * @param signature the request's {@code x-kms-signature}, as received
+   */
+  public static void write(
+      ObjectNode response, SyncMac mac, Wallet responder, String signature, List<String> protocol) {
+    ArrayNode names =
+        response
+            .putObject(FIELD)
+            .put(MAC, mac.signStatement(text(responder, signature)))
+            .putArray(PROTOCOL);
+    protocol.forEach(names::add);
+  }
+
+  /** Returns whether {@code response} has a valid proof of {@code responder} for the request. */
+  static boolean isProven(JsonNode response, SyncMac mac, Wallet responder, String signature) {
+    String given = response.path(FIELD).path(MAC).textValue();
+    return given != null && mac.verifyStatement(text(responder, signature), given);
+  }
+
+  /** Returns the extensions in {@code response}; empty if its sender makes no statement. */
+  public static Optional<List<String>> protocol(JsonNode response) {
+    return Optional.of(response.path(FIELD).path(PROTOCOL))
+        .filter(JsonNode::isArray)
+        .map(PeerStatus::names);
+  }
+
+  private static String text(Wallet responder, String signature) {
+    return "NovaKMS:SyncResponse:" + responder.address() + ":" + signature;
+  }
+}

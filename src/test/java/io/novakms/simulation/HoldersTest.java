@@ -1,0 +1,239 @@
+package io.novakms.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.StrictJson;
+import io.novakms.http.message.Json;
+import io.novakms.model.Reason;
+import io.novakms.peer.PeerHttp.Answer;
+import io.novakms.peer.PeerHttp.Head;
+import io.novakms.peer.PeerHttp.Request;
+import io.novakms.simulation.KeylessMember.Disguise;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Only members that prove the master secret count, and an unsigned status turns no check off. */
+@Tag("ci")
+class HoldersTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration FOREVER = Duration.ofDays(1);
+  private static final String CERTIFICATES = "/.well-known/cluster-key";
+  private static final String WALLET = "wallet/eth/app/1";
+
+  private ChangingCluster cluster;
+  private Machine a;
+  private Machine b;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Disguise.class)
+  void memberWithoutTheSecretCountsLikeOneThatIsDown(Disguise disguise) {
+    start(2, Map.of());
+    DataCalls.ok(cluster.put(a, "lock", "mine", true));
+    KeylessMember keyless = keyless(disguise);
+
+    assertThat(DataCalls.ok(cluster.put(a, WALLET, "key", false)).has("version")).isTrue();
+    assertThat(cluster.put(b, WALLET, "other", false).status()).isEqualTo(409);
+    assertThat(cluster.put(b, "lock", "other", true).status()).isEqualTo(409);
+    assertThat(cluster.get(a, "missing", false).status()).isEqualTo(404);
+
+    b.kill();
+    assertThat(cluster.put(a, "plain", "x", false).status()).isEqualTo(503);
+    assertThat(cluster.put(a, "lock", "other", true).status()).isEqualTo(503);
+    assertThat(cluster.get(a, "missing", false).status()).isEqualTo(503);
+    assertThat(DataCalls.text(cluster.get(a, "lock", false))).isEqualTo("mine");
+    assertThat(keyless.askedTypes()).contains("delta", "claim", "lookup");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Disguise.class)
+  void restartedNodeDoesNotCatchUpFromAMemberWithoutTheSecret(Disguise disguise) {
+    start(2, Map.of());
+    KeylessMember keyless = keyless(disguise);
+    a.kill();
+    a.start();
+    cluster.nodes().becomes(a::isOpen);
+    cluster.pass(MINUTE);
+
+    assertThat(keyless.askedTypes()).contains("master_secret_request");
+    assertThat(a.node().catchUp().status().waitingFor())
+        .containsExactly(cluster.machines().get(2).wallet());
+  }
+
+  @Test
+  void memberWithoutTheSecretCannotConfirmAnOutage() {
+    start(2, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
+    KeylessMember keyless = keyless(Disguise.CURRENT);
+    b.kill();
+
+    cluster.nodes().provider(1).silence(cluster.nodes().now() + FOREVER.toNanos());
+    cluster.pass(MINUTE.multipliedBy(2));
+
+    assertThat(keyless.askedTypes()).contains("outage");
+    assertThat(a.isOpen()).isFalse();
+  }
+
+  /** Release 1.2.0 has certificates. Earlier ones must hand the secret over. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void membersOfEarlierReleasesCountAfterARestartAndARotation(boolean haveCertificates) {
+    start(3, Map.of());
+    List<String> asked = new ArrayList<>();
+    for (Machine node : cluster.machines()) {
+      node.equipWith(SimulatedTee::asRelease120);
+      front(
+          node,
+          (request, body) -> {
+            asked.add(request.url().getPath());
+            body.remove(haveCertificates ? List.of() : List.of("certificates"));
+          });
+      restart(node);
+    }
+    DataCalls.ok(cluster.put(a, "lock", "mine", true));
+
+    new Rotator(cluster).rotate(b);
+
+    assertThat(asked).contains(CERTIFICATES);
+    for (Machine node : cluster.machines()) {
+      assertThat(cluster.put(node, "lock", "other", true).status()).isEqualTo(409);
+      DataCalls.ok(cluster.put(node, node.name(), "x", false));
+    }
+  }
+
+  @Test
+  void currentMembersAreNeverChallenged() {
+    start(3, Map.of());
+    List<String> asked = new ArrayList<>();
+    cluster.machines().forEach(node -> front(node, (get, body) -> asked.add(get.url().getPath())));
+
+    restart(a);
+    new Rotator(cluster).rotate(b);
+
+    assertThat(asked).contains("/status").doesNotContain(CERTIFICATES);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void statusThatHidesEveryExtensionFromTheStartTurnsNothingOff(boolean isRelease120) {
+    start(3, Map.of());
+    if (isRelease120) {
+      b.equipWith(SimulatedTee::asRelease120);
+      restart(b);
+    }
+    front(
+        b,
+        (request, body) -> {
+          if (body.at("/node/protocol") instanceof ArrayNode names) {
+            names.removeAll();
+          }
+        });
+    restart(a);
+
+    DataCalls.ok(cluster.put(a, WALLET, "key", false));
+    assertThat(cluster.put(a, WALLET, "other", false).status()).isEqualTo(409);
+    assertThat(a.node().catchUp().members().orElseThrow().legacy()).isEmpty();
+  }
+
+  @Test
+  void forgedStatusDoesNotEndTheWaitForRemovedMembersThatStillServe() {
+    start(3, Map.of("CHAIN_MAX_AGE_SECONDS", "120"));
+    Machine c = cluster.machines().get(2);
+    for (Machine removed : List.of(a, b)) {
+      cluster.stall(removed, FOREVER);
+      front(
+          removed,
+          (request, body) -> {
+            body.withObjectProperty("node").put("reason", Reason.NOT_REGISTERED.code());
+            body.withObjectProperty("chain").put("block", 1_000_000);
+          },
+          "/sync");
+      cluster.remove(removed);
+    }
+    cluster.pass(MINUTE);
+
+    assertThat(a.isOpen()).isTrue();
+    assertThat(cluster.put(c, "lock", "c", true).status()).isEqualTo(503);
+  }
+
+  @Test
+  void removedMembersThatSignTheirRemovalAreNotWaitedFor() {
+    start(3, Map.of("CHAIN_MAX_AGE_SECONDS", "600"));
+    Machine c = cluster.machines().get(2);
+    for (Machine removed : List.of(a, b)) {
+      front(removed, (request, body) -> {}, "/sync");
+      cluster.remove(removed);
+    }
+    cluster.pass(MINUTE);
+
+    DataCalls.ok(cluster.put(c, "lock", "c", true));
+  }
+
+  private void start(int size, Map<String, String> settings) {
+    cluster = new ChangingCluster(1, size, settings);
+    a = cluster.machines().get(0);
+    b = cluster.machines().get(1);
+  }
+
+  private KeylessMember keyless(Disguise disguise) {
+    KeylessMember member =
+        new KeylessMember(cluster.add(), cluster.nodes(), disguise, new Chance(1));
+    cluster.pass(MINUTE);
+    return member;
+  }
+
+  private void restart(Machine node) {
+    node.kill();
+    node.start();
+    cluster.awaitSettled();
+    cluster.pass(Duration.ofSeconds(15));
+  }
+
+  /**
+   * Lets {@code edit} change the node's public documents, and refuses the {@code blocked} paths.
+   */
+  private void front(Machine node, BiConsumer<Request, ObjectNode> edit, String... blocked) {
+    Network.Host front =
+        new Network.Host() {
+          @Override
+          public Optional<Process> listening() {
+            return node.listening();
+          }
+
+          @Override
+          public void answer(String from, Request request, Consumer<Answer> answer) {
+            if (List.of(blocked).contains(request.url().getPath())) {
+              answer.accept(new Answer(new Head(503, Map.of()), new byte[0]));
+            } else if (request.body().isPresent()) {
+              node.answer(from, request, answer);
+            } else {
+              node.answer(from, request, real -> answer.accept(edited(request, real)));
+            }
+          }
+
+          private Answer edited(Request request, Answer real) {
+            ObjectNode body = StrictJson.object(new String(real.body(), StandardCharsets.UTF_8));
+            edit.accept(request, body);
+            return new Answer(real.head(), Json.bytes(body));
+          }
+        };
+    cluster.nodes().network().add(node.name(), front);
+  }
+}
