@@ -26,10 +26,14 @@ final class Currency {
     return isEther(chainId) ? "ether" : "native currency";
   }
 
-  /** Returns text such as "0.001 ether", or the amount in wei if the currency is unknown. */
+  /** Returns text such as "0.001 ether", or the amount in wei if the currency is unknown. Chain 0 is any chain. */
   static String amount(BigInteger chainId, BigInteger wei) {
+    String whole = new BigDecimal(wei, DECIMALS).stripTrailingZeros().toPlainString();
+    if (chainId.signum() == 0) {
+      return whole + " ether (or other native currency)";
+    }
     return isEther(chainId)
-        ? new BigDecimal(wei, DECIMALS).stripTrailingZeros().toPlainString() + " ether"
+        ? whole + " ether"
         : wei + " wei of the native currency";
   }
 }

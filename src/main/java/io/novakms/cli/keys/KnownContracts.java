@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -23,6 +24,9 @@ final class KnownContracts {
   /** The names of the least that a swap must yield. */
   static final Set<String> SWAP_OUTPUTS = Set.of("amountOutMinimum", "amountOut", "buyAmount");
 
+  /** The names of the time until which a signature can be used. */
+  static final Set<String> DEADLINES = Set.of("deadline", "validBefore", "sigDeadline", "expiry");
+
   private static final Set<String> ALWAYS_HARMLESS =
       Set.of("nonce", "salt", "deadline", "validAfter", "validBefore");
 
@@ -37,7 +41,8 @@ final class KnownContracts {
           "transferFrom", Set.of("from"),
           "safeTransferFrom", Set.of("from"),
           "execTransaction", Set.of("signatures"),
-          "SafeOp", Set.of("safe"));
+          "PackedUserOperation", Set.of("sender", "initCode"),
+          "SafeOp", Set.of("safe", "initCode"));
 
   private static final Set<String> TOKEN_MOVES =
       Set.of(
@@ -93,6 +98,7 @@ final class KnownContracts {
           entry(
               "exactInput((bytes,address,uint256,uint256,uint256))",
               "path recipient deadline amountIn amountOutMinimum"),
+          entry("withdrawDepositTo(address,uint256)", "to amount"),
           entry("execute(address,uint256,bytes)", "to value data"),
           entry("executeUserOp" + MODULE_CALL, MODULE_NAMES),
           entry("executeUserOpWithErrorString" + MODULE_CALL, MODULE_NAMES),
@@ -140,6 +146,23 @@ final class KnownContracts {
   /** Returns whether the action sends tokens of the contract that it is addressed to. */
   static boolean transfersTokens(Action action) {
     return action.name().matches("transfer|transferFrom|safeTransferFrom|.*WithAuthorization");
+  }
+
+  /** Returns whether the action can only pay recipients that it lists, whatever contract gets it. */
+  static boolean paysOnlyListed(Action action) {
+    if (action.named(Set.of("to")).size() != 1) {
+      return false;
+    }
+    boolean isListed = action.named("to").filter(to -> !to.listed().isEmpty()).isPresent();
+    Optional<Slot> data = action.named("data");
+    if (data.isEmpty()) {
+      return isListed && action.name().matches("transfer|withdrawDepositTo|.*WithAuthorization");
+    }
+    // The transaction of a smart account.
+    return data.get().listed().equals(List.of("0x"))
+        ? isListed
+        : action.named("value").filter(Slot::isZero).isPresent()
+            && data.get().call().filter(KnownContracts::paysOnlyListed).isPresent();
   }
 
   /** Returns whether the action is an approval, whose amount of 0 revokes an earlier one. */

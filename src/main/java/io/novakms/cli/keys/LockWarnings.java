@@ -115,13 +115,18 @@ final class LockWarnings {
               + " it is reached are locked forever.");
     }
     checkGasMoney();
-    checkTokens(lasting.isEmpty() ? exits : lasting);
+    List<Rule> best = lasting.isEmpty() ? exits : lasting;
+    checkTokens(best);
+    warnings.addAll(StrayFunds.warnings(best));
   }
 
   /** A key that sends transactions holds the chain's currency for gas. */
   private void checkGasMoney() {
+    if (transactions(usable).anyMatch(rule -> rule.isAnyChain() && sendsValue(rule))) {
+      return;
+    }
     Set<BigInteger> chains = new TreeSet<>();
-    transactions(policy.rules()).forEach(rule -> chains.add(rule.chainId()));
+    transactions(policy.rules()).filter(rule -> !rule.isAnyChain()).forEach(rule -> chains.add(rule.chainId()));
     transactions(usable).filter(LockWarnings::sendsValue).forEach(r -> chains.remove(r.chainId()));
     for (BigInteger chain : chains) {
       warnings.add(
@@ -132,6 +137,9 @@ final class LockWarnings {
   }
 
   private void checkTokens(List<Rule> exits) {
+    if (transactions(exits).anyMatch(StrayFunds::sendsEveryToken)) {
+      return;
+    }
     Set<String> locked = HeldTokens.of(usable);
     exits.forEach(rule -> HeldTokens.transferredBy(rule).forEach(locked::remove));
     locked.forEach(
@@ -170,7 +178,7 @@ final class LockWarnings {
     return !action.named(KnownContracts.SWAP_OUTPUTS).isEmpty();
   }
 
-  private static boolean sendsValue(TransactionRule rule) {
+  static boolean sendsValue(TransactionRule rule) {
     // A contract that is called with ether may keep it.
     return rule.call().isEmpty() && rule.maxValue().compareTo(LOWEST_FEE) >= 0;
   }

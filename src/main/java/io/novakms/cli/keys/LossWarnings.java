@@ -4,6 +4,8 @@ import static io.novakms.cli.keys.KnownContracts.AMOUNTS;
 import static io.novakms.cli.keys.KnownContracts.COUNTERPARTIES;
 import static io.novakms.cli.keys.KnownContracts.SWAP_OUTPUTS;
 
+import io.novakms.policy.Constraint;
+import io.novakms.policy.TypedDataRule;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
 import io.novakms.policy.ValueType;
@@ -23,15 +25,11 @@ final class LossWarnings {
   /** A smaller amount is dust in every common token. */
   private static final BigInteger MEANINGFUL_OUTPUT = BigInteger.valueOf(1000);
 
-  private static final Set<String> PACKED_GAS = Set.of("accountGasLimits", "gasFees");
-  private static final Set<String> PLAIN_GAS =
-      Set.of("verificationGasLimit", "callGasLimit", "preVerificationGas", "maxFeePerGas");
-  private static final String FREE_GAS =
-      "with free gas fields, so a bundler can collect the account's balance as a fee. ";
   private static final int HASH_BYTES = 32;
 
   private final Action action;
   private final boolean isBudgeted;
+  private final boolean paysOnlyListed;
   private final List<String> warnings = new ArrayList<>();
 
   /** The names of the slots that a check for a known contract has judged. */
@@ -40,6 +38,7 @@ final class LossWarnings {
   private LossWarnings(Action action) {
     this.action = action;
     this.isBudgeted = isBudgeted(action);
+    this.paysOnlyListed = KnownContracts.paysOnlyListed(action);
   }
 
   /** Returns clauses that continue "the rule allows the action ...". */
@@ -47,7 +46,7 @@ final class LossWarnings {
     LossWarnings found = new LossWarnings(action);
     found.checkSafe();
     found.checkUserOperation();
-    found.checkPackedUserOperation();
+    found.checkDeadlines(rule);
     found.checkHyperliquid();
     found.checkSwap(rule);
     action.slots().forEach(found::checkFreeValues);
@@ -81,28 +80,32 @@ final class LossWarnings {
   }
 
   private void checkUserOperation() {
-    List<Slot> gas = action.named(PLAIN_GAS);
-    if (gas.size() == PLAIN_GAS.size()
-        && gas.stream().anyMatch(LossWarnings::isUnlimited)
-        && canBeAboveZero("maxFeePerGas")) {
-      warnings.add(FREE_GAS + "Give the three gas limits and 'maxFeePerGas' a 'max'.");
+    if (!UserOperations.isOne(action)) {
+      return;
+    }
+    judged.addAll(UserOperations.PACKED);
+    UserOperations.warning(action).ifPresent(warnings::add);
+    judged.add("paymasterAndData");
+    if (action.named("paymasterAndData").filter(Slot::isFree).isPresent()) {
+      warnings.add(
+          "with any paymaster. One that the account has approved can take its tokens as a fee.");
     }
   }
 
-  private void checkPackedUserOperation() {
-    if (!action.name().equals("PackedUserOperation")) {
+  /** The holder of a signature chooses when to use it. A way out may wait for any time. */
+  private void checkDeadlines(Rule rule) {
+    if (!(rule instanceof TypedDataRule) || paysOnlyListed && rule.budgets().isEmpty()) {
       return;
     }
-    judged.addAll(PACKED_GAS);
-    boolean isFree =
-        action.named(PACKED_GAS).stream().anyMatch(Slot::isFree)
-            || action.named("preVerificationGas").filter(LossWarnings::isUnlimited).isPresent();
-    if (isFree && canBeAboveZero("gasFees")) {
-      warnings.add(
-          FREE_GAS
-              + "List 'accountGasLimits' and 'gasFees' in 'one_of', and give 'preVerificationGas' a"
-              + " 'max'.");
-    }
+    action.named(KnownContracts.DEADLINES).stream()
+        .filter(Slot::isUnlimited)
+        .filter(slot -> slot.range().flatMap(Constraint.Range::maxSecondsAhead).isEmpty())
+        .forEach(
+            slot ->
+                warnings.add(
+                    ("with any deadline, so its holder can collect signatures for years and use them"
+                            + " at once. Give %s a 'max_seconds_ahead'.")
+                        .formatted(slot.subject())));
   }
 
   private void checkHyperliquid() {
@@ -123,11 +126,13 @@ final class LossWarnings {
     List<Slot> outputs = action.named(SWAP_OUTPUTS);
     String name = action.name().toLowerCase(Locale.ROOT);
     boolean hasMinimum;
-    if (!outputs.isEmpty()) {
+    if (SwapTerms.ratioOf(action).isPresent()) {
+      hasMinimum = true;
+    } else if (!outputs.isEmpty()) {
       // A fixed minimum says nothing about the price of an unlimited input.
       hasMinimum =
           outputs.stream().allMatch(LossWarnings::isMeaningful)
-              && action.named(AMOUNTS).stream().noneMatch(LossWarnings::isUnlimited)
+              && action.named(AMOUNTS).stream().noneMatch(Slot::isUnlimited)
               && !(action.named(AMOUNTS).isEmpty() && sendsUnlimitedValue(rule));
     } else {
       boolean isSwap = name.matches(".*swap(?!owner).*|exact(in|out)put.*|exchange(_.*)?");
@@ -141,8 +146,13 @@ final class LossWarnings {
     }
     if (!hasMinimum) {
       warnings.add(
-          "without a meaningful minimum, so a swap can lose its whole input. Give the input a"
-              + " 'max', and the output a 'min' that is a fair price for it.");
+          "without a meaningful minimum, so a swap can lose its whole input. Give the output a"
+              + " 'min_ratio' of the input, at the worst price that you accept.");
+    }
+    if (!outputs.isEmpty() && action.named("fee").filter(Slot::isFree).isPresent()) {
+      warnings.add(
+          "in any pool, including a thin one that a thief has priced. List the pools' fees in"
+              + " 'one_of'.");
     }
   }
 
@@ -161,6 +171,7 @@ final class LossWarnings {
     if (slot.type() instanceof Atom) {
       return judged.contains(slot.name())
           || KnownContracts.isHarmless(action, slot)
+          || paysOnlyListed && slot.name().equals("to")
           || isBudgeted && COUNTERPARTIES.contains(slot.name());
     }
     return !slot.parts().isEmpty() && slot.parts().stream().allMatch(this::isExcused);
@@ -196,19 +207,10 @@ final class LossWarnings {
     return action.named(name).filter(slot -> !slot.isZero()).isPresent();
   }
 
-  private static boolean isUnlimited(Slot slot) {
-    return slot.highest().filter(max -> !isHuge(max)).isEmpty() && !slot.isCharged();
-  }
-
   private static boolean sendsUnlimitedValue(Rule rule) {
     return rule instanceof TransactionRule transaction
         && transaction.charge().isEmpty()
-        && isHuge(transaction.maxValue());
-  }
-
-  /** Includes the largest uint128, which is the type of most gas fields. */
-  private static boolean isHuge(BigInteger max) {
-    return max.bitLength() >= PolicySentences.UNLIMITED_BITS;
+        && Slot.isHuge(transaction.maxValue());
   }
 
   private static boolean isMeaningful(Slot output) {

@@ -17,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -55,6 +57,12 @@ final class PolicyCheckCommand extends Subcommand {
       paramLabel = "ADDRESS",
       description = "The key's own address, for a test of a policy that contains \"self\".")
   private Wallet address;
+
+  @Option(
+      names = "--decimals",
+      paramLabel = "TOKEN=N",
+      description = "A token's address and decimals, to state prices in whole tokens. Repeat it for several.")
+  private Map<Wallet, Integer> decimals = new LinkedHashMap<>();
 
   /** The request to test. */
   private static final class Request {
@@ -95,7 +103,7 @@ final class PolicyCheckCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     Policy policy = Policy.parse(JsonFile.read(input(), file));
-    List<String> explanation = PolicySentences.of(policy);
+    List<String> explanation = PolicySentences.of(policy, tokens());
     List<String> warnings = PolicyWarnings.of(policy);
     Optional<Verdict> verdict = Optional.ofNullable(request).map(any -> test(policy, signable()));
 
@@ -115,6 +123,14 @@ final class PolicyCheckCommand extends Subcommand {
         });
     boolean isDenied = verdict.flatMap(Verdict::denial).isPresent();
     return isDenied || isStrict && !warnings.isEmpty() ? ExitCode.REFUSED : ExitCode.OK;
+  }
+
+  private TokenUnits tokens() {
+    TokenUnits tokens = TokenUnits.WELL_KNOWN;
+    for (Map.Entry<Wallet, Integer> token : decimals.entrySet()) {
+      tokens = tokens.with(token.getKey(), token.getValue());
+    }
+    return tokens;
   }
 
   private Signable signable() {

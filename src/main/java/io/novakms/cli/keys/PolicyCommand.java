@@ -8,5 +8,5 @@ import picocli.CommandLine.Command;
     description = "Write and check key policies.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {PolicyNewCommand.class, PolicyCheckCommand.class},
-    footer = {"  nova-kms policy new pay --help", "  nova-kms policy check policy.json"})
+    footer = {"  nova-kms policy new payer --help", "  nova-kms policy check policy.json"})
 public final class PolicyCommand {}

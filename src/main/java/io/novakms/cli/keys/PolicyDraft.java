@@ -11,12 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A policy for one chain with one daily budget, which a {@link Recipe} fills with rules. */
+/** A policy for one chain with daily budgets, which a {@link Recipe} fills with rules. */
 final class PolicyDraft {
   static final String TRANSFER = "transfer(address,uint256)";
 
   private static final String BUDGET = "daily";
   private static final String ANY_VALUE = "0x" + "f".repeat(64);
+  private static final String ANY = "any";
+
+  /**
+   * One ether, or one unit of another chain's currency. A lower limit could block the way out, and
+   * would not stop a thief, who can burn fees in any number of transactions.
+   */
+  private static final BigInteger EXIT_FEE = BigInteger.TEN.pow(Currency.DECIMALS);
 
   private final BigInteger chain;
   private final BigInteger maxFee;
@@ -26,8 +33,13 @@ final class PolicyDraft {
   PolicyDraft(BigInteger chain, BigInteger maxFee, BigInteger perDay) {
     this.chain = chain;
     this.maxFee = maxFee;
+    budget(BUDGET, perDay);
+  }
+
+  /** Adds a budget for any 24 hours. */
+  void budget(String name, BigInteger perDay) {
     budgets
-        .putObject(BUDGET)
+        .putObject(name)
         .put("max", perDay.toString())
         .put("seconds", Duration.ofDays(1).toSeconds());
   }
@@ -49,14 +61,34 @@ final class PolicyDraft {
 
   /** Returns the constraint on an amount that is charged to the daily budget. */
   static ObjectNode charged(BigInteger max) {
-    ObjectNode constraint = Output.object().put("max", max.toString());
-    constraint.putArray("charge").add(BUDGET);
+    return charged(max, BUDGET);
+  }
+
+  static ObjectNode atMost(BigInteger max) {
+    return Output.object().put("max", max.toString());
+  }
+
+  static ObjectNode charged(BigInteger max, String budget) {
+    ObjectNode constraint = atMost(max);
+    constraint.putArray("charge").add(budget);
     return constraint;
   }
 
   /** Returns a constraint such as {@code {"each": ...}}. */
   static ObjectNode nested(String member, JsonNode content) {
     return Output.object().set(member, content);
+  }
+
+  /** Returns a constraint such as {@code {"items": [...]}}. */
+  static ObjectNode listOf(String member, ObjectNode... constraints) {
+    ObjectNode list = Output.object();
+    list.putArray(member).addAll(List.of(constraints));
+    return list;
+  }
+
+  /** Returns the call that sends any amount of a token to {@code recovery}. */
+  static ObjectNode transferTo(Wallet recovery) {
+    return calling(TRANSFER, oneOf(recovery), any());
   }
 
   /** Returns the members {@code function} and {@code arguments} of a rule or a {@code call}. */
@@ -86,12 +118,27 @@ final class PolicyDraft {
 
   /** Allows sending any amount of {@code token} to {@code recovery}, outside the budget. */
   void tokenExit(Wallet token, Wallet recovery) {
-    transaction(token, calling(TRANSFER, oneOf(recovery), any()));
+    transaction(token, transferTo(recovery));
   }
 
   /** Allows sending any amount of ether to {@code recovery}. */
   void etherExit(Wallet recovery) {
     addTransaction(recovery).put("max_value", ANY_VALUE);
+  }
+
+  /** Allows sending every token and all ether to {@code recovery}, on every chain. */
+  void wayOut(Wallet recovery) {
+    exitCall(transferTo(recovery));
+    addExit().put("max_value", ANY_VALUE).putArray("to").add(recovery.address());
+  }
+
+  /** Allows a call of any contract on any chain. It must pay only the recovery address. */
+  void exitCall(ObjectNode call) {
+    addExit().put("to", ANY).put("max_value", 0).setAll(call);
+  }
+
+  private ObjectNode addExit() {
+    return add("transaction").put("chain_id", ANY).put("max_fee", maxFee.max(EXIT_FEE).toString());
   }
 
   ObjectNode json() {

@@ -30,6 +30,11 @@ final class PolicySentences {
 
   /** Returns one paragraph on the callers, one per budget and rule, and one on everything else. */
   static List<String> of(Policy policy) {
+    return of(policy, TokenUnits.WELL_KNOWN);
+  }
+
+  /** Also states worst prices in whole units of {@code tokens}. */
+  static List<String> of(Policy policy, TokenUnits tokens) {
     List<String> text = new ArrayList<>();
     text.add(
         policy
@@ -40,6 +45,7 @@ final class PolicySentences {
     policy.rules().forEach(rule -> text.add(rule(rule)));
     text.add(
         policy.rules().isEmpty() ? "The key may sign anything." : "The key signs nothing else.");
+    text.addAll(WorstCases.of(policy, tokens));
     return text;
   }
 
@@ -211,7 +217,7 @@ final class PolicySentences {
         : Instant.ofEpochSecond(unixSeconds.longValue()).toString();
   }
 
-  private static String duration(BigInteger seconds) {
+  static String duration(BigInteger seconds) {
     for (Unit unit :
         List.of(new Unit("day", 86_400), new Unit("hour", 3600), new Unit("minute", 60))) {
       BigInteger[] parts = seconds.divideAndRemainder(BigInteger.valueOf(unit.seconds()));

@@ -35,6 +35,7 @@ final class PolicyWarnings {
         LossWarnings.of(rule, action).forEach(clause -> warnings.add(start + clause));
       }
       if (rule instanceof TransactionRule transaction) {
+        wildcard(transaction).ifPresent(warnings::add);
         transaction
             .nonceLimit()
             .flatMap(NonceLimit::growth)
@@ -53,6 +54,17 @@ final class PolicyWarnings {
                         + " greatly. Give each token its own budget."));
     policy.attested().flatMap(PolicyWarnings::signers).ifPresent(warnings::add);
     return warnings;
+  }
+
+  private static Optional<String> wildcard(TransactionRule rule) {
+    return Action.of(rule)
+        .filter(action -> rule.isAnyContract() || rule.isAnyChain())
+        .filter(action -> !KnownContracts.paysOnlyListed(action))
+        .map(
+            action ->
+                ("%s allows %s in contracts of the app's choice. Use \"any\" only in a way out that"
+                        + " pays listed recipients.")
+                    .formatted(rule.path(), action.name()));
   }
 
   /** The same token on several chains may share a budget, so only those of one chain count. */

@@ -11,11 +11,12 @@ import io.novakms.tool.ToolException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options and the output that all recipes of {@code policy new} share. */
 abstract class Recipe extends Subcommand {
-  private static final int MAX_DECIMALS = 36;
+  private static final int RESERVED_ADDRESS_BITS = 16;
   private static final int MAX_AMOUNT_BITS = 256;
 
   @Option(names = "--chain", required = true, paramLabel = "ID", description = "The chain's id.")
@@ -46,7 +47,7 @@ abstract class Recipe extends Subcommand {
       names = "--recovery",
       required = true,
       paramLabel = "ADDRESS",
-      description = "The address to which it can always send everything, such as your multisig.")
+      description = "The address to which it can send funds outside the budget, such as your multisig.")
   private Wallet recovery;
 
   @Option(
@@ -57,8 +58,15 @@ abstract class Recipe extends Subcommand {
               + " other chains that use ether.")
   private String maxFee;
 
-  /** Adds the rules of the recipe. The way out for the token and for ether is added afterwards. */
+  private TokenUnits tokens = TokenUnits.WELL_KNOWN;
+
+  /** Adds the rules of the recipe. The way out of the key's own address is added afterwards. */
   abstract void addRules(PolicyDraft draft);
+
+  /** Returns the recipe that replaces this one, whose way out has only one token and chain. */
+  Optional<String> successor() {
+    return Optional.empty();
+  }
 
   @Override
   protected final ExitCode run() {
@@ -68,15 +76,44 @@ abstract class Recipe extends Subcommand {
         "--recovery must be an address that you control, not the token or the zero address");
     PolicyDraft draft = new PolicyDraft(chain, fee(), units("--per-day", perDay, decimals));
     addRules(draft);
-    draft.tokenExit(token, recovery);
-    draft.etherExit(recovery);
+    if (successor().isPresent()) {
+      draft.tokenExit(token, recovery);
+      draft.etherExit(recovery);
+    } else {
+      require(
+          new BigInteger(1, recovery.bytes()).bitLength() > RESERVED_ADDRESS_BITS,
+          "--recovery must be an address that you control, not a precompile or a burn address");
+      declare("--decimals", token, decimals);
+      draft.wayOut(recovery);
+    }
 
     ObjectNode json = draft.json();
     Policy policy = Policy.parse(json);
     Output output = output();
     output.result(json, () -> output.bytes(draft.text().getBytes(StandardCharsets.UTF_8)));
+    WorstCases.of(policy, tokens).forEach(output::progress);
     PolicyWarnings.of(policy).forEach(warning -> output.progress("Warning: " + warning));
+    if (recovery.address().matches("0x(.)\\1+")) {
+      output.progress("Warning: --recovery looks like a placeholder. Do not fund this key.");
+    }
+    successor()
+        .ifPresent(
+            name ->
+                output.progress(
+                    "This recipe only reproduces the policies of existing keys. For a new key, use"
+                        + " 'nova-kms policy new %s'.".formatted(name)));
     return ExitCode.OK;
+  }
+
+  /** Records a token's decimals, and rejects a value that is known to be wrong. */
+  final void declare(String option, Wallet address, int given) {
+    int known = tokens.decimals(chain, address.address()).orElse(given);
+    require(known == given, option + " must be " + known + " for this token");
+    tokens = tokens.with(address, given);
+  }
+
+  final int decimals() {
+    return decimals;
   }
 
   final Wallet token() {
@@ -95,17 +132,21 @@ abstract class Recipe extends Subcommand {
     return PolicyDraft.charged(max);
   }
 
-  /** Converts an amount as people write it, such as 0.5, into the token's smallest unit. */
-  static BigInteger units(String option, String text, int decimals) {
-    require(
-        decimals >= 0 && decimals <= MAX_DECIMALS,
-        "a token's decimals must be from 0 to " + MAX_DECIMALS);
+  /** Converts a number as people write it, such as 0.5, into the token's smallest unit. */
+  static BigDecimal fractionalUnits(String option, String text, int decimals) {
+    TokenUnits.requireDecimals(decimals);
     String number = TypedText.unquoted(text);
     require(
         number.matches("[0-9]{1,78}(\\.[0-9]{1,78})?|\\.[0-9]{1,78}"),
         option + " must be a number such as 20 or 0.5, without a unit, a comma or an exponent");
     BigDecimal units = new BigDecimal(number).movePointRight(decimals).stripTrailingZeros();
     require(units.signum() > 0, option + " must be more than 0");
+    return units;
+  }
+
+  /** As {@link #fractionalUnits}, for an amount, which must be a whole number of units. */
+  static BigInteger units(String option, String text, int decimals) {
+    BigDecimal units = fractionalUnits(option, text, decimals);
     require(units.scale() <= 0, option + " must have at most " + decimals + " decimal places");
     require(units.toBigInteger().bitLength() <= MAX_AMOUNT_BITS, option + " is too large");
     return units.toBigInteger();
@@ -117,7 +158,8 @@ abstract class Recipe extends Subcommand {
     }
   }
 
-  private BigInteger fee() {
+  /** Returns the most that one transaction pays for gas, in wei. */
+  final BigInteger fee() {
     require(
         maxFee != null || Currency.isEther(chain),
         "chain "

@@ -34,6 +34,21 @@ record Slot(
     return constraint instanceof Constraint.Any;
   }
 
+  /** Returns the constraint, if it bounds a number. */
+  Optional<Constraint.Range> range() {
+    return constraint instanceof Constraint.Range range ? Optional.of(range) : Optional.empty();
+  }
+
+  /** Returns whether neither a realistic maximum nor a budget limits the number. */
+  boolean isUnlimited() {
+    return highest().filter(max -> !isHuge(max)).isEmpty() && !isCharged();
+  }
+
+  /** Includes the largest uint128, which is the type of most gas fields. */
+  static boolean isHuge(BigInteger max) {
+    return max.bitLength() >= PolicySentences.UNLIMITED_BITS;
+  }
+
   boolean isCharged() {
     return !charges().isEmpty();
   }

@@ -1,6 +1,7 @@
 package io.novakms.cli.keys;
 
 import static io.novakms.policy.PolicyVectors.AGENTS;
+import static io.novakms.policy.PolicyVectors.BOUNDED;
 import static io.novakms.policy.PolicyVectors.CASES;
 import static io.novakms.policy.PolicyVectors.SPECIFIED;
 import static io.novakms.policy.PolicyVectors.cases;
@@ -83,7 +84,32 @@ class PolicyCheckCommandTest {
 
     assertThat(check(hazardous).ok().out()).contains("Warning: ");
     assertThat(check(hazardous, "--strict").status()).isEqualTo(1);
-    assertThat(check(AGENTS.at("/policies/0/policy").toString(), "--strict").status()).isZero();
+    assertThat(check(BOUNDED.at("/policies/6/policy").toString(), "--strict").status()).isZero();
+  }
+
+  @Test
+  void statesTheWorstPriceAndTheLargestLossInWholeTokensIfItKnowsTheirDecimals() {
+    String swap = BOUNDED.at("/policies/1/policy").toString();
+    String sold = "0x" + "11".repeat(20);
+    String bought = "0x" + "22".repeat(20);
+
+    assertThat(check(swap, "--decimals", sold + "=6", "--decimals", bought + "=18").ok().out())
+        .contains(
+            "Worst price: 3500 of %s for 1 of %s.".formatted(sold, bought),
+            "Largest loss within 1 day: 500 of " + sold + ", less the market value of 0.142857 of");
+    assertThat(check(swap).ok().out())
+        .contains("Worst price: 1 smallest units of " + sold + " for 285714000 smallest units");
+  }
+
+  @Test
+  void statesWhatTheExamplesCanLose() throws IOException {
+    assertThat(check(Files.readString(Path.of("docs/examples/trader.json"))).ok().out())
+        .contains(
+            "Worst price: 3300 USDC for 1 WETH.",
+            "Worst price: 1 WETH for 2700 USDC.",
+            "at the worst prices loses 18.2%.");
+    assertThat(check(Files.readString(Path.of("docs/examples/account.json"))).ok().out())
+        .contains("pay at most 0.005 ether for gas. It signs at most 1000 of them within 1 day.");
   }
 
   @Test

@@ -53,6 +53,14 @@ class PolicyNewCommandTest {
       Map.of(
           "pay",
           "--per-payment=1",
+          "payer",
+          "--per-payment=1",
+          "safe-owner",
+          "--per-payment=1 --safe=" + SAFE,
+          "smart-account",
+          "--per-payment=1 --gas-per-day=0.005",
+          "trader",
+          "--max-price=3000 --pool-fee=500 --buy-decimals=18 --buy=%s --router=%s".formatted(BOUGHT, ROUTER),
           "safe",
           "--per-payment=1 --safe=" + SAFE,
           "swap",
@@ -60,13 +68,46 @@ class PolicyNewCommandTest {
               .formatted(BOUGHT, ROUTER));
 
   @ParameterizedTest
-  @ValueSource(strings = {"pay", "swap", "safe"})
-  void everyRecipeHasADailyBudgetAWayOutAndNoWarning(String recipe) {
+  @ValueSource(strings = {"payer", "trader", "safe-owner", "smart-account"})
+  void currentRecipeLetsEveryTokenLeaveEveryChainAndCausesNoWarning(String recipe) {
     Policy policy = policy(recipe);
+    ObjectNode expensive = Output.object().put("chain_id", 1).put("max_fee_per_gas", 3_000_000_000_000L);
+    byte[] everything = transfer(RECOVERY, EVERYTHING);
 
     assertThat(PolicyWarnings.of(policy)).isEmpty();
-    assertThat(policy.json().get("budgets"))
-        .hasToString("{\"daily\":{\"max\":\"20500000\",\"seconds\":\"86400\"}}");
+    assertThat(outcome(policy, transaction(THIRD_PARTY, BigInteger.ZERO, everything, expensive))).isEqualTo(FREE);
+    assertThat(outcome(policy, transaction(RECOVERY, EVERYTHING, new byte[0], expensive))).isEqualTo(FREE);
+    assertThat(outcome(policy, call(BOUGHT, transfer(THIRD_PARTY, ONE_TOKEN)))).isEqualTo(DENIED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pay, payer", "swap, trader", "safe, safe-owner"})
+  void olderRecipeNamesItsSuccessorAndWhatItLocks(String recipe, String successor) {
+    assertThat(run(recipe).ok().err())
+        .contains("For a new key, use 'nova-kms policy new " + successor + "'", "every token but ");
+  }
+
+  @Test
+  void traderTakesAPriceBelowTheTokensSmallestUnit() {
+    Policy policy = policy("trader", "--max-price=0.0000005");
+    BigInteger twoMillion = BigInteger.TEN.pow(24).shiftLeft(1);
+
+    assertThat(outcome(policy, call(ROUTER, swap(SELF, twoMillion)))).isEqualTo(CHARGED);
+    assertThat(outcome(policy, call(ROUTER, swap(SELF, twoMillion.subtract(BigInteger.ONE))))).isEqualTo(DENIED);
+  }
+
+  @Test
+  void smartAccountWithAPaymasterCausesAWarning() {
+    assertThat(run("smart-account", "--paymaster").ok().err()).contains("with any paymaster");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pay", "swap", "safe", "payer", "trader", "safe-owner", "smart-account"})
+  void everyRecipeHasADailyBudgetAndAWayOut(String recipe) {
+    Policy policy = policy(recipe);
+
+    assertThat(policy.json().at("/budgets/daily"))
+        .hasToString("{\"max\":\"20500000\",\"seconds\":\"86400\"}");
     assertThat(Policy.parse(run(recipe, "--json").json()).hash()).isEqualTo(policy.hash());
     assertThat(outcome(policy, call(TOKEN, transfer(RECOVERY, EVERYTHING)))).isEqualTo(FREE);
     assertThat(outcome(policy, transaction(RECOVERY, EVERYTHING, new byte[0]))).isEqualTo(FREE);
@@ -167,6 +208,15 @@ class PolicyNewCommandTest {
           pay  | --token=0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02914 | checksum is wrong
           swap | --buy=0x88912cde5285b95c27a521f89373dc9448f7c4e7 | must differ from --token
           safe | --recovery=0xd3d95676654eeca8273031461dec42f662853151 | must not be the Safe
+          payer | --valid-for=60 | --valid-for must be from 300
+          payer | --recovery=0x000000000000000000000000000000000000dEaD | a burn address
+          trader | --buy=0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02913 | --buy-decimals must be 6
+          trader | --pool-fee=0 | --pool-fee must be in millionths
+          trader | --max-price=$3000 | without a unit
+          trader | --min-price=2000 | --sell-per-day
+          smart-account | --gas-per-day=0.000000000000000001 | enough for one operation
+          smart-account | --operations-per-day=5 | at least --max-pre-verification-gas
+          smart-account | --max-call-gas=-1 | every gas limit must be at least
           """)
   void writesNothingIfAnOptionIsWrong(String recipe, String option, String cause) {
     Result result = run(recipe, option);
@@ -252,9 +302,13 @@ class PolicyNewCommandTest {
   }
 
   private static Signable transaction(String to, BigInteger value, byte[] data) {
+    return transaction(to, value, data, Output.object());
+  }
+
+  private static Signable transaction(String to, BigInteger value, byte[] data, ObjectNode members) {
     ObjectNode json = AGENTS.at("/policies/9/requests/0/request/transaction").deepCopy();
     json.put("to", to).put("value", value.toString()).put("data", Hex.encodePrefixed(data));
-    return EthereumTransaction.parse(json);
+    return EthereumTransaction.parse(json.setAll(members));
   }
 
   private static String outcome(Policy policy, Signable signable) {

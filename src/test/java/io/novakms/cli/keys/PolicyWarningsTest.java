@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * budget, and HUGE for the largest number.
  */
 class PolicyWarningsTest {
+  private static final String STRAY_FUNDS = "Funds that reach this address can be locked forever";
   private static final String ADDRESS = "'0x" + "11".repeat(20) + "'";
   private static final String ETHER_EXIT = transaction("{'max_value': '1000000000000000000'}");
   private static final String SAFE_TX =
@@ -82,14 +83,18 @@ class PolicyWarningsTest {
       quoteCharacter = '`',
       textBlock =
           """
-          FIXED, FIXED, {}, FIXED, {'max': 9}, {'min': 5000}, {} |
-          FIXED, FIXED, {}, {}, {'max': 9}, {'min': 5000}, {} | without a fixed recipient
-          FIXED, {}, {}, FIXED, CHARGED, {'min': 5000}, {} | any address in item 2 (tokenOut)
-          FIXED, FIXED, {}, FIXED, CHARGED, {}, {} | without a meaningful minimum
-          FIXED, FIXED, {}, FIXED, CHARGED, {'min': 1}, {} | without a meaningful minimum
-          FIXED, FIXED, {}, FIXED, {}, {'min': 5000}, {} | without a meaningful minimum
-          FIXED, FIXED, {}, FIXED, {'max': HUGE}, {'min': 5000}, {} | without a meaningful minimum
-          FIXED, OTHER, {}, {'one_of': ['self']}, CHARGED, {'min': 5000}, {} | no way out for the token 0x2222
+          FIXED, FIXED, {'one_of': [500]}, FIXED, {'max': 9}, {'min': 5000}, {} |
+          FIXED, FIXED, {'one_of': [500]}, {}, {'max': 9}, {'min': 5000}, {} | without a fixed recipient
+          FIXED, {}, {'one_of': [500]}, FIXED, CHARGED, {'min': 5000}, {} | any address in item 2 (tokenOut)
+          FIXED, FIXED, {'one_of': [500]}, FIXED, CHARGED, {}, {} | without a meaningful minimum
+          FIXED, FIXED, {'one_of': [500]}, FIXED, CHARGED, {'min': 1}, {} | without a meaningful minimum
+          FIXED, FIXED, {'one_of': [500]}, FIXED, {}, {'min': 5000}, {} | without a meaningful minimum
+          FIXED, FIXED, {'one_of': [500]}, FIXED, {'max': HUGE}, {'min': 5000}, {} | without a meaningful minimum
+          FIXED, OTHER, {'one_of': [500]}, {'one_of': ['self']}, CHARGED, {'min': 5000}, {} | no way out for the token 0x2222
+          FIXED, FIXED, {}, FIXED, CHARGED, {'min': 5000}, {} | in any pool
+          FIXED, FIXED, {'one_of': [500]}, FIXED, {}, {'min_ratio': {'of': 4, 'times': 1, 'per': 2}}, {} |
+          FIXED, FIXED, {'one_of': [500]}, FIXED, {}, {'min_ratio': {'of': 2, 'times': 1, 'per': 2}}, {} \
+          | without a meaningful minimum
           """)
   void judgesASwap(String items, String warning) {
     String swap = "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))";
@@ -116,10 +121,16 @@ class PolicyWarningsTest {
           SAFE_OP | 'maxFeePerGas': {'max': 0} |
           Tx(uint8 operation,address refundReceiver) | 'operation': {} | delegatecall
           Node(uint8 a,Node next) | 'next': {} | any content in 'next'
-          PERMIT2 | 'spender': FIXED, 'witness': {'fields': {'to': FIXED}} | content in 'permitted'
-          PERMIT2 | 'permitted': {'fields': {'token': FIXED, 'amount': CHARGED}} |
-          PERMIT2 | 'permitted': {'fields': {'amount': CHARGED}} | address in 'token' of 'permitted'
-          PERMIT2 | 'permitted': {'fields': {'token': FIXED}}, 'spender': FIXED | in 'witness'
+          PERMIT2 | EXPIRES, 'spender': FIXED, 'witness': {'fields': {'to': FIXED}} | content in 'permitted'
+          PERMIT2 | EXPIRES, 'permitted': {'fields': {'token': FIXED, 'amount': CHARGED}} |
+          PERMIT2 | EXPIRES, 'permitted': {'fields': {'amount': CHARGED}} | address in 'token' of 'permitted'
+          PERMIT2 | EXPIRES, 'permitted': {'fields': {'token': FIXED}}, 'spender': FIXED | in 'witness'
+          PERMIT2 | 'permitted': {'fields': {'token': FIXED, 'amount': CHARGED}} | any deadline
+          Permit(address spender,uint256 deadline) | 'spender': FIXED | any deadline
+          Permit(address spender,uint256 deadline) | 'spender': FIXED, 'deadline': {'max': 9} |
+          TransferWithAuthorization(address to,uint256 value,uint256 validBefore) | 'to': FIXED |
+          TransferWithAuthorization(address to,uint256 value,uint256 validBefore) \
+          | 'to': FIXED, 'value': CHARGED | any deadline
           SAFE_TX | PAYMENT, 'operation': {'max': 0}, 'gasPrice': {'one_of': [0]} |
           SAFE_TX | PAYMENT, 'gasPrice': {'max': 0} | delegatecall
           SAFE_TX | PAYMENT, 'operation': {'max': 1}, 'gasPrice': {'max': 0} | delegatecall
@@ -135,6 +146,7 @@ class PolicyWarningsTest {
                     .replace("SAFE_OP", SAFE_OP),
                 fields
                     .replace("PAYMENT", "'to': FIXED, 'data': {'one_of': ['0x']}")
+                    .replace("EXPIRES", "'deadline': {'max_seconds_ahead': 600}")
                     .replace("GAS_LIMITS", GAS_LIMITS));
 
     assertOnly(warning, rule, ETHER_EXIT);
@@ -148,14 +160,73 @@ class PolicyWarningsTest {
     for (String packed : List.of("accountGasLimits", "gasFees")) {
       fields.putObject(packed).putArray("one_of").add("0x" + "01".repeat(32));
     }
-    assertThat(PolicyWarnings.of(Policy.parse(policy)))
-        .singleElement()
-        .asString()
-        .contains("free gas fields");
+    assertWarns("free gas fields", withAccountExit(policy));
 
     fields.putObject("preVerificationGas").put("max", 100_000);
+    assertWarns("any number of times", withAccountExit(policy));
 
-    assertThat(PolicyWarnings.of(Policy.parse(policy))).isEmpty();
+    fields.putObject("nonce").put("max", 100);
+    assertWarns(null, withAccountExit(policy));
+    assertWarns("locked in the smart account", policy.toString());
+
+    fields.remove(List.of("sender", "initCode"));
+    assertWarns(null, withAccountExit(policy));
+
+    fields.set("gasFees", json("{'halves': [{'max': 9}, {}]}"));
+    assertWarns("free gas fields", withAccountExit(policy));
+  }
+
+  private static String withAccountExit(ObjectNode policy) {
+    String transfer = "{'call': {'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]}}";
+    ObjectNode copy = policy.deepCopy();
+    copy.withArray("/allow")
+        .add(json(call("execute(address,uint256,bytes)", "{}, {'max': 0}, " + transfer)))
+        .add(json(ETHER_EXIT));
+    return copy.toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          transfer(address,uint256) | FIXED, {} |
+          approve(address,uint256) | FIXED, {} | contracts of the app's choice
+          vote(uint256) | {} | contracts of the app's choice
+          execute(address,uint256,bytes) | FIXED, {}, {'one_of': ['0x']} |
+          execute(address,uint256,bytes) | FIXED, {}, {'call': {'function': 'f()'}} | app's choice
+          executeBatch((address,uint256,bytes)[]) | {'items': [{'items': [FIXED, {}, {'one_of': ['0x']}]}, \
+          {'items': [FIXED, {}, {'call': {'function': 'f()'}}]}]} | app's choice
+          """)
+  void anyContractMayOnlyPayListedRecipients(String function, String arguments, String warning) {
+    String members = "{'to': 'any', 'function': '%s', 'arguments': [%s]}";
+
+    assertOnly(warning, transaction(members.formatted(function, arguments)), ETHER_EXIT);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          [TWO] | 1     | 1     | every token but 0x2222222222222222222222222222222222222222, and all funds on
+          'any' | 1     | 1     | forever: all funds on chains
+          'any' | 1     | 'any' | forever: tokens on chains
+          'any' | 'any' | 1     | forever: the native currency on chains
+          'any' | 'any' | 'any' |
+          """)
+  void namesTheStrayFundsThatWouldBeLocked(String to, String chain, String etherChain, String warning) {
+    String token = "{'to': %s, 'chain_id': %s, 'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]}";
+    String rules =
+        transaction(token.formatted(to, chain))
+            + ","
+            + transaction("{'chain_id': " + etherChain + ", 'max_value': HUGE}");
+
+    assertThat(PolicyWarnings.of(Policy.parse(json("{'policy': 1, 'allow': [" + rules + "]}"))))
+        .hasSize(warning == null ? 0 : 1)
+        .allSatisfy(found -> assertThat(found).startsWith(STRAY_FUNDS).contains(warning));
   }
 
   @ParameterizedTest
@@ -225,7 +296,8 @@ class PolicyWarningsTest {
     assertThat(PolicyWarnings.of(policy))
         .satisfiesExactly(
             first -> assertThat(first).contains("limit that never rises"),
-            second -> assertThat(second).contains("no way out for the token 0x2222"));
+            second -> assertThat(second).contains("no way out for the token 0x2222"),
+            third -> assertThat(third).startsWith(STRAY_FUNDS));
   }
 
   @ParameterizedTest
@@ -281,8 +353,10 @@ class PolicyWarningsTest {
     assertWarns(warning, "{'policy': 1, " + budgets + " 'allow': [" + allow + "]}");
   }
 
+  /** Ignores stray funds, which have their own test, because most rules here name one chain. */
   private static void assertWarns(String warning, String policy) {
     assertThat(PolicyWarnings.of(Policy.parse(json(policy))))
+        .filteredOn(found -> !found.startsWith(STRAY_FUNDS))
         .hasSize(warning == null ? 0 : 1)
         .allSatisfy(found -> assertThat(found).contains(warning));
   }

@@ -1,0 +1,68 @@
+package io.novakms.cli.keys;
+
+import io.novakms.model.Wallet;
+import java.math.BigInteger;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Optional;
+
+/** Writes amounts of tokens as people do, if their decimals are known. Immutable. */
+final class TokenUnits {
+  /** Knows only USDC and WETH on Ethereum and Base. */
+  static final TokenUnits WELL_KNOWN = new TokenUnits(Map.of());
+
+  private static final int MAX_DECIMALS = 36;
+  private static final MathContext SHOWN = new MathContext(6);
+  private static final Token USDC = new Token("USDC", 6);
+  private static final Token WETH = new Token("WETH", 18);
+  private static final Map<String, Token> BY_CHAIN =
+      Map.of(
+          "1 0xa0b86991c6218b36c1d19d4a2e9eb0ce3606eb48", USDC,
+          "1 0xc02aaa39b223fe8d0a0e5c4f27ead9083c756cc2", WETH,
+          "8453 0x833589fcd6edb6e08f4c7c32d4f71b54bda02913", USDC,
+          "8453 0x4200000000000000000000000000000000000006", WETH);
+
+  private final Map<String, Token> declared;
+
+  private record Token(String name, int decimals) {}
+
+  private TokenUnits(Map<String, Token> declared) {
+    this.declared = Map.copyOf(declared);
+  }
+
+  static void requireDecimals(int decimals) {
+    Recipe.require(
+        decimals >= 0 && decimals <= MAX_DECIMALS,
+        "a token's decimals must be from 0 to " + MAX_DECIMALS);
+  }
+
+  /** Returns a copy that also knows {@code token}, on every chain. */
+  TokenUnits with(Wallet token, int decimals) {
+    requireDecimals(decimals);
+    Map<String, Token> all = new HashMap<>(declared);
+    all.put(token.address(), new Token("of " + token.address(), decimals));
+    return new TokenUnits(all);
+  }
+
+  Optional<Integer> decimals(BigInteger chain, String token) {
+    return find(chain, token).map(Token::decimals);
+  }
+
+  /** Returns the number of smallest units in a whole token; 1 if that is unknown. */
+  BigDecimal whole(BigInteger chain, String token) {
+    return BigDecimal.ONE.movePointRight(decimals(chain, token).orElse(0));
+  }
+
+  /** Returns text such as "0.5 WETH", rounded to six digits. */
+  String amount(BigInteger chain, String token, BigDecimal units) {
+    Token known = find(chain, token).orElse(new Token("smallest units of " + token, 0));
+    BigDecimal number = units.movePointLeft(known.decimals()).round(SHOWN).stripTrailingZeros();
+    return number.toPlainString() + " " + known.name();
+  }
+
+  private Optional<Token> find(BigInteger chain, String token) {
+    return Optional.ofNullable(BY_CHAIN.getOrDefault(chain + " " + token, declared.get(token)));
+  }
+}

@@ -1,0 +1,103 @@
+package io.novakms.cli.keys;
+
+import java.math.BigInteger;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import io.novakms.policy.Policy;
+import io.novakms.policy.Rule;
+import io.novakms.policy.Budget;
+
+/** States the most that a compromised app can lose through swaps and user operations. */
+final class WorstCases {
+  private static final BigDecimal PERCENT = BigDecimal.valueOf(100);
+
+  private final Policy policy;
+  private final TokenUnits tokens;
+
+  private WorstCases(Policy policy, TokenUnits tokens) {
+    this.policy = policy;
+    this.tokens = tokens;
+  }
+
+  static List<String> of(Policy policy, TokenUnits tokens) {
+    WorstCases cases = new WorstCases(policy, tokens);
+    List<SwapTerms> swaps =
+        policy.rules().stream()
+            .flatMap(rule -> Action.allOf(rule).stream().flatMap(action -> SwapTerms.of(HeldTokens.chain(rule), action)))
+            .toList();
+    return Stream.of(
+            swaps.stream().map(swap -> cases.price(swap) + " " + cases.loss(swap)),
+            swaps.stream().flatMap(swap -> swaps.stream().filter(swap::reverses).flatMap(back -> roundTrip(swap, back))),
+            policy.rules().stream().flatMap(rule -> cases.gas(rule).stream()))
+        .flatMap(sentences -> sentences)
+        .distinct()
+        .toList();
+  }
+
+  /** Quotes the price for one of the more valuable token, as people do. */
+  private String price(SwapTerms swap) {
+    BigDecimal wholeSold = tokens.whole(swap.chain(), swap.sold());
+    BigDecimal wholeBought = tokens.whole(swap.chain(), swap.bought());
+    BigDecimal input = wholeSold.max(wholeBought.divide(swap.rate(), MathContext.DECIMAL128));
+    return "Worst price: %s for %s.".formatted(sold(swap, input), bought(swap, input));
+  }
+
+  private String loss(SwapTerms swap) {
+    Optional<Budget> budget = tightest(swap.input());
+    if (budget.isEmpty()) {
+      return "No budget limits how much it swaps at that price.";
+    }
+    BigDecimal input = new BigDecimal(budget.get().max());
+    return "Largest loss within %s: %s, less the market value of %s."
+        .formatted(window(budget.get()), sold(swap, input), bought(swap, input));
+  }
+
+  private String sold(SwapTerms swap, BigDecimal input) {
+    return tokens.amount(swap.chain(), swap.sold(), input);
+  }
+
+  private String bought(SwapTerms swap, BigDecimal input) {
+    return tokens.amount(swap.chain(), swap.bought(), input.multiply(swap.rate()));
+  }
+
+  private static Stream<String> roundTrip(SwapTerms there, SwapTerms back) {
+    BigDecimal lost = BigDecimal.ONE.subtract(there.rate().multiply(back.rate()));
+    return Stream.of(lost.multiply(PERCENT).setScale(1, RoundingMode.HALF_UP))
+        .filter(percent -> percent.signum() > 0)
+        .map(percent -> "Buying and selling back at the worst prices loses " + percent + "%.");
+  }
+
+  private Optional<String> gas(Rule rule) {
+    Optional<Action> operation = Action.of(rule).filter(UserOperations::isOne);
+    Optional<BigInteger> gas = operation.flatMap(UserOperations::highestGas);
+    Optional<Budget> prices = operation.flatMap(one -> one.named("maxFeePerGas")).flatMap(this::tightest);
+    if (gas.isEmpty() || prices.isEmpty()) {
+      return Optional.empty();
+    }
+    String fees = Currency.amount(HeldTokens.chain(rule), prices.get().max().multiply(gas.get()));
+    Slot overhead = operation.get().named("preVerificationGas").orElseThrow();
+    String count =
+        tightest(overhead)
+            .filter(any -> overhead.lowest().signum() > 0)
+            .map(budget -> " It signs at most %s of them within %s.".formatted(budget.max().divide(overhead.lowest()), window(budget)))
+            .orElse("");
+    return Optional.of(
+        "Within %s, its user operations pay at most %s for gas.%s".formatted(window(prices.get()), fees, count));
+  }
+
+  /** Returns the budget of {@code slot} that allows the least per second. */
+  private Optional<Budget> tightest(Slot slot) {
+    return policy.budgets().stream()
+        .filter(budget -> slot.charges().contains(budget.name()))
+        .min(Comparator.comparingDouble(one -> one.max().doubleValue() / one.window().toSeconds()));
+  }
+
+  private static String window(Budget budget) {
+    return PolicySentences.duration(BigInteger.valueOf(budget.window().toSeconds()));
+  }
+}
