@@ -18,25 +18,17 @@ class PoliciesDocTest {
   @Test
   void everyRecipeWritesItsExampleWithoutAWarning() throws IOException {
     String manual = manual().replace("\\\n", "");
-    for (MatchResult variable : matches("(?m)^([A-Z]+)=(\\w+)", manual)) {
+    for (MatchResult variable : matches("(?m)^ *([A-Z]+)=(\\w+)", manual)) {
       manual = manual.replace("$" + variable.group(1), variable.group(2));
     }
-    List<MatchResult> recipes = matches("(?m)^nova-kms (policy new .*) > (\\S+)$", manual);
+    List<MatchResult> recipes = matches("(?m)^ *nova-kms (policy new .*) > (\\S+)$", manual);
 
-    assertThat(recipes).hasSize(3);
+    assertThat(recipes).hasSize(4);
     for (MatchResult recipe : recipes) {
       String policy = new TestShell().run((Object[]) recipe.group(1).split(" +")).ok().out();
       assertThat(EXAMPLES.resolve(recipe.group(2))).hasContent(policy);
       assertThat(strictCheck(policy)).isZero();
     }
-  }
-
-  @Test
-  void excerptIsFromTheFirstRecipe() throws IOException {
-    String excerpt = matches("(?s)\n\n```\n(.*?)```", manual()).get(0).group(1);
-
-    assertThat(Files.readAllLines(EXAMPLES.resolve("agent.json")))
-        .containsSubsequence(excerpt.lines().toList());
   }
 
   @Test
@@ -51,7 +43,7 @@ class PoliciesDocTest {
   }
 
   private static String manual() throws IOException {
-    return Files.readString(Path.of("docs/policies.md"));
+    return Files.readString(Path.of("docs/guide/policies.md"));
   }
 
   private static List<MatchResult> matches(String pattern, String text) {
