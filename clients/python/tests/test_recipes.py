@@ -43,7 +43,7 @@ def invoice(scheme: str, **extra: str) -> PaymentRequirements:
 
 
 def test_every_x402_scheme_is_paid_from_one_budget(real: NovaKms, name: str) -> None:
-    policy = recipe("pay", "--payee", SELLER)
+    policy = recipe("payer", "--payee", SELLER)
     signer = EthAccountSigner(real.account(name, policy=policy))
     exact = ExactEvmClientScheme(signer)
 
@@ -57,7 +57,7 @@ def test_every_x402_scheme_is_paid_from_one_budget(real: NovaKms, name: str) -> 
 
 
 def test_safe_pays_but_never_delegates(real: NovaKms, anvil: str, name: str) -> None:
-    policy = recipe("safe", "--safe", SAFE)
+    policy = recipe("safe-owner", "--safe", SAFE)
     owner = real.account(name, policy=policy)
     arguments = Web3().codec.encode(["address", "uint256"], [SELLER, DOLLAR])
     transfer = Web3.keccak(text="transfer(address,uint256)")[:4] + arguments

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity ^0.8.24;
 
-/// @notice A token for tests, with the parts of ERC-20 and EIP-3009 that x402 payments use.
+/// @notice A token for tests, with the parts of ERC-20 and EIP-3009 that payments and swaps use.
 /// Anyone can mint it.
 contract AuthorizedToken {
     string public constant name = "Test Dollar";
@@ -15,6 +15,7 @@ contract AuthorizedToken {
     );
 
     mapping(address => uint256) public balanceOf;
+    mapping(address => mapping(address => uint256)) public allowance;
     mapping(address => mapping(bytes32 => bool)) public authorizationState;
 
     event Transfer(address indexed from, address indexed to, uint256 value);
@@ -26,6 +27,17 @@ contract AuthorizedToken {
 
     function transfer(address to, uint256 value) external returns (bool) {
         move(msg.sender, to, value);
+        return true;
+    }
+
+    function approve(address spender, uint256 value) external returns (bool) {
+        allowance[msg.sender][spender] = value;
+        return true;
+    }
+
+    function transferFrom(address from, address to, uint256 value) external returns (bool) {
+        allowance[from][msg.sender] -= value;
+        move(from, to, value);
         return true;
     }
 

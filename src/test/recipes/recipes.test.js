@@ -1,0 +1,19 @@
+// Runs the manual's recipes against real contracts. Each suite tells one key's story in order: its
+// job, a thief's attempts, and the way out. They share one node and one chain, which start slowly.
+import assert from 'node:assert/strict';
+import { after, describe, it } from 'node:test';
+import { MANUAL, stopPrograms } from './lab.js';
+import payer from './payer.js';
+import safeOwner from './safe-owner.js';
+import smartAccount from './smart-account.js';
+import trader from './trader.js';
+
+const SUITES = { payer, trader, 'smart-account': smartAccount, 'safe-owner': safeOwner };
+
+describe('the recipes of the manual', () => {
+  after(stopPrograms);
+
+  it('all have a suite', () => assert.deepEqual([...MANUAL.keys()], Object.keys(SUITES)));
+
+  Object.values(SUITES).forEach((suite) => suite());
+});

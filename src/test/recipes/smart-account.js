@@ -1,0 +1,205 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { before, describe, it } from 'node:test';
+import { toSimpleSmartAccount } from 'permissionless/accounts';
+import { parseEther, parseEventLogs, parseGwei } from 'viem';
+import { entryPoint08Address, toPackedUserOperation } from 'viem/account-abstraction';
+import { balance, deployEntryPoint, dollars, tokenCall } from './contracts.js';
+import {
+  ADDRESSES,
+  assertRecovers,
+  assertSweeps,
+  fund,
+  recovery,
+  seller,
+  stray,
+  usdc,
+} from './funds.js';
+import { chain, inRepository, kms, recipe, refused } from './lab.js';
+
+const BUNDLER = `0x${'b0'.repeat(20)}`;
+const ESTIMATE = {
+  verificationGasLimit: 312_345n,
+  callGasLimit: 123_456n,
+  preVerificationGas: 54_321n,
+  maxFeePerGas: parseGwei('0.0123'),
+  maxPriorityFeePerGas: parseGwei('0.001'),
+};
+const HIGHEST = {
+  verificationGasLimit: 500_000n,
+  callGasLimit: 200_000n,
+  preVerificationGas: 300_000n,
+  maxFeePerGas: parseGwei('1'),
+  maxPriorityFeePerGas: parseGwei('1'),
+};
+
+export default () =>
+  describe('smart-account', () => {
+    let entryPoint, factory, accountAbi, policy, agent, smart;
+    const payment = (amount) => tokenCall(usdc, 'transfer', seller, dollars(amount));
+
+    async function open(name) {
+      const owner = await kms.account(name, { policy });
+      const account = await toSimpleSmartAccount({
+        client: chain.client,
+        owner,
+        factoryAddress: factory.address,
+        entryPoint: { address: entryPoint.address, version: '0.8' },
+      });
+      await fund(account.address, dollars(100));
+      return [owner, account];
+    }
+
+    async function sign(account, calls, changes = {}) {
+      const operation = {
+        sender: account.address,
+        nonce: await account.getNonce({ key: 0n }),
+        ...(await account.getFactoryArgs()),
+        callData: await account.encodeCalls(calls),
+        ...ESTIMATE,
+        ...changes,
+      };
+      return toPackedUserOperation({
+        ...operation,
+        signature: await account.signUserOperation(operation),
+      });
+    }
+
+    async function submit(account, calls, changes) {
+      const { logs } = await chain.call(
+        chain.thief,
+        entryPoint,
+        'handleOps',
+        [await sign(account, calls, changes)],
+        BUNDLER,
+      );
+      assert.ok(
+        parseEventLogs({ abi: entryPoint.abi, logs, eventName: 'UserOperationEvent' })[0].args
+          .success,
+      );
+    }
+
+    before(async () => {
+      ({ entryPoint, factory, accountAbi } = await deployEntryPoint());
+      policy = await recipe('smart-account', ADDRESSES, '--entry-point', entryPoint.address);
+      [agent, smart] = await open('smart-account');
+    });
+
+    it('names the usual EntryPoint by default', () => {
+      const { allow } = JSON.parse(
+        readFileSync(inRepository('docs/examples/account.json'), 'utf8'),
+      );
+
+      assert.equal(allow[0].typed_data.verifying_contract, entryPoint08Address.toLowerCase());
+    });
+
+    it('deploys the account and pays, alone and in a batch, with estimated gas', async () => {
+      const earlier = await balance(usdc, seller);
+
+      await submit(smart, [payment(1)]);
+      await submit(smart, [payment(1), payment(0.5)]);
+
+      assert.equal((await balance(usdc, seller)) - earlier, dollars(2.5));
+    });
+
+    it('refuses more gas, a paymaster, and every other call', async () => {
+      for (const field of [
+        'verificationGasLimit',
+        'callGasLimit',
+        'preVerificationGas',
+        'maxFeePerGas',
+      ]) {
+        const over = HIGHEST[field] + 1n;
+        await refused(
+          sign(smart, [payment(0)], { [field]: over }),
+          new RegExp(`${over}, but the limit is`),
+        );
+      }
+      await refused(sign(smart, [payment(0)], { paymaster: chain.thief }), /paymasterAndData/);
+      await refused(sign(smart, [payment(1.5)]), /1500000, but the limit is/);
+      await refused(sign(smart, [{ to: chain.thief, value: 1n, data: '0x' }]), /does not allow/);
+      await refused(
+        sign(smart, [payment(0), tokenCall(usdc, 'approve', chain.thief, 1n)]),
+        /function/,
+      );
+      const { data } = tokenCall(usdc, 'transfer', chain.thief, 1n);
+      const account = { abi: accountAbi, address: smart.address };
+      await fund(agent.address, 1n);
+      await refused(chain.call(agent, account, 'execute', usdc.address, 0n, data), /not listed/);
+      await refused(chain.call(agent, account, 'withdrawDepositTo', chain.thief, 1n), /not listed/);
+      await refused(chain.call(agent, account, 'execute', chain.thief, 1n, '0x'), /does not allow/);
+    });
+
+    it("gives a thief's bundler at most the day's gas", async () => {
+      for (let left = 4; left > 0; left--) await submit(smart, [payment(0)], HIGHEST);
+
+      await refused(submit(smart, [payment(0)], HIGHEST), /budget 'gas_prices'/);
+      const taken = await chain.client.getBalance({ address: BUNDLER });
+      assert.ok(taken > 0n && taken <= parseEther('0.005'), `the bundler took ${taken} wei`);
+    });
+
+    it('limits the number of operations, even of those without a price', async () => {
+      const [, account] = await open('idle');
+      const free = { ...HIGHEST, maxFeePerGas: 0n, maxPriorityFeePerGas: 0n };
+      await Promise.all(
+        Array.from({ length: 70 }, (_, i) =>
+          sign(account, [payment(0)], { ...free, nonce: BigInt(i) }),
+        ),
+      );
+
+      await refused(sign(account, [payment(0)], { ...free, nonce: 70n }), /budget 'operations'/);
+    });
+
+    it('empties the account and its deposit by transactions, although the gas budget is spent', async () => {
+      const account = { abi: accountAbi, address: smart.address };
+
+      await assertRecovers(
+        smart.address,
+        [usdc, stray],
+        async () => {
+          for (const token of [usdc, stray]) {
+            const { data } = tokenCall(
+              token,
+              'transfer',
+              recovery,
+              await balance(token, smart.address),
+            );
+            await chain.call(agent, account, 'execute', token.address, 0n, data);
+          }
+          await chain.call(
+            agent,
+            account,
+            'execute',
+            recovery,
+            await chain.client.getBalance(account),
+            '0x',
+          );
+          await chain.call(
+            agent,
+            account,
+            'withdrawDepositTo',
+            recovery,
+            await chain.read(account, 'getDeposit'),
+          );
+        },
+        0n,
+      );
+
+      assert.equal(await chain.read(account, 'getDeposit'), 0n);
+      await assertSweeps(agent, [usdc, stray]);
+    });
+
+    it('empties an account by user operations, if the key has no ether', async () => {
+      const [, account] = await open('without-ether');
+
+      await assertRecovers(account.address, [usdc, stray], async () => {
+        for (const token of [usdc, stray]) {
+          await submit(account, [
+            tokenCall(token, 'transfer', recovery, await balance(token, account.address)),
+          ]);
+        }
+        const value = (await chain.client.getBalance(account)) - parseEther('0.00001');
+        await submit(account, [{ to: recovery, value, data: '0x' }]);
+      });
+    });
+  });
