@@ -536,7 +536,7 @@ groups:
             Nothing was signed or derived. An app has exhausted its budget, has a bug or is under
             attack, or a new version asked for a restricted key. Search the audit log for
             policy_denied or budget_exceeded to find the app and the key, and tell the app's team.
-          runbook: docs/policies.md#when-requests-are-denied
+          runbook: docs/guide/policies.md#when-requests-are-denied
 
   - name: nova-kms-store
     rules:

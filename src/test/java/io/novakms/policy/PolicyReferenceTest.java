@@ -39,7 +39,8 @@ class PolicyReferenceTest {
           """)
   void tableHasEveryMemberThatTheParserAllows(String heading, String unknownMember)
       throws IOException {
-    String refusal = catchThrowable(() -> parse("{'policy': 1, " + unknownMember + "}")).getMessage();
+    String refusal =
+        catchThrowable(() -> parse("{'policy': 1, " + unknownMember + "}")).getMessage();
 
     assertThat(rows(heading).stream().flatMap(row -> Stream.of(row.get(0).split(", "))))
         .containsExactlyInAnyOrder(refusal.split("allowed: ")[1].split(", "));
@@ -51,7 +52,8 @@ class PolicyReferenceTest {
         Map.of("halves", "bytes32", "items", "(bool,uint8)", "each", "uint8[]", "call", "bytes");
     for (List<String> row : rows("Constraints")) {
       String member = row.get(0);
-      String budgets = member.equals("charge") ? "'budgets': {'daily': {'max': 1, 'seconds': 60}}," : "";
+      String budgets =
+          member.equals("charge") ? "'budgets': {'daily': {'max': 1, 'seconds': 60}}," : "";
       String policy =
           member.equals("fields")
               ? "{'policy': 1, 'allow': [{'typed_data': {'chain_id': 1, 'verifying_contract': '0x%s', 'type': 'A(B b)B(bool to)', 'fields': {'b': %s}}}]}"

@@ -26,14 +26,15 @@ final class Currency {
     return isEther(chainId) ? "ether" : "native currency";
   }
 
-  /** Returns text such as "0.001 ether", or the amount in wei if the currency is unknown. Chain 0 is any chain. */
+  /**
+   * Returns text such as "0.001 ether", or the amount in wei if the currency is unknown. Chain 0 is
+   * any chain.
+   */
   static String amount(BigInteger chainId, BigInteger wei) {
     String whole = new BigDecimal(wei, DECIMALS).stripTrailingZeros().toPlainString();
     if (chainId.signum() == 0) {
       return whole + " ether (or other native currency)";
     }
-    return isEther(chainId)
-        ? whole + " ether"
-        : wei + " wei of the native currency";
+    return isEther(chainId) ? whole + " ether" : wei + " wei of the native currency";
   }
 }

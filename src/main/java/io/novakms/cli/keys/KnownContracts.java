@@ -148,7 +148,9 @@ final class KnownContracts {
     return action.name().matches("transfer|transferFrom|safeTransferFrom|.*WithAuthorization");
   }
 
-  /** Returns whether the action can only pay recipients that it lists, whatever contract gets it. */
+  /**
+   * Returns whether the action can only pay recipients that it lists, whatever contract gets it.
+   */
   static boolean paysOnlyListed(Action action) {
     if (action.named(Set.of("to")).size() != 1) {
       return false;

@@ -126,7 +126,9 @@ final class LockWarnings {
       return;
     }
     Set<BigInteger> chains = new TreeSet<>();
-    transactions(policy.rules()).filter(rule -> !rule.isAnyChain()).forEach(rule -> chains.add(rule.chainId()));
+    transactions(policy.rules())
+        .filter(rule -> !rule.isAnyChain())
+        .forEach(rule -> chains.add(rule.chainId()));
     transactions(usable).filter(LockWarnings::sendsValue).forEach(r -> chains.remove(r.chainId()));
     for (BigInteger chain : chains) {
       warnings.add(

@@ -5,9 +5,9 @@ import static io.novakms.cli.keys.KnownContracts.COUNTERPARTIES;
 import static io.novakms.cli.keys.KnownContracts.SWAP_OUTPUTS;
 
 import io.novakms.policy.Constraint;
-import io.novakms.policy.TypedDataRule;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
+import io.novakms.policy.TypedDataRule;
 import io.novakms.policy.ValueType;
 import io.novakms.policy.ValueType.Atom;
 import java.math.BigInteger;

@@ -1,7 +1,7 @@
 package io.novakms.cli.keys;
 
-import picocli.CommandLine.Command;
 import java.util.Optional;
+import picocli.CommandLine.Command;
 
 /** The first recipe for payments. Its output determines funded addresses, and must never change. */
 @Command(

@@ -1,8 +1,8 @@
 package io.novakms.cli.keys;
 
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import java.util.Optional;
 
 /** The policy of an agent that pays invoices with signatures that expire. */
 @Command(

@@ -16,8 +16,8 @@ import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
@@ -61,7 +61,8 @@ final class PolicyCheckCommand extends Subcommand {
   @Option(
       names = "--decimals",
       paramLabel = "TOKEN=N",
-      description = "A token's address and decimals, to state prices in whole tokens. Repeat it for several.")
+      description =
+          "A token's address and decimals, to state prices in whole tokens. Repeat it for several.")
   private Map<Wallet, Integer> decimals = new LinkedHashMap<>();
 
   /** The request to test. */

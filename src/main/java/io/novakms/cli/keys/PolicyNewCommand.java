@@ -7,7 +7,15 @@ import picocli.CommandLine.Command;
     name = "new",
     description = "Write a policy with a daily budget and a way out for tokens and ether.",
     synopsisSubcommandLabel = "RECIPE",
-    subcommands = {PayerRecipe.class, TraderRecipe.class, SafeOwnerRecipe.class, SmartAccountRecipe.class, PayRecipe.class, SwapRecipe.class, SafeRecipe.class},
+    subcommands = {
+      PayerRecipe.class,
+      TraderRecipe.class,
+      SafeOwnerRecipe.class,
+      SmartAccountRecipe.class,
+      PayRecipe.class,
+      SwapRecipe.class,
+      SafeRecipe.class
+    },
     footer = {
       "  nova-kms policy new payer --chain 8453 --token $USDC --decimals 6 \\",
       "    --per-payment 1 --per-day 20 --recovery $MULTISIG > agent.json"

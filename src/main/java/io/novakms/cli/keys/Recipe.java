@@ -47,7 +47,8 @@ abstract class Recipe extends Subcommand {
       names = "--recovery",
       required = true,
       paramLabel = "ADDRESS",
-      description = "The address to which it can send funds outside the budget, such as your multisig.")
+      description =
+          "The address to which it can send funds outside the budget, such as your multisig.")
   private Wallet recovery;
 
   @Option(

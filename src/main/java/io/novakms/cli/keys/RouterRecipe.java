@@ -5,6 +5,7 @@ import static io.novakms.cli.keys.PolicyDraft.calling;
 import static io.novakms.cli.keys.PolicyDraft.listOf;
 import static io.novakms.cli.keys.PolicyDraft.nested;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import picocli.CommandLine.Option;
@@ -59,12 +60,21 @@ abstract class RouterRecipe extends Recipe {
   /** Allows {@code order} with the output going to the key, and the approval that it needs. */
   final void addSwap(PolicyDraft draft, Order order, ObjectNode deadline) {
     ObjectNode parameters =
-        listOf("items", oneOf(order.sold()), oneOf(order.bought()), order.fee(), oneOf("self", CALLER), order.input(), order.output(), any());
+        listOf(
+            "items",
+            oneOf(order.sold()),
+            oneOf(order.bought()),
+            order.fee(),
+            oneOf("self", CALLER),
+            order.input(),
+            order.output(),
+            any());
     ObjectNode swap = calling(SWAP, parameters);
     draft.transaction(router, swap);
     // Uniswap's SDK wraps a swap in this call, which adds a deadline.
     draft.transaction(
-        router, calling("multicall(uint256,bytes[])", deadline, nested("each", nested("call", swap))));
+        router,
+        calling("multicall(uint256,bytes[])", deadline, nested("each", nested("call", swap))));
     draft.approval(order.sold(), router);
   }
 }

@@ -7,13 +7,14 @@ import static io.novakms.cli.keys.PolicyDraft.nested;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
 import static io.novakms.cli.keys.PolicyDraft.transferTo;
 import static io.novakms.cli.keys.PolicyDraft.zero;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import picocli.CommandLine.Option;
 
 /**
- * The rules of an agent that owns a Safe. It does not allow {@code execTransaction}, because a
- * Safe takes a call from an owner as that owner's approval, which would bypass the budget.
+ * The rules of an agent that owns a Safe. It does not allow {@code execTransaction}, because a Safe
+ * takes a call from an owner as that owner's approval, which would bypass the budget.
  */
 abstract class SafeTxRecipe extends PaymentRecipe {
   private static final String SAFE_TX =

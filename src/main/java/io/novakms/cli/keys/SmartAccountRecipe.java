@@ -10,14 +10,15 @@ import static io.novakms.cli.keys.PolicyDraft.nested;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
 import static io.novakms.cli.keys.PolicyDraft.transferTo;
 import static io.novakms.cli.keys.PolicyDraft.zero;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.model.Wallet;
 import io.novakms.cli.Output;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import io.novakms.model.Wallet;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * The policy of an agent that owns an ERC-4337 SimpleAccount. It lists neither {@code sender} nor
@@ -49,28 +50,35 @@ final class SmartAccountRecipe extends PaymentRecipe {
       names = "--gas-per-day",
       required = true,
       paramLabel = "ETHER",
-      description = "The most that the account pays for gas within 24 hours, counted as if every operation used all three gas limits.")
+      description =
+          "The most that the account pays for gas within 24 hours, counted as if every operation used all three gas limits.")
   private String gasPerDay;
 
   @Option(
       names = "--operations-per-day",
       paramLabel = "N",
-      description = "The most operations within 24 hours. Each counts once for every 21,000 of its preVerificationGas. Default: 1000.")
+      description =
+          "The most operations within 24 hours. Each counts once for every 21,000 of its preVerificationGas. Default: 1000.")
   private int operationsPerDay = 1000;
 
   @Option(
       names = "--max-verification-gas",
       paramLabel = "GAS",
-      description = "The highest verificationGasLimit, which also deploys the account. Default: 500000.")
+      description =
+          "The highest verificationGasLimit, which also deploys the account. Default: 500000.")
   private BigInteger verificationGas = BigInteger.valueOf(500_000);
 
-  @Option(names = "--max-call-gas", paramLabel = "GAS", description = "The highest callGasLimit. Default: 200000.")
+  @Option(
+      names = "--max-call-gas",
+      paramLabel = "GAS",
+      description = "The highest callGasLimit. Default: 200000.")
   private BigInteger callGas = BigInteger.valueOf(200_000);
 
   @Option(
       names = "--max-pre-verification-gas",
       paramLabel = "GAS",
-      description = "The highest preVerificationGas, which includes a rollup's L1 fee. Default: 300000.")
+      description =
+          "The highest preVerificationGas, which includes a rollup's L1 fee. Default: 300000.")
   private BigInteger overhead = BigInteger.valueOf(300_000);
 
   @Option(
@@ -86,7 +94,9 @@ final class SmartAccountRecipe extends PaymentRecipe {
 
   @Override
   void addRules(PolicyDraft draft) {
-    require(!recovery().equals(entryPoint), "--recovery must be an address that you control, not the EntryPoint");
+    require(
+        !recovery().equals(entryPoint),
+        "--recovery must be an address that you control, not the EntryPoint");
     ObjectNode gas = limitGas(draft);
     ObjectNode pay = nested("call", calling(TRANSFER, payee(), payment()));
     ObjectNode batch = nested("each", listOf("items", oneOf(token()), zero(), pay));
@@ -98,7 +108,10 @@ final class SmartAccountRecipe extends PaymentRecipe {
             calling("executeBatch((address,uint256,bytes)[])", batch),
             tokenExit,
             etherExit)) {
-      draft.typedData(entryPoint, OPERATION).<ObjectNode>set("callData", nested("call", call)).setAll(gas);
+      draft
+          .typedData(entryPoint, OPERATION)
+          .<ObjectNode>set("callData", nested("call", call))
+          .setAll(gas);
     }
     // The owner can also call the account itself, which needs neither a bundler nor a budget.
     draft.exitCall(tokenExit);
@@ -112,12 +125,15 @@ final class SmartAccountRecipe extends PaymentRecipe {
    */
   private ObjectNode limitGas(PolicyDraft draft) {
     require(
-        Stream.of(verificationGas, callGas, overhead).allMatch(gas -> gas.compareTo(MIN_OVERHEAD) >= 0),
+        Stream.of(verificationGas, callGas, overhead)
+            .allMatch(gas -> gas.compareTo(MIN_OVERHEAD) >= 0),
         "every gas limit must be at least " + MIN_OVERHEAD);
     BigInteger operations = MIN_OVERHEAD.multiply(BigInteger.valueOf(operationsPerDay));
     require(
         operations.compareTo(overhead) >= 0,
-        "--operations-per-day times " + MIN_OVERHEAD + " must be at least --max-pre-verification-gas");
+        "--operations-per-day times "
+            + MIN_OVERHEAD
+            + " must be at least --max-pre-verification-gas");
     BigInteger totalGas = verificationGas.add(callGas).add(overhead);
     BigInteger prices = units("--gas-per-day", gasPerDay, Currency.DECIMALS).divide(totalGas);
     BigInteger price = prices.min(fee().divide(totalGas));

@@ -1,11 +1,11 @@
 package io.novakms.cli.keys;
 
-import java.util.List;
-import java.util.ArrayList;
-import java.util.TreeSet;
-import java.util.SortedSet;
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Finds the funds that anyone can send to a key's address, but that its policy can't send on. */
 final class StrayFunds {
@@ -14,16 +14,22 @@ final class StrayFunds {
   /** Returns the warnings for a policy whose rules {@code exits} move funds out. */
   static List<String> warnings(List<Rule> exits) {
     List<TransactionRule> transactions =
-        exits.stream().filter(TransactionRule.class::isInstance).map(TransactionRule.class::cast).toList();
-    List<TransactionRule> everyToken = transactions.stream().filter(StrayFunds::sendsEveryToken).toList();
+        exits.stream()
+            .filter(TransactionRule.class::isInstance)
+            .map(TransactionRule.class::cast)
+            .toList();
+    List<TransactionRule> everyToken =
+        transactions.stream().filter(StrayFunds::sendsEveryToken).toList();
     List<String> locked = new ArrayList<>();
     if (everyToken.isEmpty()) {
       SortedSet<String> tokens = new TreeSet<>();
       exits.forEach(rule -> tokens.addAll(HeldTokens.transferredBy(rule)));
-      locked.add(tokens.isEmpty() ? "every token" : "every token but " + String.join(" and ", tokens));
+      locked.add(
+          tokens.isEmpty() ? "every token" : "every token but " + String.join(" and ", tokens));
     }
     boolean hasTokens = everyToken.stream().anyMatch(TransactionRule::isAnyChain);
-    boolean hasEther = transactions.stream().anyMatch(rule -> rule.isAnyChain() && LockWarnings.sendsValue(rule));
+    boolean hasEther =
+        transactions.stream().anyMatch(rule -> rule.isAnyChain() && LockWarnings.sendsValue(rule));
     if (!hasTokens || !hasEther) {
       String what = hasTokens ? "the native currency" : hasEther ? "tokens" : "all funds";
       locked.add(what + " on chains that its rules do not name");
@@ -44,12 +50,17 @@ final class StrayFunds {
   }
 
   static boolean sendsEveryToken(TransactionRule rule) {
-    return rule.isAnyContract() && Action.of(rule).filter(KnownContracts::transfersTokens).isPresent();
+    return rule.isAnyContract()
+        && Action.of(rule).filter(KnownContracts::transfersTokens).isPresent();
   }
 
   private static boolean locksAccount(List<Rule> exits) {
     List<Action> actions = exits.stream().flatMap(rule -> Action.allOf(rule).stream()).toList();
     return actions.stream().anyMatch(UserOperations::isOne)
-        && actions.stream().noneMatch(one -> one.named("data").isPresent() && one.named("to").filter(Slot::isFree).isPresent());
+        && actions.stream()
+            .noneMatch(
+                one ->
+                    one.named("data").isPresent()
+                        && one.named("to").filter(Slot::isFree).isPresent());
   }
 }

@@ -1,11 +1,12 @@
 package io.novakms.cli.keys;
 
 import static io.novakms.cli.keys.PolicyDraft.any;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import java.util.Optional;
 
 /** The first recipe for swaps. Its output determines funded addresses, and must never change. */
 @Command(

@@ -1,14 +1,14 @@
 package io.novakms.cli.keys;
 
-import java.math.BigInteger;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.util.List;
-import java.util.Optional;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import io.novakms.policy.Constraint;
 import io.novakms.policy.MinRatio;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The worst terms on which an action swaps an exact input.
@@ -25,7 +25,10 @@ record SwapTerms(BigInteger chain, String sold, String bought, Slot input, BigDe
     }
     Slot input = action.named("amountIn").orElseThrow();
     return tokens(action, true).stream()
-        .flatMap(sold -> tokens(action, false).stream().map(bought -> new SwapTerms(chain, sold, bought, input, rate.get())));
+        .flatMap(
+            sold ->
+                tokens(action, false).stream()
+                    .map(bought -> new SwapTerms(chain, sold, bought, input, rate.get())));
   }
 
   /** Returns the ratio that ties the least output to the input, if the action has one. */
@@ -36,7 +39,8 @@ record SwapTerms(BigInteger chain, String sold, String bought, Slot input, BigDe
                 siblings.stream()
                     .filter(slot -> KnownContracts.SWAP_OUTPUTS.contains(slot.name()))
                     .flatMap(output -> output.range().flatMap(Constraint.Range::minRatio).stream())
-                    .filter(ratio -> KnownContracts.AMOUNTS.contains(siblings.get(ratio.of()).name())))
+                    .filter(
+                        ratio -> KnownContracts.AMOUNTS.contains(siblings.get(ratio.of()).name())))
         .findFirst();
   }
 
@@ -47,8 +51,14 @@ record SwapTerms(BigInteger chain, String sold, String bought, Slot input, BigDe
       return Optional.empty();
     }
     Optional<BigDecimal> fixed =
-        input.get().highest().filter(max -> max.signum() > 0).map(max -> quotient(output.get().lowest(), max));
-    return Stream.concat(ratioOf(action).map(ratio -> quotient(ratio.times(), ratio.per())).stream(), fixed.stream())
+        input
+            .get()
+            .highest()
+            .filter(max -> max.signum() > 0)
+            .map(max -> quotient(output.get().lowest(), max));
+    return Stream.concat(
+            ratioOf(action).map(ratio -> quotient(ratio.times(), ratio.per())).stream(),
+            fixed.stream())
         .filter(least -> least.signum() > 0)
         .max(Comparator.naturalOrder());
   }

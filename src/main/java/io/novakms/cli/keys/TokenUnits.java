@@ -1,11 +1,11 @@
 package io.novakms.cli.keys;
 
 import io.novakms.model.Wallet;
-import java.math.BigInteger;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.MathContext;
-import java.util.Map;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Writes amounts of tokens as people do, if their decimals are known. Immutable. */

@@ -2,13 +2,13 @@ package io.novakms.cli.keys;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Mixin;
-import java.math.BigInteger;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.List;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The policy of an agent that trades one pair of tokens within a range of prices. */
 @Command(
@@ -85,20 +85,28 @@ final class TraderRecipe extends RouterRecipe {
     ObjectNode fees = PolicyDraft.oneOf(poolFees.toArray());
     Price highest = price("--max-price", maxPrice);
     ObjectNode spent = positive(chargedAmount("--per-swap", perSwap));
-    addSwap(draft, new Order(token(), buy(), fees, spent, output(highest.bought(), highest.paid())), validity.deadline());
+    addSwap(
+        draft,
+        new Order(token(), buy(), fees, spent, output(highest.bought(), highest.paid())),
+        validity.deadline());
     if (selling != null) {
       Price lowest = price("--min-price", selling.minPrice);
       BigInteger perDay = units("--sell-per-day", selling.perDay, buyDecimals());
       draft.budget(SELLING, perDay);
       ObjectNode sold = positive(PolicyDraft.charged(perDay, SELLING));
-      addSwap(draft, new Order(buy(), token(), fees, sold, output(lowest.paid(), lowest.bought())), validity.deadline());
+      addSwap(
+          draft,
+          new Order(buy(), token(), fees, sold, output(lowest.paid(), lowest.bought())),
+          validity.deadline());
     }
   }
 
   private Price price(String option, String text) {
     BigDecimal paid = fractionalUnits(option, text, decimals());
     int places = Math.max(0, paid.scale());
-    return new Price(paid.movePointRight(places).toBigIntegerExact(), BigInteger.TEN.pow(buyDecimals() + places));
+    return new Price(
+        paid.movePointRight(places).toBigIntegerExact(),
+        BigInteger.TEN.pow(buyDecimals() + places));
   }
 
   /** The router reads an input of 0 as its own whole balance, for which any output would do. */
@@ -107,7 +115,11 @@ final class TraderRecipe extends RouterRecipe {
   }
 
   private static ObjectNode output(BigInteger times, BigInteger per) {
-    ObjectNode ratio = Output.object().put("of", AMOUNT_IN).put("times", times.toString()).put("per", per.toString());
+    ObjectNode ratio =
+        Output.object()
+            .put("of", AMOUNT_IN)
+            .put("times", times.toString())
+            .put("per", per.toString());
     return PolicyDraft.nested("min_ratio", ratio);
   }
 }

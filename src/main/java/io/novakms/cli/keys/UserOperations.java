@@ -2,8 +2,8 @@ package io.novakms.cli.keys;
 
 import java.math.BigInteger;
 import java.util.List;
-import java.util.Set;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Judges the gas of ERC-4337 user operations, which the account pays to any bundler. */
@@ -11,7 +11,8 @@ final class UserOperations {
   /** The members that hold two gas values each. */
   static final Set<String> PACKED = Set.of("accountGasLimits", "gasFees");
 
-  private static final Set<String> LIMITS = Set.of("verificationGasLimit", "callGasLimit", "preVerificationGas");
+  private static final Set<String> LIMITS =
+      Set.of("verificationGasLimit", "callGasLimit", "preVerificationGas");
   private static final String PRICE = "maxFeePerGas";
   private static final String FREE_GAS =
       "with free gas fields, so a bundler can collect the account's balance as a fee. ";
@@ -25,8 +26,11 @@ final class UserOperations {
 
   /** Returns the sum of the three gas limits; empty unless each has a maximum. */
   static Optional<BigInteger> highestGas(Action action) {
-    List<BigInteger> limits = action.named(LIMITS).stream().flatMap(slot -> slot.highest().stream()).toList();
-    return limits.size() == LIMITS.size() ? limits.stream().reduce(BigInteger::add) : Optional.empty();
+    List<BigInteger> limits =
+        action.named(LIMITS).stream().flatMap(slot -> slot.highest().stream()).toList();
+    return limits.size() == LIMITS.size()
+        ? limits.stream().reduce(BigInteger::add)
+        : Optional.empty();
   }
 
   /** Returns a clause that continues "the rule allows the action ...", if gas can drain it. */
@@ -36,7 +40,8 @@ final class UserOperations {
     }
     List<Slot> packed = action.named(PACKED);
     if (packed.stream().anyMatch(Slot::isFree)
-        || Stream.concat(action.named(LIMITS).stream(), action.named(PRICE).stream()).anyMatch(Slot::isUnlimited)) {
+        || Stream.concat(action.named(LIMITS).stream(), action.named(PRICE).stream())
+            .anyMatch(Slot::isUnlimited)) {
       return Optional.of(
           FREE_GAS
               + "Give the three gas limits and 'maxFeePerGas' a 'max'"
@@ -44,7 +49,8 @@ final class UserOperations {
     }
     boolean isCounted =
         action.named(PRICE).filter(Slot::isCharged).isPresent()
-            || action.named(LIMITS).stream().anyMatch(gas -> gas.isCharged() && gas.lowest().signum() > 0)
+            || action.named(LIMITS).stream()
+                .anyMatch(gas -> gas.isCharged() && gas.lowest().signum() > 0)
             || action.named("nonce").filter(Slot::isUnlimited).isEmpty();
     return isCounted
         ? Optional.empty()

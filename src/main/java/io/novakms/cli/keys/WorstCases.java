@@ -1,16 +1,16 @@
 package io.novakms.cli.keys;
 
-import java.math.BigInteger;
-import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
-import java.util.List;
-import java.util.Optional;
-import java.util.Comparator;
-import java.util.stream.Stream;
+import io.novakms.policy.Budget;
 import io.novakms.policy.Policy;
 import io.novakms.policy.Rule;
-import io.novakms.policy.Budget;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** States the most that a compromised app can lose through swaps and user operations. */
 final class WorstCases {
@@ -28,11 +28,19 @@ final class WorstCases {
     WorstCases cases = new WorstCases(policy, tokens);
     List<SwapTerms> swaps =
         policy.rules().stream()
-            .flatMap(rule -> Action.allOf(rule).stream().flatMap(action -> SwapTerms.of(HeldTokens.chain(rule), action)))
+            .flatMap(
+                rule ->
+                    Action.allOf(rule).stream()
+                        .flatMap(action -> SwapTerms.of(HeldTokens.chain(rule), action)))
             .toList();
     return Stream.of(
             swaps.stream().map(swap -> cases.price(swap) + " " + cases.loss(swap)),
-            swaps.stream().flatMap(swap -> swaps.stream().filter(swap::reverses).flatMap(back -> roundTrip(swap, back))),
+            swaps.stream()
+                .flatMap(
+                    swap ->
+                        swaps.stream()
+                            .filter(swap::reverses)
+                            .flatMap(back -> roundTrip(swap, back))),
             policy.rules().stream().flatMap(rule -> cases.gas(rule).stream()))
         .flatMap(sentences -> sentences)
         .distinct()
@@ -75,7 +83,8 @@ final class WorstCases {
   private Optional<String> gas(Rule rule) {
     Optional<Action> operation = Action.of(rule).filter(UserOperations::isOne);
     Optional<BigInteger> gas = operation.flatMap(UserOperations::highestGas);
-    Optional<Budget> prices = operation.flatMap(one -> one.named("maxFeePerGas")).flatMap(this::tightest);
+    Optional<Budget> prices =
+        operation.flatMap(one -> one.named("maxFeePerGas")).flatMap(this::tightest);
     if (gas.isEmpty() || prices.isEmpty()) {
       return Optional.empty();
     }
@@ -84,10 +93,14 @@ final class WorstCases {
     String count =
         tightest(overhead)
             .filter(any -> overhead.lowest().signum() > 0)
-            .map(budget -> " It signs at most %s of them within %s.".formatted(budget.max().divide(overhead.lowest()), window(budget)))
+            .map(
+                budget ->
+                    " It signs at most %s of them within %s."
+                        .formatted(budget.max().divide(overhead.lowest()), window(budget)))
             .orElse("");
     return Optional.of(
-        "Within %s, its user operations pay at most %s for gas.%s".formatted(window(prices.get()), fees, count));
+        "Within %s, its user operations pay at most %s for gas.%s"
+            .formatted(window(prices.get()), fees, count));
   }
 
   /** Returns the budget of {@code slot} that allows the least per second. */

@@ -2,6 +2,7 @@ package io.novakms.cli.keys;
 
 import static io.novakms.cli.keys.PolicyDraft.calling;
 import static io.novakms.cli.keys.PolicyDraft.oneOf;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import java.util.List;
@@ -34,7 +35,8 @@ abstract class X402Recipe extends PaymentRecipe {
     ObjectNode authorization = draft.typedData(token(), AUTHORIZATION);
     authorization.<ObjectNode>set("to", payee()).set("value", amount);
     ObjectNode exact = permit2(draft, EXACT, "Witness(address to,uint256 validAfter)", amount);
-    ObjectNode upto = permit2(draft, UPTO, "Witness(address to,address facilitator,uint256 validAfter)", amount);
+    ObjectNode upto =
+        permit2(draft, UPTO, "Witness(address to,address facilitator,uint256 validAfter)", amount);
     // Permit2 moves approved tokens only with a signature of the two rules above.
     draft.approval(token(), PERMIT2);
     ObjectNode permit = draft.typedData(token(), PERMIT).set("spender", oneOf(PERMIT2));

@@ -60,7 +60,8 @@ class PolicyNewCommandTest {
           "smart-account",
           "--per-payment=1 --gas-per-day=0.005",
           "trader",
-          "--max-price=3000 --pool-fee=500 --buy-decimals=18 --buy=%s --router=%s".formatted(BOUGHT, ROUTER),
+          "--max-price=3000 --pool-fee=500 --buy-decimals=18 --buy=%s --router=%s"
+              .formatted(BOUGHT, ROUTER),
           "safe",
           "--per-payment=1 --safe=" + SAFE,
           "swap",
@@ -71,12 +72,15 @@ class PolicyNewCommandTest {
   @ValueSource(strings = {"payer", "trader", "safe-owner", "smart-account"})
   void currentRecipeLetsEveryTokenLeaveEveryChainAndCausesNoWarning(String recipe) {
     Policy policy = policy(recipe);
-    ObjectNode expensive = Output.object().put("chain_id", 1).put("max_fee_per_gas", 3_000_000_000_000L);
+    ObjectNode expensive =
+        Output.object().put("chain_id", 1).put("max_fee_per_gas", 3_000_000_000_000L);
     byte[] everything = transfer(RECOVERY, EVERYTHING);
 
     assertThat(PolicyWarnings.of(policy)).isEmpty();
-    assertThat(outcome(policy, transaction(THIRD_PARTY, BigInteger.ZERO, everything, expensive))).isEqualTo(FREE);
-    assertThat(outcome(policy, transaction(RECOVERY, EVERYTHING, new byte[0], expensive))).isEqualTo(FREE);
+    assertThat(outcome(policy, transaction(THIRD_PARTY, BigInteger.ZERO, everything, expensive)))
+        .isEqualTo(FREE);
+    assertThat(outcome(policy, transaction(RECOVERY, EVERYTHING, new byte[0], expensive)))
+        .isEqualTo(FREE);
     assertThat(outcome(policy, call(BOUGHT, transfer(THIRD_PARTY, ONE_TOKEN)))).isEqualTo(DENIED);
   }
 
@@ -93,7 +97,8 @@ class PolicyNewCommandTest {
     BigInteger twoMillion = BigInteger.TEN.pow(24).shiftLeft(1);
 
     assertThat(outcome(policy, call(ROUTER, swap(SELF, twoMillion)))).isEqualTo(CHARGED);
-    assertThat(outcome(policy, call(ROUTER, swap(SELF, twoMillion.subtract(BigInteger.ONE))))).isEqualTo(DENIED);
+    assertThat(outcome(policy, call(ROUTER, swap(SELF, twoMillion.subtract(BigInteger.ONE)))))
+        .isEqualTo(DENIED);
   }
 
   @Test
@@ -305,7 +310,8 @@ class PolicyNewCommandTest {
     return transaction(to, value, data, Output.object());
   }
 
-  private static Signable transaction(String to, BigInteger value, byte[] data, ObjectNode members) {
+  private static Signable transaction(
+      String to, BigInteger value, byte[] data, ObjectNode members) {
     ObjectNode json = AGENTS.at("/policies/9/requests/0/request/transaction").deepCopy();
     json.put("to", to).put("value", value.toString()).put("data", Hex.encodePrefixed(data));
     return EthereumTransaction.parse(json.setAll(members));

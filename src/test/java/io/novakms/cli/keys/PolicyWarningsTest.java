@@ -177,7 +177,8 @@ class PolicyWarningsTest {
   }
 
   private static String withAccountExit(ObjectNode policy) {
-    String transfer = "{'call': {'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]}}";
+    String transfer =
+        "{'call': {'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]}}";
     ObjectNode copy = policy.deepCopy();
     copy.withArray("/allow")
         .add(json(call("execute(address,uint256,bytes)", "{}, {'max': 0}, " + transfer)))
@@ -217,8 +218,10 @@ class PolicyWarningsTest {
           'any' | 'any' | 1     | forever: the native currency on chains
           'any' | 'any' | 'any' |
           """)
-  void namesTheStrayFundsThatWouldBeLocked(String to, String chain, String etherChain, String warning) {
-    String token = "{'to': %s, 'chain_id': %s, 'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]}";
+  void namesTheStrayFundsThatWouldBeLocked(
+      String to, String chain, String etherChain, String warning) {
+    String token =
+        "{'to': %s, 'chain_id': %s, 'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}]}";
     String rules =
         transaction(token.formatted(to, chain))
             + ","
