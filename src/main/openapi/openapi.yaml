@@ -1066,6 +1066,12 @@ paths:
         `CallersResponse` or `MasterSecretResponse`.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
       parameters:
+        - name: r
+          in: query
+          description: >-
+            At least 16 fresh random bytes in hex. The node ignores the value, but `bound` covers it
+            in the request and in the response.
+          schema: {type: string}
         - name: x-sync-signature
           in: header
           description: >-
@@ -1682,6 +1688,11 @@ components:
         route:
           description: Path and query of the request, as the node received them.
           type: string
+        query:
+          description: >-
+            The query of the request without the question mark, as the node received it. Peers send
+            it in place of the route.
+          type: string
         request:
           description: Hex SHA-256 of the header with the caller's signature.
           type: string
@@ -1760,6 +1771,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     ClaimRequest:
       description: >-
         Asks what a node has under a key, and for its promise to take nothing earlier (`claim`); or
@@ -1849,6 +1861,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     ClaimedKey:
       description: A key under which nothing earlier counts.
       type: object
@@ -2677,6 +2690,23 @@ components:
         bound:
           description: The request that this answers.
           $ref: "#/components/schemas/BoundRequest"
+    Holder:
+      description: >-
+        Proves that the responder holds the master secret. A response has it if the request has
+        `bound.query` and an HMAC.
+      type: object
+      required: [mac, protocol]
+      properties:
+        mac:
+          description: >-
+            Hex HMAC-SHA256, under the sync key, of the text
+            `NovaKMS:SyncResponse:<the responder's wallet>:<x-kms-signature as received>`.
+          type: string
+          pattern: "^[0-9a-f]{64}$"
+        protocol:
+          description: The extensions between nodes that the responder supports.
+          type: array
+          items: {type: string}
     SecretListRequest:
       description: >-
         One page of the list of secrets.
@@ -2922,6 +2952,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     DeriveRequest:
       description: >-
         Which of its keys an app asks for (protocol, section 6). One that an app may not have can't
@@ -3205,6 +3236,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     MasterSecretRequest:
       description: Asks for the master secret. The one request that needs no `x-sync-signature`.
       type: object
@@ -3348,6 +3380,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     MembershipRoster:
       description: A membership, and the latest block at which the registry listed it.
       type: object
@@ -3839,6 +3872,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     CandidateHash:
       description: The keccak256 of the master secret that a rotation proposes.
       type: string
@@ -3883,6 +3917,7 @@ components:
         bound:
           $ref: "#/components/schemas/BoundAnswer"
           description: What the message belongs to.
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     CallersRequest:
       description: >-
         Names the app instances that called recently, so that the receiver reads their permissions
@@ -3965,6 +4000,7 @@ components:
         bound:
           $ref: "#/components/schemas/BoundAnswer"
           description: What the message belongs to.
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     NotServedReason:
       description: >-
         Of some `service_unavailable`, after which nothing has changed. `chain_unreachable`: the
@@ -4299,6 +4335,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     SnapshotRequest:
       description: Asks for all records at once.
       type: object
@@ -4334,6 +4371,7 @@ components:
           $ref: "#/components/schemas/MembersWithoutClaims"
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     StatusResponse:
       description: >-
         `GET /status` (protocol, section 6). What is not known is null. Times are ISO 8601 in UTC.
