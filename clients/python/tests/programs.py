@@ -64,12 +64,17 @@ def dev_cluster(*more: str) -> Iterator[Any]:
 
 def client_of(dev: Any) -> NovaKms:
     """Returns a client for the first app of :func:`dev_cluster`."""
+    return NovaKms.configured(settings_of(dev))
+
+
+def settings_of(dev: Any) -> dict[str, str]:
+    """Returns the variables of that client."""
     app = dev["apps"][0]
     files = {
         "NOVA_KMS_CLIENT_WALLET_KEY_FILE": app["wallet_key_file"],
         "NOVA_KMS_CLIENT_TEE_KEY_FILE": app["tee_key_file"],
     }
-    return NovaKms.configured({**dev["env"], **files, "NOVA_KMS_CLIENT_DEADLINE": "PT2M"})
+    return {**dev["env"], **files, "NOVA_KMS_CLIENT_DEADLINE": "PT2M"}
 
 
 @contextlib.contextmanager

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import copy
+import pickle
+
 import pytest
 from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -84,3 +87,11 @@ def test_hashes_are_signed_on_request_unless_the_key_has_rules(either: NovaKms) 
     assert account.sign_message(hashed) == account.sign_typed_data(*TYPED_DATA)
     with pytest.raises(PolicyDenied):
         either.account("k", policy=RULES, unsafe_sign_hash=True).unsafe_sign_hash(HASH)
+
+
+def test_account_refuses_pickling_clearly_but_can_be_copied() -> None:
+    account = FakeKms().account("k")
+
+    with pytest.raises(TypeError, match="KmsAccount can't be pickled"):
+        pickle.dumps(account)
+    assert copy.deepcopy(account).sign_message(encode_defunct(b"m")).signature

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import copy
 import inspect
 import logging
 import os
@@ -26,6 +27,7 @@ from nova_kms import (
     Unavailable,
     Value,
 )
+from nova_kms.testing import FakeKms
 
 
 def methods(client: type) -> dict[str, object]:
@@ -173,3 +175,16 @@ def test_value_goes_from_process_to_process() -> None:
 def test_text_is_no_value(kms: NovaKms) -> None:
     with pytest.raises(TypeError, match="encode"):
         kms.put("k", "text")  # type: ignore[arg-type]
+
+
+def test_client_and_keys_refuse_pickling_clearly_but_can_be_copied(
+    kms: NovaKms, app: AppKeys
+) -> None:
+    keys = [FakeKms().signing_key("k", algorithm) for algorithm in ("p256", "ed25519")]
+
+    for held in (kms, AsyncNovaKms.capsule(), FakeKms(), app, *keys):
+        with pytest.raises(
+            TypeError, match=f"{type(held).__name__} can't be pickled.*each process"
+        ):
+            pickle.dumps(held)
+    assert copy.copy(kms).derive("p") == copy.deepcopy(kms).derive("p") == kms.derive("p")

@@ -8,6 +8,7 @@ import contextlib
 import datetime
 import gc
 import ipaddress
+import json
 import os
 import signal
 import socket
@@ -18,14 +19,16 @@ import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from mock_node import MockNode
+from programs import VECTORS
 
-from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Registry, Unavailable
+from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, Registry, Unavailable, transport
 
 UNDER_GEVENT = """
 from gevent import monkey; monkey.patch_all()
@@ -192,6 +195,56 @@ def test_missing_authority_is_named_at_once(
         asyncio.run(read())
     with NovaKms.nodes(secured, app, ca=authority) as kms:
         assert kms.get("k") is None
+
+
+def test_tasks_exchange_large_values_over_tls_and_survive_a_closed_connection(
+    app: AppKeys, nodes: list[MockNode], authority: Path
+) -> None:
+    secured, value = at(nodes[0].node.url.replace("http", "https"), nodes[0]), os.urandom(700_000)
+    accept, accepted = nodes[0].server.get_request, []
+    nodes[0].server.get_request = lambda: accepted.append(accept()) or accepted[-1]
+
+    async def run() -> None:
+        async with AsyncNovaKms.nodes(secured, app, ca=authority, timeout=120) as kms:
+            await kms.put("k", value)
+            assert await kms.get("k") == value
+            assert len(accepted) == 1
+            socket.socket.shutdown(accepted[0][0], socket.SHUT_RDWR)
+            assert await kms.get("k") == value
+
+    asyncio.run(run())
+
+
+def test_task_tries_each_address_of_a_name(
+    app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def derive() -> bytes:
+        async with AsyncNovaKms.nodes(at("http://localhost:1", nodes[0]), app) as kms:
+            return await kms.derive("p")
+
+    with socket.socket() as refusing:
+        refusing.bind(("127.0.0.1", 0))
+        addresses = (refusing.getsockname(), nodes[0].server.server_address)
+        records = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", address) for address in addresses]
+        monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: records)
+
+        assert len(asyncio.run(derive())) == 32
+
+
+@pytest.mark.parametrize(
+    "case", json.loads((VECTORS / "proxies.json").read_text())["cases"], ids=lambda c: c["name"]
+)
+def test_proxy_is_the_one_that_all_clients_choose(
+    case: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in [name for name in os.environ if name.lower().endswith("_proxy")]:
+        monkeypatch.delenv(name)
+    for name, value in case["environment"].items():
+        monkeypatch.setenv(name, value)
+
+    proxy = transport._proxy(urlsplit(transport.origin(case["url"])))
+
+    assert (proxy and str(proxy.url.origin)) == case["proxy"]
 
 
 def test_malformed_proxy_url_is_refused_without_its_password(

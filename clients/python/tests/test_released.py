@@ -18,12 +18,17 @@ RELEASED = [
     for file in sorted((Path(__file__).parent / "released").glob("*.json"))
     for name, description in json.loads(file.read_text()).items()
 ]
+SUPERTYPES = {"ChecksumAddress": "str"}
 
 
 def assert_accepts_released_calls(released: Any, current: Any) -> None:
     """A signature may gain optional parameters and accept more types, and nothing else."""
     assert current["is_async"] == released["is_async"]
-    assert released["returns"] in (current["returns"], "NoReturn")
+    assert released["returns"] in (
+        SUPERTYPES.get(current["returns"]),
+        current["returns"],
+        "NoReturn",
+    )
     parameters = {p["name"]: p for p in current["parameters"]}
     for position, old in enumerate(released["parameters"]):
         new = parameters.pop(old["name"])

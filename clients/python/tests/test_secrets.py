@@ -11,7 +11,7 @@ import pytest
 from fastapi import FastAPI, Request
 from starlette.middleware.sessions import SessionMiddleware
 
-from nova_kms import Secret, Value
+from nova_kms import NovaKms, Secret, Value
 from nova_kms.testing import FakeKms
 
 TEXT_OF_RELEASE_1_1_0 = "<Secret of 32 bytes>"
@@ -78,3 +78,15 @@ def test_each_process_has_its_own_text_and_warns_once() -> None:
     assert len(set(first.stdout.splitlines())) == 1
     assert first.stdout != second.stdout
     assert first.stderr.count(".hex()") == 1
+
+
+def test_listing_can_leave_out_secrets_and_admins(either: NovaKms, name: str) -> None:
+    reserved = {"nova-kms/secrets/listed", "nova-kms/secrets/listed.too"}
+    either.put_many(dict.fromkeys([*reserved, name], b"v"))
+
+    everything, own = either.keys(), either.keys(include_reserved=False)
+
+    assert reserved < set(everything)
+    assert own == [key for key in everything if not key.startswith("nova-kms/")]
+    assert name in own
+    assert list(either.iter_keys("nova-kms/", page_size=1, include_reserved=False)) == []

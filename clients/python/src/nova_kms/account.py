@@ -10,7 +10,6 @@ from eth_account.datastructures import SignedMessage, SignedSetCodeAuthorization
 from eth_account.messages import SignableMessage
 from eth_account.signers.local import LocalAccount
 from eth_keys.datatypes import Signature as RecoverableSignature
-from eth_typing import ChecksumAddress, HexAddress, HexStr
 from hexbytes import HexBytes
 
 from .eip191 import recover
@@ -18,6 +17,7 @@ from .errors import Refused, UnexpectedKey
 from .ethereum import checksummed, keccak256, prefixed, read_address
 from .operations import malformed
 from .policy import Policy
+from .privacy import stays_in_process
 from .recovery import recovery_address
 from .transactions import authorization_fields, transaction_fields
 from .typed_data import DOMAIN, hash_parts, typed_data_fields
@@ -33,6 +33,7 @@ _ETHEREUM_V = 27
 _EIP155_V = 35
 
 
+@stays_in_process
 class KmsAccount(LocalAccount):
     """An account from :meth:`nova_kms.NovaKms.account`.
 
@@ -50,7 +51,7 @@ class KmsAccount(LocalAccount):
         unsafe_sign_hash: bool = False,
         policy: Policy | None = None,
     ) -> None:
-        self._address = ChecksumAddress(HexAddress(HexStr(checksummed(address))))
+        self._address = checksummed(address)
         self._request_signature = sign
         self._signs_hashes = unsafe_sign_hash
         self._policy = policy

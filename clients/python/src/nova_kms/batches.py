@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import functools
 import json
+import sys
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
@@ -21,6 +22,7 @@ from .answer import (
 )
 from .errors import NotReplicated, NovaKmsError, PolicyDenied, Unavailable, Undecided
 from .operations import Delete, Get, Operation, Put, malformed
+from .privacy import without_frames
 from .request import BATCH, MAX_IN_FLIGHT, Deadline, NoBatches, Request, Way
 from .runtime import gather
 from .values import PublicKey, Signature, Value, Written
@@ -50,6 +52,7 @@ class Batches:
 
     async def run(self, operations: Sequence[Operation], deadline: Deadline) -> list[BatchResult]:
         """Returns one result or error for each operation."""
+        outer = sys.exc_info()[1]
         _check_independent(operations)
         todo = [_Entry(i, op, op.request()) for i, op in enumerate(operations)]
         results: dict[int, BatchResult] = {}
@@ -69,7 +72,8 @@ class Batches:
             [functools.partial(self._single, e, deadline) for e in singles], self._at_once
         )
         results.update(zip((entry.position for entry in singles), rest, strict=True))
-        return [results[position] for position in range(len(operations))]
+        ordered = (results[position] for position in range(len(operations)))
+        return [without_frames(r, outer) if isinstance(r, NovaKmsError) else r for r in ordered]
 
     async def _send(
         self, chunk: list[_Entry], deadline: Deadline, results: dict[int, BatchResult]

@@ -11,10 +11,12 @@ from typing import TYPE_CHECKING, Any, Literal, TypeVar, cast, overload
 from .batches import BatchResult
 from .client import DEFAULT_TIMEOUT, AsyncNovaKms
 from .cluster import Directory
+from .ethereum import ChecksumAddress
 from .keys import CAPSULE_URL, Keys
 from .listing import KeyIterator
 from .operations import Algorithm, Operation, WriteConcern
 from .policy import PolicyLike
+from .privacy import methods_hide_frames, stays_in_process
 from .request import Node
 from .runtime import PerProcess, Session
 from .signing_keys import Ed25519Key, P256Key
@@ -26,6 +28,8 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 
+@stays_in_process
+@methods_hide_frames
 class NovaKms:
     """A client of Nova KMS, for use by many threads at once.
 
@@ -177,7 +181,7 @@ class NovaKms:
         The plaintext stays in this process. The ciphertext is 53 bytes longer.
 
         Args:
-            plaintext: The data.
+            plaintext: The data, of at most 2^31 - 1 bytes.
             associated_data: What the data belongs to, such as a row's id. It is not stored, and
                 :meth:`decrypt` needs the same value. Text is encoded as UTF-8.
             policy: Limits the app versions that get the key. :meth:`decrypt` needs the same one.
@@ -306,15 +310,30 @@ class NovaKms:
             )
         )
 
-    def keys(self, prefix: str = "", *, timeout: float | None = None) -> KeyList:
-        """Returns the sorted keys with ``prefix``; ``is_complete`` tells if the nodes are sure."""
-        return self._run(self._client.keys(prefix, timeout=timeout))
+    def keys(
+        self, prefix: str = "", *, include_reserved: bool = True, timeout: float | None = None
+    ) -> KeyList:
+        """Returns what :meth:`iter_keys` lists; ``is_complete`` tells if the nodes are sure."""
+        return self._run(
+            self._client.keys(prefix, include_reserved=include_reserved, timeout=timeout)
+        )
 
     def iter_keys(
-        self, prefix: str = "", *, page_size: int = 1000, timeout: float | None = None
+        self,
+        prefix: str = "",
+        *,
+        page_size: int = 1000,
+        include_reserved: bool = True,
+        timeout: float | None = None,
     ) -> KeyIterator:
-        """Iterates over the sorted keys with ``prefix``. ``timeout`` applies to each page."""
-        pages = self._client.iter_keys(prefix, page_size=page_size, timeout=timeout)
+        """Iterates over the sorted keys with ``prefix``. ``timeout`` applies to each page.
+
+        The app's secrets and its list of admins are stored values too, under ``nova-kms/``. Pass
+        ``include_reserved=False`` to leave them out, above all if you delete what is listed.
+        """
+        pages = self._client.iter_keys(
+            prefix, page_size=page_size, include_reserved=include_reserved, timeout=timeout
+        )
         return KeyIterator(pages, self._run)
 
     def batch(
@@ -417,7 +436,7 @@ class NovaKms:
         policy: PolicyLike | None = None,
         generation: int = 0,
         timeout: float | None = None,
-    ) -> str:
+    ) -> ChecksumAddress:
         """Returns the Ethereum address of a signing key, with its EIP-55 checksum."""
         return self._run(
             self._client.checksum_address(

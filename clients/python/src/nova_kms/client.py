@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import json
 import os
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from datetime import timedelta
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, Literal, overload
@@ -17,11 +18,12 @@ from .capsule import Capsule
 from .cluster import Cluster, Directory, Listed
 from .encryption import (
     ROOT_KEY_PATH,
-    as_bytes,
     associated_bytes,
     ciphertext_generation,
+    plaintext_view,
     seal,
     unseal,
+    view_of,
 )
 from .errors import (
     InvalidCiphertext,
@@ -31,7 +33,7 @@ from .errors import (
     Undecided,
     UnexpectedKey,
 )
-from .ethereum import checksummed, prefixed, read_address
+from .ethereum import ChecksumAddress, checksummed, prefixed, read_address
 from .foreign import ForeignDirectory, ForeignKeys
 from .generations import check_generation
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
@@ -51,6 +53,7 @@ from .operations import (
     seconds,
 )
 from .policy import Policy, PolicyLike, as_policy
+from .privacy import methods_hide_frames, stays_in_process
 from .registry import Registry
 from .request import PROBE_PATH, Deadline, Node, Request, Way
 from .runtime import PerProcess, Session, sleep
@@ -71,6 +74,8 @@ _FIRST_POLL = 0.25
 _LONGEST_POLL = 2.0
 
 
+@stays_in_process
+@methods_hide_frames
 class AsyncNovaKms:
     """The client for asyncio: the methods of :class:`nova_kms.NovaKms`, to be awaited.
 
@@ -162,7 +167,8 @@ class AsyncNovaKms:
 
     async def latest_generation(self, *, timeout: float | None = None) -> int:
         """As :meth:`nova_kms.NovaKms.latest_generation`."""
-        generation, _ = await self._latest.derive(PROBE_PATH, None, self._deadline(timeout))
+        with self._call(timeout) as deadline:
+            generation, _ = await self._latest.derive(PROBE_PATH, None, deadline)
         return generation
 
     async def encrypt(
@@ -175,10 +181,10 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.encrypt`."""
-        data, associated = as_bytes("plaintext", plaintext), associated_bytes(associated_data)
+        data, associated = plaintext_view(plaintext), associated_bytes(associated_data)
         if generation is None:
-            deadline = self._deadline(timeout)
-            generation, key = await self._latest.derive(ROOT_KEY_PATH, policy, deadline)
+            with self._call(timeout) as deadline:
+                generation, key = await self._latest.derive(ROOT_KEY_PATH, policy, deadline)
         else:
             key = await self.derive(
                 ROOT_KEY_PATH, policy=policy, generation=generation, timeout=timeout
@@ -195,8 +201,8 @@ class AsyncNovaKms:
         timeout: float | None = None,
     ) -> bytes:
         """As :meth:`nova_kms.NovaKms.decrypt`."""
-        data, associated = as_bytes("ciphertext", ciphertext), associated_bytes(associated_data)
-        generation = ciphertext_generation(data)
+        data, associated = view_of("ciphertext", ciphertext), associated_bytes(associated_data)
+        generation = ciphertext_generation(ciphertext)
         if generation < check_generation("min_generation", min_generation):
             raise InvalidCiphertext(
                 f"the ciphertext has generation {generation}, but at least {min_generation} is "
@@ -251,25 +257,35 @@ class AsyncNovaKms:
         delete = Delete(key, if_version=if_version, id=id, write_concern=write_concern)
         return delete.result(await self._ask(delete.request(), timeout))
 
-    async def keys(self, prefix: str = "", *, timeout: float | None = None) -> KeyList:
+    async def keys(
+        self, prefix: str = "", *, include_reserved: bool = True, timeout: float | None = None
+    ) -> KeyList:
         """As :meth:`nova_kms.NovaKms.keys`."""
-        ask = functools.partial(self._way.ask, deadline=self._deadline(timeout))
-        pages = AsyncKeyIterator(ask, prefix, MAX_PAGE_SIZE)
-        keys = KeyList([key async for key in pages])
+        with self._call(timeout) as deadline:
+            ask = functools.partial(self._way.ask, deadline=deadline)
+            pages = AsyncKeyIterator(ask, prefix, MAX_PAGE_SIZE, include_reserved=include_reserved)
+            keys = KeyList([key async for key in pages])
         keys.is_complete = pages.is_complete
         return keys
 
     def iter_keys(
-        self, prefix: str = "", *, page_size: int = 1000, timeout: float | None = None
+        self,
+        prefix: str = "",
+        *,
+        page_size: int = 1000,
+        include_reserved: bool = True,
+        timeout: float | None = None,
     ) -> AsyncKeyIterator:
         """As :meth:`nova_kms.NovaKms.iter_keys`, for ``async for``."""
-        return AsyncKeyIterator(lambda request: self._ask(request, timeout), prefix, page_size)
+        ask = functools.partial(self._ask, timeout=timeout)
+        return AsyncKeyIterator(ask, prefix, page_size, include_reserved=include_reserved)
 
     async def batch(
         self, operations: Iterable[Operation], *, timeout: float | None = None
     ) -> list[BatchResult]:
         """As :meth:`nova_kms.NovaKms.batch`."""
-        return await self._batches.run(list(operations), self._deadline(timeout))
+        with self._call(timeout) as deadline:
+            return await self._batches.run(list(operations), deadline)
 
     async def get_many(
         self, keys: Iterable[str], *, consistent: bool = False, timeout: float | None = None
@@ -295,7 +311,7 @@ class AsyncNovaKms:
         self, name: str, *, wait: timedelta | float | None = None, timeout: float | None = None
     ) -> Value:
         """As :meth:`nova_kms.NovaKms.secret`."""
-        key = secret_key(name)
+        key, session = secret_key(name), self._sessions.get()
         end, pause = Deadline(0 if wait is None else seconds("wait", wait)), _FIRST_POLL
         while True:
             try:
@@ -308,7 +324,8 @@ class AsyncNovaKms:
                     return value
                 if end.remaining() <= 0:
                     raise SecretNotSet(f"the secret '{name}' is not set: use 'nova-kms secret set'")
-            await sleep(max(min(pause, end.remaining()), 0))
+            with session.joined():
+                await sleep(max(min(pause, end.remaining()), 0))
             pause = min(2 * pause, _LONGEST_POLL)
 
     async def set_admins(
@@ -356,7 +373,7 @@ class AsyncNovaKms:
         policy: PolicyLike | None = None,
         generation: int = 0,
         timeout: float | None = None,
-    ) -> str:
+    ) -> ChecksumAddress:
         """As :meth:`nova_kms.NovaKms.checksum_address`."""
         return checksummed(
             await self.address(key, policy=policy, generation=generation, timeout=timeout)
@@ -482,11 +499,15 @@ class AsyncNovaKms:
             bytes.fromhex(found.public_key), sign
         )
 
-    def _deadline(self, timeout: float | None) -> Deadline:
-        return Deadline(self._timeout if timeout is None else seconds("timeout", timeout))
+    @contextlib.contextmanager
+    def _call(self, timeout: float | None) -> Iterator[Deadline]:
+        """Starts a call, which ends at its deadline or when the client is closed."""
+        with self._sessions.get().joined():
+            yield Deadline(self._timeout if timeout is None else seconds("timeout", timeout))
 
     async def _ask(self, request: Request, timeout: float | None) -> Mapping[str, Any] | None:
-        return await self._way.ask(request, self._deadline(timeout))
+        with self._call(timeout) as deadline:
+            return await self._way.ask(request, deadline)
 
     def _signer(self, key: str, **options: Any) -> Callable[..., Signature]:
         """Returns a blocking ``sign`` for the adapters, whose libraries can't await."""

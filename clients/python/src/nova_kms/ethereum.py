@@ -4,8 +4,14 @@ from __future__ import annotations
 
 import re
 from decimal import Decimal
+from typing import TYPE_CHECKING, cast
 
 from Cryptodome.Hash import keccak
+
+if TYPE_CHECKING:
+    from eth_typing import ChecksumAddress as ChecksumAddress  # noqa: PLC0414
+else:
+    ChecksumAddress = str
 
 WORD_BYTES = 32
 ADDRESS_BYTES = 20
@@ -20,11 +26,12 @@ def keccak256(data: bytes) -> bytes:
     return keccak.new(digest_bits=256, data=data).digest()
 
 
-def checksummed(address: str) -> str:
+def checksummed(address: str) -> ChecksumAddress:
     """Returns an address in the mixed case of EIP-55."""
     digits = address[2:].lower()
     flags = keccak256(digits.encode()).hex()
-    return "0x" + "".join(d.upper() if f > "7" else d for d, f in zip(digits, flags, strict=False))
+    mixed = (d.upper() if f > "7" else d for d, f in zip(digits, flags, strict=False))
+    return cast("ChecksumAddress", "0x" + "".join(mixed))
 
 
 def to_hex(data: bytes) -> str:

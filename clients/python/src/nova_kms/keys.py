@@ -9,6 +9,7 @@ from typing import Protocol
 
 from . import eip191, secp256k1
 from .envelope import Envelope, EnvelopeCipher
+from .privacy import hides_frames, stays_in_process
 from .transport import Http, NoAnswer, check_url
 
 CAPSULE_URL = "http://127.0.0.1:18000"
@@ -50,9 +51,11 @@ def from_hex(text: str | bytes) -> bytes:
         raise ValueError("that is not hex") from None
 
 
+@stays_in_process
 class AppKeys:
     """Keys that are given, for apps outside a TEE."""
 
+    @hides_frames
     def __init__(self, wallet: str | bytes, tee: str | bytes) -> None:
         """Takes both private keys, as bytes or in hex.
 

@@ -11,6 +11,8 @@ from .request import DATA, Request
 
 MAX_PAGE_SIZE = 10_000
 
+_RESERVED = "nova-kms/"
+
 
 class AsyncKeyIterator(AsyncIterator[str]):
     """The keys with a prefix, sorted by their UTF-8 bytes.
@@ -24,6 +26,8 @@ class AsyncKeyIterator(AsyncIterator[str]):
         ask: Callable[[Request], Awaitable[Mapping[str, Any] | None]],
         prefix: str,
         page_size: int,
+        *,
+        include_reserved: bool = True,
     ) -> None:
         if not 1 <= page_size <= MAX_PAGE_SIZE:
             raise ValueError(f"page_size must be between 1 and {MAX_PAGE_SIZE}")
@@ -31,6 +35,7 @@ class AsyncKeyIterator(AsyncIterator[str]):
         self._ask = ask
         self._prefix = prefix
         self._page_size = page_size
+        self._includes_reserved = include_reserved
         self._page: deque[str] = deque()
         self._after: str | None = None
         self._has_more = True
@@ -63,7 +68,7 @@ class AsyncKeyIterator(AsyncIterator[str]):
         ):
             raise malformed("next")
         self.is_complete &= response.get("complete") is True
-        self._page.extend(keys)
+        self._page.extend(k for k in keys if self._includes_reserved or not k.startswith(_RESERVED))
         self._after, self._has_more = following, following is not None
 
 

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from . import eip191
 from .errors import InvalidProof, Unavailable
 from .ethereum import (
+    ChecksumAddress,
     checksummed,
     keccak256,
     prefixed,
@@ -65,9 +66,9 @@ class VerifiedKey:
     generation: int
 
     @property
-    def checksum_address(self) -> str | None:
+    def checksum_address(self) -> ChecksumAddress | None:
         """The address with its EIP-55 checksum, which web3.py and SIWE require."""
-        return self.address and checksummed(self.address)
+        return checksummed(self.address) if self.address else None
 
 
 class _Claim(NamedTuple):

@@ -32,11 +32,12 @@ class TimeUp(Exception):
 
 
 class Session:
-    """The blocking calls of one client, which another thread can end."""
+    """The calls of one client, which another thread or task can end."""
 
     def __init__(self) -> None:
         self.closed = threading.Event()
         self._sockets: set[socket.socket] = set()
+        self._waits: set[asyncio.Future[None]] = set()
 
     def run(self, call: Coroutine[Any, Any, T], end: float = math.inf) -> T:
         """Runs ``call`` to its end in this thread."""
@@ -52,9 +53,42 @@ class Session:
         finally:
             _CALL.reset(token)
 
+    @contextlib.contextmanager
+    def joined(self) -> Iterator[None]:
+        """Lets :meth:`close` end the running task's waits within the block."""
+        token = _SESSION.set(self)
+        try:
+            yield
+        finally:
+            # The garbage collector ends an abandoned coroutine in another context.
+            with contextlib.suppress(ValueError):
+                _SESSION.reset(token)
+
+    async def wait(self, seconds: float, event: asyncio.Future[Any] | None = None) -> None:
+        """Suspends a task until ``event`` is done or the time is up.
+
+        Unlike ``asyncio.wait_for`` before Python 3.12, it never swallows a cancellation.
+        """
+        loop = asyncio.get_running_loop()
+        woken: asyncio.Future[None] = loop.create_future()
+        timer = loop.call_later(min(max(seconds, 0), _MAX_WAIT), _wake, woken)
+        if event is not None:
+            event.add_done_callback(lambda _: _wake(woken))
+        self._waits.add(woken)
+        try:
+            self.check()
+            await woken
+        finally:
+            timer.cancel()
+            self._waits.discard(woken)
+        self.check()
+
     def close(self) -> None:
         """Ends the calls in progress with :class:`Unavailable`."""
         self.closed.set()
+        for woken in self._waits.copy():
+            with contextlib.suppress(RuntimeError):  # Its loop may have been closed.
+                woken.get_loop().call_soon_threadsafe(_wake, woken)
         for waiting in self._sockets.copy():
             with contextlib.suppress(OSError), _duplicate(waiting) as copy:
                 copy.shutdown(socket.SHUT_RDWR)
@@ -74,6 +108,11 @@ class Session:
         finally:
             self._sockets.discard(connection)
             self.check()
+
+
+def _wake(woken: asyncio.Future[None]) -> None:
+    if not woken.done():
+        woken.set_result(None)
 
 
 def _duplicate(connection: socket.socket) -> socket.socket:
@@ -97,6 +136,7 @@ class BlockingCall(NamedTuple):
 
 
 _CALL: ContextVar[BlockingCall | None] = ContextVar("nova_kms_call", default=None)
+_SESSION: ContextVar[Session | None] = ContextVar("nova_kms_session", default=None)
 
 
 def blocking_call() -> BlockingCall | None:
@@ -104,14 +144,15 @@ def blocking_call() -> BlockingCall | None:
     return _CALL.get()
 
 
+def _session() -> Session:
+    return _SESSION.get() or Session()
+
+
 async def within(seconds: float, work: Awaitable[T]) -> T:
     """Awaits ``work``, and raises :class:`TimeUp` if it takes longer than ``seconds``."""
     call = _CALL.get()
     if call is None:
-        try:
-            return await asyncio.wait_for(work, min(max(seconds, 0), _MAX_WAIT))
-        except asyncio.TimeoutError:
-            raise TimeUp from None
+        return await _as_task(seconds, work)
     token = _CALL.set(call._replace(end=min(call.end, time.monotonic() + seconds)))
     try:
         return await work
@@ -119,11 +160,25 @@ async def within(seconds: float, work: Awaitable[T]) -> T:
         _CALL.reset(token)
 
 
+async def _as_task(seconds: float, work: Awaitable[T]) -> T:
+    task = asyncio.ensure_future(work)
+    # An error that nobody awaits any more must not be logged.
+    task.add_done_callback(lambda _: task.cancelled() or task.exception())
+    try:
+        await _session().wait(seconds, task)
+        if not task.done():
+            raise TimeUp
+        return task.result()
+    finally:
+        if task.cancel():
+            await asyncio.wait([task])
+
+
 async def sleep(seconds: float) -> None:
     """Pauses the call."""
     call = _CALL.get()
     if call is None:
-        await asyncio.sleep(seconds)
+        await _session().wait(seconds)
     else:
         call.session.closed.wait(seconds)
         call.session.check()
@@ -206,12 +261,43 @@ class PerLoop(Generic[T]):
         return current[1] if current and current[0] is asyncio.get_running_loop() else None
 
 
+class _TaskTurns:
+    """A semaphore that loses no turn if a time-out or a cancellation coincides with it."""
+
+    def __init__(self, count: int) -> None:
+        self._free = count
+        self._waiting: deque[asyncio.Future[None]] = deque()
+
+    async def acquire(self, seconds: float) -> None:
+        if self._free:
+            self._free -= 1
+            return
+        turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        self._waiting.append(turn)
+        try:
+            await _session().wait(seconds, turn)
+        except BaseException:
+            if not turn.cancel():
+                self.release()
+            raise
+        if turn.cancel():
+            raise TimeUp
+
+    def release(self) -> None:
+        while self._waiting:
+            turn = self._waiting.popleft()
+            if not turn.cancelled():
+                turn.set_result(None)
+                return
+        self._free += 1
+
+
 class Slots:
     """Limits how many calls do something at once. The others queue."""
 
     def __init__(self, count: int) -> None:
         self._threads = PerProcess(lambda: Turns(count))
-        self._tasks = PerLoop(lambda: asyncio.Semaphore(count))
+        self._tasks = PerLoop(lambda: _TaskTurns(count))
 
     async def acquire(self, seconds: float) -> Callable[[], None]:
         """Takes a slot and returns the function that frees it, or raises :class:`TimeUp`."""
@@ -221,7 +307,7 @@ class Slots:
                 raise TimeUp
             return threads.release
         tasks = self._tasks.get()
-        await (within(seconds, tasks.acquire()) if tasks.locked() else tasks.acquire())
+        await tasks.acquire(seconds)
         return tasks.release
 
 

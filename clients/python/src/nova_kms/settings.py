@@ -12,6 +12,7 @@ from .cluster import Cluster, Directory
 from .ethereum import prefixed, read_address
 from .fallback import Fallback
 from .keys import CAPSULE_URL, AppKeys, CapsuleKeys, Keys
+from .proxies import unquoted
 from .registry import Registry
 from .request import Way, node_url
 from .transport import Http, check_url
@@ -100,10 +101,7 @@ class Settings:
         return CapsuleKeys(capsule)
 
     def _text(self, name: str) -> str:
-        text = self._environment.get(PREFIX + name, "").strip()
-        # Docker's --env-file keeps the quotes that a shell would remove.
-        is_quoted = len(text) > 1 and text[0] == text[-1] and text[0] in "\"'"
-        return text[1:-1].strip() if is_quoted else text
+        return unquoted(self._environment.get(PREFIX + name, ""))
 
     def _optional(self, name: str, read: Callable[[str], T]) -> T | None:
         try:

@@ -10,6 +10,7 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
 from .errors import Refused, UnexpectedKey
+from .privacy import stays_in_process
 from .values import Signature
 
 _BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
@@ -26,6 +27,7 @@ def _unexpected(public_key: bytes) -> UnexpectedKey:
     )
 
 
+@stays_in_process
 class P256Key(ec.EllipticCurvePrivateKey):
     """A P-256 key that signs with ECDSA and SHA-256 (ES256)."""
 
@@ -72,6 +74,7 @@ class P256Key(ec.EllipticCurvePrivateKey):
         return self
 
 
+@stays_in_process
 class Ed25519Key(ed25519.Ed25519PrivateKey):
     """An Ed25519 key (EdDSA)."""
 

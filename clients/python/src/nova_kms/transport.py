@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import functools
 import json
 import os
@@ -12,13 +13,14 @@ from collections import deque
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import SplitResult, quote, unquote, urlsplit
-from urllib.request import getproxies, proxy_bypass
 
 import certifi
 import httpcore
 
+from .async_sockets import AsyncSockets
+from .proxies import proxy_for
 from .runtime import PerLoop, PerProcess, TimeUp, blocking_call
 from .sockets import DeadlineSockets
 
@@ -29,7 +31,6 @@ _LIMITS: Mapping[str, Any] = {
     "max_keepalive_connections": _MAX_IDLE_CONNECTIONS,
     "keepalive_expiry": 20,
 }
-_DIRECT = ("127.0.0.1", "localhost", "::1")
 _HEADERS = {"accept": "application/json", "accept-encoding": "identity", "user-agent": "nova-kms"}
 _URL_CHARACTERS = "%/:=&?~+!$,;'@()*[]"
 
@@ -120,7 +121,13 @@ class _Pools:
         # twice for each request, while it holds a lock for which the other threads wait.
         self.blocking: set[httpcore.ConnectionPool] = set()
         self.idle: dict[str, deque[httpcore.ConnectionPool]] = {}
-        self.asynchronous: dict[str, httpcore.AsyncConnectionPool] = {}
+
+
+class _Line(NamedTuple):
+    """A pool for one asynchronous request at a time, and the owner of its socket."""
+
+    pool: httpcore.AsyncConnectionPool
+    sockets: AsyncSockets
 
 
 def _close_blocking(pools: PerProcess[_Pools]) -> None:
@@ -139,7 +146,7 @@ class Http:
         """
         self._trust = _read_authorities(ca) if ca else None
         self._of_process = PerProcess(_Pools)
-        self._of_loop = PerLoop(_Pools)
+        self._of_loop: PerLoop[dict[str, list[_Line]]] = PerLoop(dict)
         weakref.finalize(self, _close_blocking, self._of_process)
 
     async def send(
@@ -192,14 +199,24 @@ class Http:
                 pool.close()
 
     async def _send_async(self, place: str, request: Mapping[str, Any]) -> Response:
-        pools = self._of_loop.get().asynchronous
-        if place not in pools:
-            pools[place] = httpcore.AsyncConnectionPool(**self._options(place))
-        async with pools[place].stream(**request) as answer:
-            read = bytearray()
-            async for chunk in answer.aiter_stream():
-                _append(read, chunk)
-            return _response(answer.status, answer.headers, read)
+        idle = self._of_loop.get().setdefault(place, [])
+        line = idle.pop() if idle else self._new_line(place)
+        with contextlib.ExitStack() as unless_kept:
+            unless_kept.callback(line.sockets.close)
+            async with line.pool.stream(**request) as answer:
+                read = bytearray()
+                async for chunk in answer.aiter_stream():
+                    _append(read, chunk)
+            if len(idle) < _MAX_IDLE_CONNECTIONS:
+                idle.append(line)
+                unless_kept.pop_all()
+        return _response(answer.status, answer.headers, read)
+
+    def _new_line(self, place: str) -> _Line:
+        sockets = AsyncSockets()
+        return _Line(
+            httpcore.AsyncConnectionPool(**self._options(place), network_backend=sockets), sockets
+        )
 
     def _options(self, place: str) -> dict[str, Any]:
         parts = urlsplit(place)
@@ -210,8 +227,9 @@ class Http:
         """Closes the connections of this process and of the running loop."""
         _close_blocking(self._of_process)
         if blocking_call() is None:
-            for pool in (self._of_loop.pop() or _Pools()).asynchronous.values():
-                await pool.aclose()
+            for lines in (self._of_loop.pop() or {}).values():
+                for line in lines:
+                    line.sockets.close()
 
 
 def _read_authorities(file: str | os.PathLike[str]) -> ssl.SSLContext:
@@ -228,11 +246,10 @@ def _read_authorities(file: str | os.PathLike[str]) -> ssl.SSLContext:
 
 def _proxy(target: SplitResult) -> httpcore.Proxy | None:
     """Returns the proxy that the environment names. It is an enclave's only way out."""
-    proxies = getproxies()
-    url = proxies.get(target.scheme) or proxies.get("all")
-    if not url or target.hostname in _DIRECT or proxy_bypass(target.netloc):
+    url = proxy_for(target)
+    if url is None:
         return None
-    url = check_url("the proxy in the environment", url if "://" in url else "http://" + url)
+    check_url("the proxy in the environment", url)
     credentials = _credentials(urlsplit(url))
     return httpcore.Proxy(origin(url), auth=credentials)
 

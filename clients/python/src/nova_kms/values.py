@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any
 
-from .ethereum import checksummed
+from .ethereum import ChecksumAddress, checksummed
 from .fingerprints import stand_in, warn_once
 
 
@@ -18,6 +18,10 @@ class Secret(bytes):
 
     def __repr__(self) -> str:
         return stand_in(self, "repr")
+
+    def __sentry_repr__(self) -> str:
+        # Sentry would decode bytes that an app attaches to an event.
+        return repr(self)
 
     def __str__(self) -> str:
         warn_once()
@@ -83,9 +87,9 @@ class PublicKey:
     latest_generation: int | None = field(default=None, compare=False)
 
     @property
-    def checksum_address(self) -> str | None:
+    def checksum_address(self) -> ChecksumAddress | None:
         """The address with its EIP-55 checksum, which web3.py and SIWE require."""
-        return self.address and checksummed(self.address)
+        return checksummed(self.address) if self.address else None
 
 
 @dataclass(frozen=True, slots=True)
