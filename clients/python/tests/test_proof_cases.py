@@ -10,8 +10,8 @@ from typing import Any
 
 import eth_abi
 import pytest
+from mock_chain import INSTANCE, KMS_APP, VERSION, ZERO
 from programs import VECTORS
-from test_registry import INSTANCE, KMS_APP, VERSION, ZERO
 
 from nova_kms import InvalidProof, Registry, Unavailable, verify_key_proof
 from nova_kms.ethereum import keccak256
