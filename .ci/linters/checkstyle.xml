@@ -3,6 +3,10 @@
 <!-- Checks for likely bugs and for naming. Spotless takes care of the layout. -->
 <module name="Checker">
   <property name="charset" value="UTF-8"/>
+  <!-- Checkstyle can't parse module declarations. -->
+  <module name="BeforeExecutionExclusionFileFilter">
+    <property name="fileNamePattern" value="module-info\.java$"/>
+  </module>
   <module name="FileLength">
     <property name="max" value="600"/>
   </module>
