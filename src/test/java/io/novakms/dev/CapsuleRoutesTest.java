@@ -166,6 +166,10 @@ class CapsuleRoutesTest {
             + " | raw payload must start with 0x02",
         "eth/sign-tx | {'payload':{'kind':'raw_rlp','raw_payload':'0x02c0'}}"
             + " | expected 9 fields in EIP-1559 payload, found 0",
+        "eth/sign-tx | {'payload':{'kind':'raw_rlp','raw_payload':'0x02c90180808080808080c000'}}"
+            + " | raw payload has bytes after its RLP list",
+        "eth/sign-tx | {'payload':{'kind':'raw_rlp','raw_payload':'0x02c90180808080808080c0ff'}}"
+            + " | raw payload is not valid RLP",
         "app-wallet/sign-tx | {'payload':{'chainId':1}} | missing field `kind`",
         "kms/derive | {'path':' '} | KMS derive path cannot be empty",
         "kms/derive | {'path':'wallet/eth/app/x'}"

@@ -22,6 +22,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,7 +95,7 @@ class CapsuleEmulatorTest {
     assertThat(latin(answer.body()))
         .contains("module_id", "pcrs", "enonce" + "Enonce")
         .contains("{\"a\":1,\"eth_addr\":\"" + capsule.identity().address() + "\"}")
-        .contains("public_keyXa" + latin(point(capsule.identity())));
+        .contains("public_keyXx" + latin(capsule.identity().teeKeys().getPublic().getEncoded()));
   }
 
   @Test
@@ -143,7 +144,7 @@ class CapsuleEmulatorTest {
     assertThat(latin(answer.body()))
         .contains("enonce" + "Enonce")
         .contains("{\"a\":1,\"eth_addr\":\"" + capsule.identity().address() + "\"}")
-        .contains("public_keyXa" + latin(point(capsule.identity())));
+        .contains("public_keyXx" + latin(capsule.identity().teeKeys().getPublic().getEncoded()));
     assertThat(post(capsule.auxiliaryUrl(), "/v1/attestation", "").statusCode()).isEqualTo(200);
     assertThat(post(capsule.auxiliaryUrl(), "/v1/eth/sign", "{}").statusCode()).isEqualTo(404);
   }
@@ -235,11 +236,7 @@ class CapsuleEmulatorTest {
   @Test
   void envelopeIsDecryptedOnce() throws Exception {
     String key = capsule.identity().teePubkey();
-    JsonNode sealed =
-        json(
-            post(
-                "/v1/encryption/encrypt",
-                "{\"plaintext\": \"text\", \"client_public_key\": \"" + key + "\"}"));
+    JsonNode sealed = json(encrypt(key));
     String nonce = sealed.get("nonce").textValue();
     String ciphertext = sealed.get("encrypted_data").textValue();
 
@@ -247,11 +244,43 @@ class CapsuleEmulatorTest {
     assertThat(decrypt(key, nonce, ciphertext)).isEqualTo(400);
   }
 
+  @Test
+  void encryptAndDecryptRefuseABarePoint() throws Exception {
+    String point = HexFormat.of().formatHex(point(capsule.identity()));
+    JsonNode sealed = json(encrypt(capsule.identity().teePubkey()));
+
+    assertThat(encrypt(point).statusCode()).isEqualTo(400);
+    assertThat(decrypt(point, sealed.get("nonce").asText(), sealed.get("encrypted_data").asText()))
+        .isEqualTo(400);
+  }
+
+  @Test
+  void decryptUsesTheFirstTwelveBytesOfALegacyNonce() throws Exception {
+    String key = capsule.identity().teePubkey();
+    JsonNode sealed = json(encrypt(key));
+    String nonce = sealed.get("nonce").asText();
+    String ciphertext = sealed.get("encrypted_data").asText();
+
+    assertThat(decrypt(key, nonce + "ab".repeat(20), ciphertext)).isEqualTo(200);
+    assertThat(decrypt(key, nonce, ciphertext)).isEqualTo(400);
+  }
+
+  @Test
+  void attestationRefusesANonceWithoutPadding() throws Exception {
+    assertThat(post("/v1/attestation", "{\"nonce\":\"bm9uY2U\"}").statusCode()).isEqualTo(400);
+  }
+
   @ParameterizedTest
   @CsvSource({"zz,00", "00,zz", "0,00", "000000000000000000000000,0", "00,00"})
   void malformedHexIsRefused(String nonce, String ciphertext) throws Exception {
     assertThat(decrypt(capsule.identity().teePubkey(), nonce, ciphertext)).isEqualTo(400);
     assertThat(decrypt("zz", "000000000000000000000000", "00")).isEqualTo(400);
+  }
+
+  private HttpResponse<byte[]> encrypt(String key) throws Exception {
+    return post(
+        "/v1/encryption/encrypt",
+        "{\"plaintext\": \"text\", \"client_public_key\": \"" + key + "\"}");
   }
 
   private int decrypt(String key, String nonce, String ciphertext) throws Exception {

@@ -47,15 +47,14 @@ public final class CapsuleAttestation {
    */
   byte[] document(JsonNode request) {
     if (request.isArray() && request.size() == FIELDS) {
-      return document(
-          nonce(request.get(0)), publicKey(request.get(1)).sec1(), userData(request.get(2)));
+      return document(nonce(request.get(0)), publicKey(request.get(1)), userData(request.get(2)));
     }
     if (!request.isObject()) {
       throw new IllegalArgumentException("a JSON object is needed");
     }
     return document(
         nonce(request.path("nonce")),
-        publicKey(request.path("public_key")).sec1(),
+        publicKey(request.path("public_key")),
         userData(request.path("user_data")));
   }
 
@@ -76,15 +75,16 @@ public final class CapsuleAttestation {
     return authority.document(payload);
   }
 
-  private TeePublicKey publicKey(JsonNode pem) {
+  /** The runtime attests its own key in DER, but a key from the request as a bare point. */
+  private byte[] publicKey(JsonNode pem) {
     if (isAbsent(pem)) {
-      return publicKey;
+      return publicKey.spki();
     }
     if (!pem.isTextual()) {
       throw new IllegalArgumentException("public_key must be PEM");
     }
     String base64 = pem.textValue().replaceAll("-----[A-Z ]+-----", "").strip();
-    return TeePublicKey.of(Base64.getMimeDecoder().decode(base64));
+    return TeePublicKey.of(Base64.getMimeDecoder().decode(base64)).sec1();
   }
 
   private byte[] userData(JsonNode asked) {
@@ -103,7 +103,12 @@ public final class CapsuleAttestation {
     if (!nonce.isTextual()) {
       throw new IllegalArgumentException("nonce must be Base64");
     }
-    return Base64.getDecoder().decode(nonce.textValue());
+    byte[] bytes = Base64.getDecoder().decode(nonce.textValue());
+    // Unlike the JDK's decoder, the runtime's requires the padding.
+    if (!Base64.getEncoder().encodeToString(bytes).equals(nonce.textValue())) {
+      throw new IllegalArgumentException("nonce must be Base64 with padding");
+    }
+    return bytes;
   }
 
   private static boolean isAbsent(JsonNode field) {

@@ -32,6 +32,7 @@ final class CapsuleEnvelopes {
   private static final byte[] INFO =
       "capsule-ecdh-aes256gcm-v1".getBytes(StandardCharsets.US_ASCII);
   private static final int NONCE_BYTES = 12;
+  private static final int LEGACY_NONCE_BYTES = 32;
   private static final int TAG_BITS = 128;
   private static final int REMEMBERED = 1_000_000;
 
@@ -73,7 +74,7 @@ final class CapsuleEnvelopes {
   /** Answers {@code POST /v1/encryption/decrypt}. */
   ObjectNode decrypt(JsonNode request) throws GeneralSecurityException {
     TeePublicKey client = client(request);
-    byte[] nonce = Hex.decode(CapsuleEmulator.text(request, "nonce"), NONCE_BYTES);
+    byte[] nonce = nonce(request);
     byte[] ciphertext = Hex.decode(CapsuleEmulator.text(request, "encrypted_data"));
     byte[] plaintext = cipher(Cipher.DECRYPT_MODE, client, nonce).doFinal(ciphertext);
     if (decrypted.asMap().putIfAbsent(client.hex() + Hex.encode(nonce), true) != null) {
@@ -133,7 +134,21 @@ final class CapsuleEnvelopes {
   }
 
   private static TeePublicKey client(JsonNode request) {
-    return TeePublicKey.parse(CapsuleEmulator.text(request, "client_public_key"));
+    byte[] key = Hex.decode(CapsuleEmulator.text(request, "client_public_key"));
+    if (key.length != TeePublicKey.SPKI_BYTES) {
+      throw new IllegalArgumentException(
+          "client_public_key must be a DER SubjectPublicKeyInfo of 120 bytes, not " + key.length);
+    }
+    return TeePublicKey.of(key);
+  }
+
+  /** The runtime still accepts the longer nonces of older SDKs, and uses their first 12 bytes. */
+  private static byte[] nonce(JsonNode request) {
+    byte[] nonce = Hex.decode(CapsuleEmulator.text(request, "nonce"));
+    if (nonce.length != NONCE_BYTES && nonce.length != LEGACY_NONCE_BYTES) {
+      throw new IllegalArgumentException("nonce must have 12 or 32 bytes, not " + nonce.length);
+    }
+    return Arrays.copyOf(nonce, NONCE_BYTES);
   }
 
   private static ObjectNode answer() {

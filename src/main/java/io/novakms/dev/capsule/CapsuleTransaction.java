@@ -89,7 +89,7 @@ record CapsuleTransaction(List<RlpType> fields) {
   private static CapsuleTransaction raw(byte[] bytes) {
     require(bytes.length > 0, "raw payload is empty");
     require(bytes[0] == TYPE, "raw payload must start with 0x02");
-    List<RlpType> body = RlpDecoder.decode(Arrays.copyOfRange(bytes, 1, bytes.length)).getValues();
+    List<RlpType> body = decode(Arrays.copyOfRange(bytes, 1, bytes.length));
     List<RlpType> fields =
         items(body.isEmpty() ? null : body.get(0), "typed transaction body is not an RLP list");
     require(
@@ -106,7 +106,17 @@ record CapsuleTransaction(List<RlpType> fields) {
       items(pair.get(1), "storage keys must be encoded as a list")
           .forEach(key -> requireLength(key, WORD_BYTES));
     }
+    require(encode(fields).length >= bytes.length, "raw payload has bytes after its RLP list");
     return new CapsuleTransaction(fields);
+  }
+
+  private static List<RlpType> decode(byte[] rlp) {
+    try {
+      return RlpDecoder.decode(rlp).getValues();
+    } catch (RuntimeException e) {
+      // web3j has no exception of its own for malformed RLP.
+      throw new IllegalArgumentException("raw payload is not valid RLP", e);
+    }
   }
 
   private static List<RlpType> items(RlpType item, String problem) {
