@@ -1,11 +1,16 @@
 package io.novakms.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.management.ThreadMXBean;
 import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.Refused;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +61,31 @@ class CiphertextsTest {
     assertThatThrownBy(
             () -> kms.decrypt(bytes(known, "ciphertext"), bytes(known, "associated_data")))
         .isInstanceOf(InvalidCiphertext.class);
+  }
+
+  @Test
+  void encryptionAndDecryptionAllocateLittleMoreThanTheirOutput() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    FakeKms kms = new FakeKms("seed");
+    kms.decrypt(kms.encrypt(new byte[1]));
+    byte[] data = new byte[16 << 20];
+
+    long start = threads.getCurrentThreadAllocatedBytes();
+    byte[] ciphertext = kms.encrypt(data);
+    long between = threads.getCurrentThreadAllocatedBytes();
+    byte[] plaintext = kms.decrypt(ciphertext);
+    long end = threads.getCurrentThreadAllocatedBytes();
+
+    assertThat(Arrays.equals(plaintext, data)).isTrue();
+    assertThat(List.of(between - start, end - between))
+        .allSatisfy(bytes -> assertThat(bytes).isLessThan(data.length * 6L / 5));
+  }
+
+  @Test
+  void plaintextThatNoArrayCouldHoldEncryptedIsRefusedWithTheLimit() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Ciphertexts.checkedLength(2_147_483_587))
+        .withMessageContaining("at most 2147483586 bytes");
   }
 
   @Test

@@ -32,7 +32,8 @@ final class PublicApi {
   static SortedSet<String> of(Path classes) throws IOException, ReflectiveOperationException {
     PublicApi api = new PublicApi();
     try (Stream<Path> files = Files.walk(classes)) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
+      for (Path file :
+          files.filter(path -> path.toString().matches(".*(?<!module-info)\\.class")).toList()) {
         String name = classes.relativize(file).toString().replaceAll("[/\\\\]", ".");
         Class<?> type = Class.forName(name.replaceFirst("\\.class$", ""));
         if (isPublic(type)) {

@@ -1,0 +1,92 @@
+package io.novakms.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The jar works as a module, and with the oldest supported Jackson. */
+class PackagingIT {
+  private static final String JAR = System.getProperty("kms.client.jar");
+  private static final Path TARGET = Path.of("target").toAbsolutePath();
+  private static final String PROGRAM =
+      """
+      package app;
+      import io.novakms.client.*;
+      public class Main {
+        public static void main(String[] args) {
+          NovaKms kms = NovaKms.configured();
+          kms.put("k", kms.encrypt("hello".getBytes()));
+          System.out.println(new String(kms.decrypt(kms.get("k").orElseThrow().bytes())));
+          System.out.println(kms.usage("k", Policy.parse(args[0])).keySet());
+        }
+      }
+      """;
+
+  private static DevNode node;
+
+  @TempDir private Path app;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node = new DevNode();
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  @Test
+  void moduleThatRequiresOnlyTheClientRuns() throws Exception {
+    Files.writeString(app.resolve("module-info.java"), "module app { requires nova.kms.client; }");
+    Files.writeString(app.resolve("Main.java"), PROGRAM);
+    String modules = path(JAR, TARGET.resolve("lib"));
+
+    run("javac", "-p", modules, "-d", "out", "module-info.java", "Main.java");
+
+    assertThat(
+            run(
+                "java",
+                "-p",
+                path(modules, "out"),
+                "-m",
+                "app/app.Main",
+                BudgetsTest.POLICY.normalForm()))
+        .isEqualToIgnoringNewLines("hello[ether]");
+  }
+
+  @Test
+  void programRunsWithTheOldestJackson() throws Exception {
+    Files.writeString(app.resolve("Main.java"), PROGRAM);
+    String jars;
+    try (Stream<Path> libraries = Files.list(TARGET.resolve("lib"))) {
+      Object[] others =
+          libraries.filter(jar -> !jar.getFileName().toString().startsWith("jackson")).toArray();
+      jars = path(JAR, TARGET.resolve("oldest-jackson/*"), path(others));
+    }
+
+    assertThat(run("java", "-cp", jars, "Main.java", BudgetsTest.POLICY.normalForm()))
+        .isEqualToIgnoringNewLines("hello[ether]");
+  }
+
+  private String run(String tool, String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of(Programs.JDK.resolve(tool).toString()));
+    command.addAll(List.of(arguments));
+    return Programs.run(app, node.environment(), command);
+  }
+
+  private static String path(Object... entries) {
+    return Stream.of(entries).map(Object::toString).collect(Collectors.joining(File.pathSeparator));
+  }
+}
