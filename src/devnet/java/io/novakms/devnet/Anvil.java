@@ -47,25 +47,31 @@ public final class Anvil implements AutoCloseable {
    * @param port the port to listen on, else a free one
    * @param blockTime how often to make a block, in whole seconds; else one for each transaction
    * @param log where its output goes, else nowhere
+   * @param chainId the chain's id, else anvil's default
    */
-  public record Options(OptionalInt port, Optional<Duration> blockTime, Optional<Path> log) {
+  public record Options(OptionalInt port, Optional<Duration> blockTime, Optional<Path> log, OptionalInt chainId) {
     /** A free port, a block for each transaction, no log. */
     public static final Options DEFAULT =
-        new Options(OptionalInt.empty(), Optional.empty(), Optional.empty());
+        new Options(OptionalInt.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty());
 
     /** The same, on {@code port}. */
     public Options onPort(int port) {
-      return new Options(OptionalInt.of(port), blockTime, log);
+      return new Options(OptionalInt.of(port), blockTime, log, chainId);
     }
 
     /** The same, with a block every {@code blockTime}. */
     public Options withBlockTime(Duration blockTime) {
-      return new Options(port, Optional.of(blockTime), log);
+      return new Options(port, Optional.of(blockTime), log, chainId);
     }
 
     /** The same, with its output appended to {@code log}. */
     public Options withLog(Path log) {
-      return new Options(port, blockTime, Optional.of(log));
+      return new Options(port, blockTime, Optional.of(log), chainId);
+    }
+
+    /** Returns these options with another chain id than anvil's default. */
+    public Options withChainId(int id) {
+      return new Options(port, blockTime, log, OptionalInt.of(id));
     }
   }
 
@@ -174,6 +180,7 @@ public final class Anvil implements AutoCloseable {
         .blockTime()
         .ifPresent(
             time -> command.addAll(List.of("--block-time", Long.toString(time.toSeconds()))));
+    options.chainId().ifPresent(id -> command.addAll(List.of("--chain-id", Integer.toString(id))));
     return command;
   }
 

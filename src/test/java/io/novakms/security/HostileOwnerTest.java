@@ -322,7 +322,7 @@ class HostileOwnerTest {
     list(thief, false);
     Node upgraded = platform.node(CURRENT, strictest(operated)).serving();
     list(former, false);
-    rotate(upgraded);
+    rotate(upgraded, "--custody-file", platform.directory.resolve("custody.json"));
     String rotated = hash();
     Node anchored = platform.node(NEXT, strictest(Map.of("KMS_SECRET_ORIGIN", rotated))).serving();
 
@@ -340,10 +340,9 @@ class HostileOwnerTest {
     assertThat(late.opensUnless("secret_wrong_origin")).isFalse();
   }
 
-  private void rotate(Node node) {
+  private void rotate(Node node, Object... options) {
     Object[] prepare = {"rotate", "prepare", "--node", node.address().url()};
-    Path file = platform.directory.resolve(node.address().wallet() + ".json");
-    await().atMost(PATIENCE).untilAsserted(() -> run(prepare, "--custody-file", file).ok());
+    await().atMost(PATIENCE).untilAsserted(() -> run(prepare, options).ok());
     Object[] commit = {"rotate", "commit", "--node", node.address().url(), "--generation", 1};
     run(commit, "--owner-key", platform.directory.resolve("owner.key"), "--yes").ok();
   }

@@ -11,7 +11,6 @@ import io.novakms.dev.AppKeyFiles;
 import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.DevChain;
-import io.novakms.devnet.RpcClient;
 import io.novakms.model.AppId;
 import io.novakms.registry.AppStatus;
 import io.novakms.security.Platform.Node;
@@ -43,7 +42,7 @@ class MoveToAnotherChainTest {
   private static final EnclaveImage MOVED = EnclaveImage.named("with the new addresses");
 
   @AutoClose private final Anvil oldChain = Anvil.start();
-  @AutoClose private final Anvil newChain = Anvil.start();
+  @AutoClose private final Anvil newChain = Anvil.start(Anvil.Options.DEFAULT.withChainId(4_242));
   @TempDir private Path directory;
   private Platform former;
   private Platform target;
@@ -55,7 +54,6 @@ class MoveToAnotherChainTest {
   void deployOnBothChains() throws IOException {
     former = new Platform(oldChain.url(), Files.createDirectory(directory.resolve("old")));
     former.chain.mine(200);
-    new RpcClient(newChain.url()).call("anvil_setChainId", 4_242);
     // The same deployer would otherwise get the same addresses.
     DevChain.deploy(newChain.url());
     target = new Platform(newChain.url(), Files.createDirectory(directory.resolve("new")));
