@@ -1,5 +1,6 @@
 package io.novakms.crypto;
 
+import java.nio.ByteBuffer;
 import io.novakms.model.TeePublicKey;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -56,6 +57,23 @@ public final class SecretSealing {
   }
 
   /**
+   * Seals {@code secret} under a chosen nonce, which is safe because the key is used once.
+   *
+   * @param context follows HKDF's info, so the secret opens only with the same one; may be empty
+   */
+  public SealedSecret seal(
+      TeePublicKey requester, MasterSecret secret, byte[] nonce, byte[] context) {
+    return seal(nonce, requester, SECRET_SALT, info(context), InsecureSecretAccess.bytes(secret));
+  }
+
+  private static byte[] info(byte[] context) {
+    return ByteBuffer.allocate(SECRET_INFO.length + context.length)
+        .put(SECRET_INFO)
+        .put(context)
+        .array();
+  }
+
+  /**
    * Seals {@code share} to {@code custodian}.
    *
    * @param context what the share belongs to: it opens only where the same is named; it is not part
@@ -66,11 +84,16 @@ public final class SecretSealing {
     return seal(custodian, SHARE_SALT, context, InsecureSecretAccess.bytes(share));
   }
 
-  /** Wipes {@code plaintext}, whatever comes of it. */
   private SealedSecret seal(TeePublicKey receiver, byte[] salt, byte[] info, byte[] plaintext) {
+    byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
+    random.nextBytes(nonce);
+    return seal(nonce, receiver, salt, info, plaintext);
+  }
+
+  /** Wipes {@code plaintext}, whatever comes of it. */
+  private SealedSecret seal(
+      byte[] nonce, TeePublicKey receiver, byte[] salt, byte[] info, byte[] plaintext) {
     try {
-      byte[] nonce = new byte[Aes256Gcm.NONCE_BYTES];
-      random.nextBytes(nonce);
       P384KeyPair ephemeral = p384.generate();
       try {
         return seal(ephemeral, nonce, receiver, salt, info, plaintext);
@@ -100,7 +123,12 @@ public final class SecretSealing {
    * @throws DecryptionException where it was altered, or was sealed for another key
    */
   public MasterSecret open(P384KeyPair requester, SealedSecret sealed) {
-    byte[] plaintext = open(requester, SECRET_SALT, SECRET_INFO, sealed);
+    return open(requester, new byte[0], sealed);
+  }
+
+  /** As above, for a secret that was sealed with {@code context}. */
+  public MasterSecret open(P384KeyPair requester, byte[] context, SealedSecret sealed) {
+    byte[] plaintext = open(requester, SECRET_SALT, info(context), sealed);
     try {
       return MasterSecret.of(plaintext, providers);
     } finally {

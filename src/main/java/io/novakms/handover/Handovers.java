@@ -1,5 +1,11 @@
 package io.novakms.handover;
 
+import io.novakms.crypto.SecretSealing;
+import io.novakms.crypto.SealedSecret;
+import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.MasterSecret;
+import java.math.BigInteger;
+import java.util.function.Supplier;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.attestation.Attestation;
@@ -76,6 +82,7 @@ public final class Handovers {
   private final boolean proves;
   private final AttestationVerifier verifier;
   private final OwnImage own;
+  private final ClusterTie tie;
   private final AuditLog audit;
   private final Clock clock;
   // Null before the first time. Two threads may ask at once, which does no harm.
@@ -98,6 +105,7 @@ public final class Handovers {
    * @param signatures checks that a wallet signed its key
    * @param audit gets an event for each judgement
    * @param clock stamps findings
+   * @param chainId supplies the chain's id, which is part of the cluster's identity
    */
   public Handovers(
       KmsConfig config,
@@ -105,7 +113,9 @@ public final class Handovers {
       AttestationVerifier verifier,
       Eip191 signatures,
       AuditLog audit,
-      Clock clock) {
+      Clock clock,
+      Supplier<BigInteger> chainId) {
+    this.tie = new ClusterTie(config.chain(), chainId);
     this.policy = config.secret().attestation();
     this.custody = config.secret().custody();
     this.rules = new ImageRules(policy);
@@ -230,6 +240,35 @@ public final class Handovers {
   /** Whether the secret neither goes to a peer with this finding nor is taken from it. */
   public boolean refuses(ProvenImage finding) {
     return policy.required() && finding.verdict() != Verdict.ALLOWED;
+  }
+
+  /**
+   * Seals {@code secret} for a peer that was not refused. If only {@code KMS_PEER_SIGNER} admits
+   * its image, which may have been built for another cluster, the secret is tied to this one.
+   *
+   * @param image the image that the peer proved
+   */
+  public SealedSecret seal(
+      SecretSealing sealing, TeePublicKey key, MasterSecret secret, Optional<Measurement> image) {
+    boolean isOnlySigned =
+        policy.required()
+            && !image.equals(own.known().map(Attestation::measurement))
+            && image.filter(policy.images()::contains).isEmpty();
+    return isOnlySigned
+        ? tie.seal(sealing, key, secret, policy.older().tiedOnly())
+        : sealing.seal(key, secret);
+  }
+
+  /**
+   * Opens a secret that a peer sealed for {@code keys}.
+   *
+   * @return empty if the peer tied it to another cluster
+   * @throws KmsException UNAVAILABLE if it is tied, and the chain's id is unknown
+   */
+  public Optional<MasterSecret> open(SecretSealing sealing, P384KeyPair keys, SealedSecret sealed) {
+    return tie.isOfAnotherCluster(sealed)
+        ? Optional.empty()
+        : Optional.of(tie.open(sealing, keys, sealed));
   }
 
   private ProvenImage missing() {

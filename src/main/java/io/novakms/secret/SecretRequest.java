@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import io.novakms.registry.rpc.ChainException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.DecryptionException;
@@ -90,7 +91,18 @@ final class SecretRequest {
             "this node does not accept a secret from it: " + finding.text());
       }
     }
-    return sealing.open(key, given.sealed());
+    Optional<MasterSecret> secret;
+    try {
+      secret = handovers.open(sealing, key, given.sealed());
+    } catch (ChainException e) {
+      throw new PeerException(
+          PeerException.Fault.TIMED_OUT, "this node could not read the chain's id", e);
+    }
+    return secret.orElseThrow(
+        () ->
+            PeerException.unproven(
+                "it belongs to a cluster with another chain, registry or KMS_APP_ID. Sign each"
+                    + " cluster's images with a certificate of its own"));
   }
 
   /** Finds out first whether the peer looks at a proof. */

@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import io.novakms.model.Measurement;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SealedSecret;
@@ -45,14 +46,13 @@ public final class MasterSecretHandler implements SyncHandler {
   @Override
   public ObjectNode answer(SyncRequest request) {
     MasterSecretRequest asked = MasterSecretRequest.of(request.inner());
-    if (handovers.isOn()) {
-      requireAllowed(request, asked);
-    }
+    Optional<Measurement> image =
+        handovers.isOn() ? requireAllowed(request, asked).image() : Optional.empty();
     MasterSecret secret =
         asked.candidate().isPresent()
             ? candidates.apply(request.caller(), asked.candidate().get())
             : request.secret().secret();
-    SealedSecret sealed = sealing.seal(asked.ecdhPubkey(), secret);
+    SealedSecret sealed = handovers.seal(sealing, asked.ecdhPubkey(), secret, image);
     Optional<HandoverProof> proof =
         asked
             .attestation()
@@ -63,7 +63,7 @@ public final class MasterSecretHandler implements SyncHandler {
     return new MasterSecretResponse(sealed, proof).toJson();
   }
 
-  private void requireAllowed(SyncRequest request, MasterSecretRequest asked) {
+  private ProvenImage requireAllowed(SyncRequest request, MasterSecretRequest asked) {
     if (asked.attestation().isPresent()) {
       handovers.learnOwnImage();
     }
@@ -74,5 +74,6 @@ public final class MasterSecretHandler implements SyncHandler {
     if (refusal.isPresent()) {
       throw refusal.get();
     }
+    return finding;
   }
 }

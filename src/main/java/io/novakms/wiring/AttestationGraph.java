@@ -1,5 +1,7 @@
 package io.novakms.wiring;
 
+import java.math.BigInteger;
+import java.util.function.Supplier;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.AttestedCallers;
@@ -16,7 +18,7 @@ final class AttestationGraph {
   final AttestedCallers callers;
 
   AttestationGraph(
-      KmsConfig config, Tee tee, Eip191 signatures, AuditLog audit, Clock clock, Ticker ticker) {
+      KmsConfig config, Tee tee, Eip191 signatures, AuditLog audit, Clock clock, Ticker ticker, Supplier<BigInteger> chainId) {
     AttestationVerifier verifier =
         config
             .secret()
@@ -24,7 +26,7 @@ final class AttestationGraph {
             .root()
             .map(AttestationVerifier::new)
             .orElseGet(AttestationVerifier::new);
-    this.handovers = new Handovers(config, tee, verifier, signatures, audit, clock);
+    this.handovers = new Handovers(config, tee, verifier, signatures, audit, clock, chainId);
     this.callers = new AttestedCallers(verifier, signatures, ticker);
   }
 }

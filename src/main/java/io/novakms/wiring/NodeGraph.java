@@ -177,7 +177,7 @@ public final class NodeGraph implements AutoCloseable {
     Eip191 signatures = new Eip191(crypto);
     this.access = new CallerGraph(config, world, tee, signatures);
     AttestationGraph attestation =
-        new AttestationGraph(config, tee, signatures, access.audit, clock, ticker);
+        new AttestationGraph(config, tee, signatures, access.audit, clock, ticker, () -> chainFacts().chainId());
     this.handovers = attestation.handovers;
     this.attested = attestation.callers;
 

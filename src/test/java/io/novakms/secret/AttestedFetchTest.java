@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -103,6 +104,33 @@ class AttestedFetchTest {
     assertThatThrownBy(() -> candidate(wire, successor))
         .hasMessageContaining("KMS_PEER_PREDECESSORS");
     assertThat(candidate(wire, naming("KMS_PEER_MEASUREMENTS"))).isEqualTo(TestSecrets.secret(4));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KMS_APP_ID, 77",
+    "NOVA_APP_REGISTRY_ADDRESS, 0x7777777777777777777777777777777777777777",
+    "KMS_REGISTRY_ADDRESS, 0x7777777777777777777777777777777777777777"
+  })
+  void signedImageOfAnotherClusterTakesNoSecret(String setting, String value) {
+    TestEnclave signed = new TestEnclave(OWN_KEYS, AUTHORITY, NEXT);
+    Handovers staging = TestHandovers.of("observe", AUTHORITY, signed, setting, value);
+    Wire bySigner = new Wire(giverWith("KMS_PEER_SIGNER", NEXT.pcr8().hex()));
+    Wire byName = new Wire(giverWith("KMS_PEER_MEASUREMENTS", NEXT.measurement().toString()));
+
+    SecretFetch.Outcome outcome = fetch(bySigner, staging);
+
+    assertThat(outcome.fetched()).isEmpty();
+    assertThat(outcome.detail()).contains("a cluster with another chain, registry or KMS_APP_ID");
+    assertThatThrownBy(() -> candidate(bySigner, staging)).hasMessageContaining("another chain");
+    assertThat(fetch(bySigner, TestHandovers.of("observe", AUTHORITY, signed)).fetched())
+        .isPresent();
+    assertThat(fetch(byName, staging).fetched()).isPresent();
+  }
+
+  private static Handovers giverWith(String... settings) {
+    return TestHandovers.of(
+        "require", AUTHORITY, new TestEnclave(GIVERS_KEYS, AUTHORITY, IMAGE), settings);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.novakms.testing;
 
+import java.math.BigInteger;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
@@ -54,6 +55,7 @@ public final class TestHandovers {
             .orElseGet(AttestationVerifier::new),
         new Eip191(CryptoProviders.available()),
         new AuditLog(true, clock, System::nanoTime),
-        clock);
+        clock,
+        () -> BigInteger.ONE);
   }
 }
