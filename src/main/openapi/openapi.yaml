@@ -158,7 +158,7 @@ paths:
             enum:
               [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload,
                restore_older, read_older_journal, rotate_check, rotate_prepare, rotate_confirm,
-               rotate_abort, use_secret]
+               rotate_abort, use_secret, app_usage, check_app_deletion, delete_app_data]
       requestBody:
         content:
           application/json:
@@ -2643,6 +2643,9 @@ components:
           description: >-
             For `rotate_confirm`, the hash that `rotate_prepare` returned. Save the custody file
             first. For `use_secret`, the hash of the secret that the cluster should have, or `new`.
+          type: string
+        app:
+          description: For `check_app_deletion` and `delete_app_data`, the app's id in decimal.
           type: string
         older_generation:
           description: For `upload`, whether to accept a backup from before a rotation.

@@ -41,6 +41,12 @@ public enum AdminOperation {
   ROTATE_CONFIRM("rotate_confirm", "confirmRotation", "hash"),
   /** Cancels a rotation. */
   ROTATE_ABORT("rotate_abort", "abortRotation", null),
+  /** Lists what each app stores. */
+  APP_USAGE("app_usage", "appUsage", null),
+  /** Checks that an app's data may be deleted, and counts it. */
+  CHECK_APP_DELETION("check_app_deletion", "checkAppDeletion", "app"),
+  /** Deletes values of a revoked app. */
+  DELETE_APP_DATA("delete_app_data", "deleteAppData", "app"),
   /** Returns a chunk of a backup. JMX does not offer it. */
   DOWNLOAD("download", null, null),
   /** Takes a chunk of a backup. JMX does not offer it. */
@@ -69,7 +75,7 @@ public enum AdminOperation {
   /** Returns whether the operation changes nothing that outlasts it. */
   public boolean isRead() {
     return switch (this) {
-      case STATUS, ROTATE_CHECK, DOWNLOAD -> true;
+      case STATUS, ROTATE_CHECK, APP_USAGE, CHECK_APP_DELETION, DOWNLOAD -> true;
       default -> false;
     };
   }

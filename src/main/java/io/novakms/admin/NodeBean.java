@@ -56,6 +56,7 @@ final class NodeBean {
     addAttributes(bean, observer, config, custody);
     addOperations(bean, operations);
     addRotation(bean, operations.rotation(), custody);
+    addAppData(bean, operations.appData());
     return bean;
   }
 
@@ -267,6 +268,27 @@ final class NodeBean {
         "Cancels the rotation at every member, and lists the members that were not told",
         all(STRING),
         none -> rotation.abort());
+  }
+
+  private static void addAppData(OpenBean<?> bean, AppDataOperations apps) {
+    bean.operation(
+        "appUsage",
+        "Lists the 1,000 apps that store most at this node, with their status in the registry",
+        AppDataOperations.USAGE,
+        none -> apps.usage());
+    bean.operation(
+        "checkAppDeletion",
+        "The dry run of deleteAppData: checks that the app is revoked, and counts its values",
+        AppDataOperations.DELETION,
+        app -> apps.checkDeletion((String) app),
+        text("app", "The app's id in the registry"));
+    bean.operation(
+        "deleteAppData",
+        "Deletes up to 1,000 values and secrets of a revoked app at all members, and keeps its"
+            + " budgets. Call it again until the result is complete",
+        AppDataOperations.DELETION,
+        app -> apps.delete((String) app),
+        text("app", "The app's id in the registry"));
   }
 
   private static OpenMBeanParameterInfoSupport text(String name, String description) {

@@ -72,6 +72,11 @@ public class NodeOperations {
     return new RotationOperations(node.rotations(), gate, runner);
   }
 
+  /** Returns the operations on the data of single apps. */
+  AppDataOperations appData() {
+    return new AppDataOperations(node, runner);
+  }
+
   /** Pushes restored records, so that they do not depend on this node alone. */
   Restoration pushed(Backups.Restored totals) {
     return new Restoration(totals, maintenance.pushNow(BACKUP));

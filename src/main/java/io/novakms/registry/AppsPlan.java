@@ -43,4 +43,20 @@ final class AppsPlan implements ReadPlan {
     }
     return judged;
   }
+
+  /** Returns the status of each app that the registry has and whose record can be read. */
+  Map<AppId, AppStatus> statuses(CallResults answers) {
+    Map<AppId, AppStatus> statuses = new HashMap<>();
+    for (Map.Entry<AppId, Boolean> app : judge(answers).entrySet()) {
+      try {
+        if (app.getValue()) {
+          ContractRead read = contract.getApp(app.getKey());
+          statuses.put(app.getKey(), answers.decode(read, AppRecord::translate).status());
+        }
+      } catch (UnreadableException e) {
+        // Unknown.
+      }
+    }
+    return statuses;
+  }
 }

@@ -1,5 +1,6 @@
 package io.novakms.registry;
 
+import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
@@ -51,6 +52,7 @@ public final class Web3Chain
         AppDirectory,
         RegisteredApps.Register,
         AppOwners.Source,
+        AppStatuses,
         AutoCloseable {
   private final List<JsonRpc> rpcs;
   private final List<Provider> providers;
@@ -310,6 +312,23 @@ public final class Web3Chain
       throw new ChainException(reading.doubt().get(), null);
     }
     return owner;
+  }
+
+  /** A status that has changed since the confirmed block is unknown. */
+  @Override
+  public Map<AppId, AppStatus> statuses(Set<AppId> asked) {
+    AppsPlan plan = new AppsPlan(apps, asked);
+    Reading reading = reads.read(plan, Optional.empty(), LastKnown.NONE);
+    if (reading.doubt().isPresent()) {
+      throw new ChainException(reading.doubt().get(), null);
+    }
+    Map<AppId, AppStatus> statuses = plan.statuses(reading.answers());
+    if (!reading.block().equals(reading.head())) {
+      Round newest =
+          source.newest(plan.needed(reading.answers()), RetryDeadline.of(ticker, patience));
+      statuses.entrySet().retainAll(plan.statuses(newest.answers()).entrySet());
+    }
+    return statuses;
   }
 
   /** Closes idle connections to the chain's nodes. */

@@ -90,6 +90,14 @@ final class Namespace {
         .toList();
   }
 
+  /** Returns the app's usage. Takes time in proportion to its records, without the lock. */
+  AppStorage storage(long nowMs) {
+    long values = entries.values().stream().filter(entry -> entry.record.isLive(nowMs)).count();
+    synchronized (this) {
+      return new AppStorage(app, values, usage.bytes());
+    }
+  }
+
   /** Returns a page of the keys that have a value; see {@link KeyIndex#page}. */
   synchronized List<String> keys(String prefix, Optional<String> after, int limit, Clock clock) {
     // Read under the lock, so that a concurrent sweep does not look like a step of the clock.

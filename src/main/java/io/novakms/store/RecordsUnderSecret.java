@@ -231,6 +231,21 @@ public final class RecordsUnderSecret {
     }
   }
 
+  /** Returns the usage of {@code app}. Takes time in proportion to its records. */
+  public AppStorage storage(AppId app) {
+    return ask(app, known -> Optional.of(known.storage(clock.millis())))
+        .orElseGet(() -> new AppStorage(app, 0, 0));
+  }
+
+  /** Returns the usage of every app that has a record. Ledgers belong to no app's usage. */
+  public List<AppStorage> storage() {
+    return namespaces.keySet().stream()
+        .filter(app -> !LedgerKeys.isNamespace(app))
+        .map(this::storage)
+        .filter(usage -> usage.bytes() > 0)
+        .toList();
+  }
+
   /** Returns a walk over all records, including tombstones and expired values. */
   public StoreWalk walk() {
     return new StoreWalk(List.copyOf(namespaces.values()));

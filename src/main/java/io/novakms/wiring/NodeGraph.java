@@ -1,5 +1,6 @@
 package io.novakms.wiring;
 
+import io.novakms.registry.AppStatuses;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.AttestedCallers;
 import io.novakms.auth.CallerAuthentication;
@@ -511,6 +512,11 @@ public final class NodeGraph implements AutoCloseable {
 
   /** Asks the registry for a caller, without a cache. */
   public AppDirectory directory() {
+    return registry.chain;
+  }
+
+  /** Asks the registry for the status of apps, without a cache. */
+  public AppStatuses appStatuses() {
     return registry.chain;
   }
 

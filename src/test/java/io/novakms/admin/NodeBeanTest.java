@@ -199,6 +199,20 @@ class NodeBeanTest {
   }
 
   @Test
+  void appWhoseStatusIsUnknownIsListedAndKeepsItsData() throws Exception {
+    node.store.put(AppId.of(5), "key", new byte[30], 0);
+
+    CompositeData usage = (CompositeData) call("appUsage");
+    CompositeData app = ((CompositeData[]) usage.get("apps"))[0];
+
+    assertThat(app.getAll(new String[] {"appId", "status", "values"}))
+        .containsExactly("5", "unknown", 1L);
+    assertThat(refusal("deleteAppData", "5")).isInstanceOf(IllegalStateException.class);
+    assertThat(refusal("deleteAppData", "five")).hasMessageContaining("app's id");
+    assertThat(node.store.keys(AppId.of(5))).containsExactly("key");
+  }
+
+  @Test
   void backupIsWrittenAndMergedAgain(@TempDir Path directory) throws Exception {
     Backups backups =
         new Backups(
@@ -309,7 +323,10 @@ class NodeBeanTest {
             "checkRotation",
             "prepareRotation",
             "confirmRotation",
-            "abortRotation");
+            "abortRotation",
+            "appUsage",
+            "checkAppDeletion",
+            "deleteAppData");
     assertThat(info.getOperations())
         .allMatch(operation -> operation.getDescriptor().getFieldValue("openType") != null)
         .allMatch(operation -> operation.getImpact() == MBeanOperationInfo.ACTION);

@@ -11,9 +11,9 @@ interface NodeAccess extends AutoCloseable {
     return switch (operation) {
       case STATUS, TICK, RESUME, LOST, DOWNLOAD, READ_OLDER_JOURNAL, USE_SECRET ->
           Duration.ofSeconds(30);
-      case PUSH, PULL -> Duration.ofSeconds(90);
+      case PUSH, PULL, APP_USAGE, CHECK_APP_DELETION -> Duration.ofSeconds(90);
       case ROTATE_CHECK, ROTATE_PREPARE, ROTATE_CONFIRM, ROTATE_ABORT -> Duration.ofMinutes(3);
-      case DRAIN, BACKUP, UPLOAD -> Duration.ofMinutes(6);
+      case DRAIN, BACKUP, UPLOAD, DELETE_APP_DATA -> Duration.ofMinutes(6);
       case RESTORE, RESTORE_OLDER -> Duration.ofMinutes(11);
     };
   }

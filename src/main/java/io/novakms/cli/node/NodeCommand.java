@@ -26,7 +26,9 @@ import picocli.CommandLine.Parameters;
       BackupCommand.class,
       RestoreCommand.class,
       NodeCommand.ReadOlderJournal.class,
-      UseSecretCommand.class
+      UseSecretCommand.class,
+      AppsCommand.class,
+      DeleteAppDataCommand.class
     },
     footer = {
       "  nova-kms node status --dir node-1",

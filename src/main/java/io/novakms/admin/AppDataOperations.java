@@ -1,0 +1,202 @@
+package io.novakms.admin;
+
+import static io.novakms.admin.Shown.BOOLEAN;
+import static io.novakms.admin.Shown.LONG;
+import static io.novakms.admin.Shown.STRING;
+import static io.novakms.admin.Shown.all;
+
+import io.novakms.admin.OperationRunner.UnfitArgument;
+import io.novakms.config.TypedText;
+import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
+import io.novakms.model.KmsException;
+import io.novakms.model.KmsException.Kind;
+import io.novakms.model.WriteConcern;
+import io.novakms.node.GatePermit;
+import io.novakms.registry.AppStatus;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.store.AppStorage;
+import io.novakms.store.RecordsUnderSecret;
+import io.novakms.sync.push.ReplicatedWrites.Write;
+import io.novakms.wiring.NodeGraph;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Shows what each app stores, and deletes the values of an app that the registry shows as revoked.
+ * The ledgers of budgets are not among an app's values, so they are never deleted.
+ */
+final class AppDataOperations {
+  static final Shown<Listed> APP =
+      new Fields<Listed>()
+          .with("appId", STRING.of(one -> one.storage().app().toString()))
+          .with("status", STRING.of(one -> word(one.status())))
+          .with("values", LONG.of(one -> one.storage().values()))
+          .with("bytes", LONG.of(one -> one.storage().bytes()))
+          .as("AppData");
+
+  static final Shown<Usage> USAGE =
+      new Fields<Usage>()
+          .with("apps", all(APP).of(Usage::largest))
+          .with("omitted", LONG.of(Usage::omitted))
+          .with("quotaBytes", LONG.of(Usage::quotaBytes))
+          .as("AppUsageData");
+
+  static final Shown<Deletion> DELETION =
+      new Fields<Deletion>()
+          .with("appId", STRING.of(done -> done.left().app().toString()))
+          .with("deleted", LONG.of(Deletion::deleted))
+          .with("remaining", LONG.of(done -> done.left().values()))
+          .with("bytes", LONG.of(done -> done.left().bytes()))
+          .with("complete", BOOLEAN.of(Deletion::isComplete))
+          .as("AppDeletionData");
+
+  private static final int MAX_LISTED = 1_000;
+
+  /** One call deletes at most this many values, on the strength of one reading of the registry. */
+  private static final int MAX_DELETED = 1_000;
+
+  private static final int BATCH = 100;
+
+  private final NodeGraph node;
+  private final OperationRunner runner;
+
+  /** An app's usage, and its status if the registry told it. */
+  record Listed(AppStorage storage, Optional<AppStatus> status) {}
+
+  record Usage(List<Listed> largest, long omitted, long quotaBytes) {}
+
+  /**
+   * The result of a deletion or of its dry run.
+   *
+   * @param isComplete whether no value is left, and this node is known to have had them all
+   */
+  record Deletion(long deleted, AppStorage left, boolean isComplete) {}
+
+  AppDataOperations(NodeGraph node, OperationRunner runner) {
+    this.node = node;
+    this.runner = runner;
+  }
+
+  Usage usage() {
+    return runner.run(
+        AdminOperation.APP_USAGE.event(),
+        null,
+        () -> usageOf(withRecords(RecordsUnderSecret::storage)),
+        usage -> usage.largest().size() + usage.omitted() + " apps");
+  }
+
+  Deletion checkDeletion(String id) {
+    return runner.run(
+        AdminOperation.CHECK_APP_DELETION.event(),
+        null,
+        () -> {
+          AppId app = revoked(id);
+          return withRecords(records -> result(records, app, 0));
+        },
+        found -> "app " + found.left().app() + " has " + found.left().values() + " values");
+  }
+
+  Deletion delete(String id) {
+    return runner.run(
+        AdminOperation.DELETE_APP_DATA.event(),
+        null,
+        () -> deleteSome(revoked(id)),
+        done -> "app " + done.left().app() + ": " + done.deleted() + " values deleted");
+  }
+
+  private Usage usageOf(List<AppStorage> all) {
+    List<AppStorage> largest =
+        all.stream()
+            .sorted(Comparator.comparingLong(AppStorage::bytes).reversed())
+            .limit(MAX_LISTED)
+            .toList();
+    Map<AppId, AppStatus> known =
+        statusesIfReadable(largest.stream().map(AppStorage::app).collect(Collectors.toSet()));
+    return new Usage(
+        largest.stream()
+            .map(one -> new Listed(one, Optional.ofNullable(known.get(one.app()))))
+            .toList(),
+        all.size() - largest.size(),
+        node.store().limits().maxAppBytes());
+  }
+
+  private Map<AppId, AppStatus> statusesIfReadable(Set<AppId> apps) {
+    try {
+      return apps.isEmpty() ? Map.of() : node.appStatuses().statuses(apps);
+    } catch (ChainException e) {
+      return Map.of();
+    }
+  }
+
+  /** Returns the app with {@code id} if the registry says now that it is revoked. */
+  private AppId revoked(String id) {
+    AppId app = parse(id);
+    AppStatus status = node.appStatuses().statuses(Set.of(app)).get(app);
+    if (status != AppStatus.REVOKED) {
+      throw new KmsException(
+          Kind.CONFLICT,
+          (status == null
+                  ? "the registry has no readable record of app " + app
+                  : "app " + app + " is " + status + " in the registry")
+              + ". Only the data of a REVOKED app can be deleted. Nothing was changed");
+    }
+    return app;
+  }
+
+  private Deletion deleteSome(AppId app) {
+    try (GatePermit permit = node.gate().enter()) {
+      permit.requireChain("to delete an app's data");
+      RecordsUnderSecret records = node.store().under(permit.secret().hash());
+      List<String> keys = records.keys(app, "", Optional.empty(), MAX_DELETED);
+      long deleted = 0;
+      for (int from = 0; from < keys.size(); from += BATCH) {
+        List<Write> batch =
+            keys.subList(from, Math.min(keys.size(), from + BATCH)).stream()
+                .map(key -> new Write(app, key, WriteConcern.MAJORITY, () -> records.delete(app, key)))
+                .toList();
+        deleted +=
+            node.writes().writeAll(batch).stream()
+                .map(Attempt::get)
+                .filter(Optional::isPresent)
+                .count();
+      }
+      return result(records, app, deleted);
+    }
+  }
+
+  private Deletion result(RecordsUnderSecret records, AppId app, long deleted) {
+    // Asked before the records are counted, because those that complete the store arrive first.
+    boolean hasAll = node.repair().isComplete();
+    AppStorage left = records.storage(app);
+    return new Deletion(deleted, left, hasAll && left.values() == 0);
+  }
+
+  private <T> T withRecords(Function<RecordsUnderSecret, T> reader) {
+    try (GatePermit permit = node.gate().enterAsPeer()) {
+      return reader.apply(node.store().under(permit.secret().hash()));
+    }
+  }
+
+  private static AppId parse(String id) {
+    try {
+      AppId app = AppId.parse(TypedText.unquoted(String.valueOf(id)));
+      if (app.equals(AppId.CLUSTER)) {
+        throw new UnfitArgument("app 0 holds the cluster's budgets, and cannot be deleted");
+      }
+      return app;
+    } catch (IllegalArgumentException e) {
+      throw new UnfitArgument("app must be an app's id in the registry, such as 2");
+    }
+  }
+
+  private static String word(Optional<AppStatus> status) {
+    return status.map(known -> known.name().toLowerCase(Locale.ROOT)).orElse("unknown");
+  }
+}
