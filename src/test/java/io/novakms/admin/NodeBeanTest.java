@@ -202,7 +202,7 @@ class NodeBeanTest {
   void appWhoseStatusIsUnknownIsListedAndKeepsItsData() throws Exception {
     node.store.put(AppId.of(5), "key", new byte[30], 0);
 
-    CompositeData usage = (CompositeData) call("appUsage");
+    CompositeData usage = (CompositeData) invoke("appUsage");
     CompositeData app = ((CompositeData[]) usage.get("apps"))[0];
 
     assertThat(app.getAll(new String[] {"appId", "status", "values"}))

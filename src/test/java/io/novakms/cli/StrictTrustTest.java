@@ -1,5 +1,6 @@
 package io.novakms.cli;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.cli.TestShell.Result;
@@ -57,6 +58,12 @@ class StrictTrustTest {
   void misspelledLevelIsAnError(String command) {
     assertThat(run(new TestShell().with("KMS_TRUST", "strikt"), command).err())
         .contains("KMS_TRUST must be `default` or `strict`, not strikt");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"secret set token --app 2", "secret import - --app 2", "key verify none"})
+  void otherwiseTheCommandWarns(String command) {
+    assertThat(run(new TestShell(), command).err()).startsWith("Warning: without --measurement");
   }
 
   private static Result run(TestShell shell, String command) {

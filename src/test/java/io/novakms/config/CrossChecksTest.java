@@ -1,5 +1,6 @@
 package io.novakms.config;
 
+import java.util.Map;
 import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -136,6 +137,17 @@ class CrossChecksTest {
             "KMS_ALLOW_SEED",
             "MASTER_SECRET_HEX",
             "KMS_ATTESTATION_ROOT");
+  }
+
+  @Test
+  void nodeThatRequiresAttestationWarnsUntilItIsStrict() {
+    Map<String, String> settings =
+        TestConfigs.with(ATTESTATION, "require", "KMS_PEER_SIGNER", "a1".repeat(48));
+
+    assertThat(KmsConfigLoader.load(TestConfigs.of(settings)).warnings())
+        .singleElement()
+        .asString()
+        .contains("change KMS_SECRET_ORIGIN, KMS_TRUST");
   }
 
   @Test
