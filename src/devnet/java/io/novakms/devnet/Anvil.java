@@ -49,7 +49,8 @@ public final class Anvil implements AutoCloseable {
    * @param log where its output goes, else nowhere
    * @param chainId the chain's id, else anvil's default
    */
-  public record Options(OptionalInt port, Optional<Duration> blockTime, Optional<Path> log, OptionalInt chainId) {
+  public record Options(
+      OptionalInt port, Optional<Duration> blockTime, Optional<Path> log, OptionalInt chainId) {
     /** A free port, a block for each transaction, no log. */
     public static final Options DEFAULT =
         new Options(OptionalInt.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty());

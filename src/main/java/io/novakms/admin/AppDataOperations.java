@@ -159,7 +159,9 @@ final class AppDataOperations {
       for (int from = 0; from < keys.size(); from += BATCH) {
         List<Write> batch =
             keys.subList(from, Math.min(keys.size(), from + BATCH)).stream()
-                .map(key -> new Write(app, key, WriteConcern.MAJORITY, () -> records.delete(app, key)))
+                .map(
+                    key ->
+                        new Write(app, key, WriteConcern.MAJORITY, () -> records.delete(app, key)))
                 .toList();
         deleted +=
             node.writes().writeAll(batch).stream()

@@ -1,7 +1,7 @@
 package io.novakms.crypto;
 
-import java.nio.ByteBuffer;
 import io.novakms.model.TeePublicKey;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;

@@ -1,11 +1,5 @@
 package io.novakms.handover;
 
-import io.novakms.crypto.SecretSealing;
-import io.novakms.crypto.SealedSecret;
-import io.novakms.crypto.P384KeyPair;
-import io.novakms.crypto.MasterSecret;
-import java.math.BigInteger;
-import java.util.function.Supplier;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.novakms.attestation.Attestation;
@@ -18,6 +12,10 @@ import io.novakms.audit.AuditEvent.Outcome;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.P384KeyPair;
+import io.novakms.crypto.SealedSecret;
+import io.novakms.crypto.SecretSealing;
 import io.novakms.diagnostics.Counts;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.handover.ImageRules.Decision;
@@ -30,6 +28,7 @@ import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.tee.Tee;
 import java.lang.System.Logger.Level;
+import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,6 +36,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**

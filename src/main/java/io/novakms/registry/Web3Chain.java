@@ -1,6 +1,5 @@
 package io.novakms.registry;
 
-import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
@@ -25,6 +24,7 @@ import io.novakms.registry.rpc.Provider;
 import io.novakms.registry.rpc.ProviderPoll;
 import io.novakms.registry.rpc.ProviderQuorum;
 import io.novakms.registry.rpc.ReadPlan;
+import io.novakms.registry.rpc.RetryDeadline;
 import io.novakms.registry.rpc.Round;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcTransport;

@@ -1,6 +1,5 @@
 package io.novakms.secret;
 
-import io.novakms.registry.rpc.ChainException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.DecryptionException;
@@ -20,6 +19,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
+import io.novakms.registry.rpc.ChainException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

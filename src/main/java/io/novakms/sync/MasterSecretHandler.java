@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import io.novakms.model.Measurement;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SealedSecret;
@@ -13,6 +12,7 @@ import io.novakms.handover.ProvenImage;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
 import io.novakms.model.KmsException;
+import io.novakms.model.Measurement;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.util.Optional;

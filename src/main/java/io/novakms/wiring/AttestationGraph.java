@@ -1,7 +1,5 @@
 package io.novakms.wiring;
 
-import java.math.BigInteger;
-import java.util.function.Supplier;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.AttestedCallers;
@@ -10,7 +8,9 @@ import io.novakms.crypto.Eip191;
 import io.novakms.handover.Handovers;
 import io.novakms.model.Ticker;
 import io.novakms.tee.Tee;
+import java.math.BigInteger;
 import java.time.Clock;
+import java.util.function.Supplier;
 
 /** The parts of a node that verify the attestations of other nodes and of apps. */
 final class AttestationGraph {
@@ -18,7 +18,13 @@ final class AttestationGraph {
   final AttestedCallers callers;
 
   AttestationGraph(
-      KmsConfig config, Tee tee, Eip191 signatures, AuditLog audit, Clock clock, Ticker ticker, Supplier<BigInteger> chainId) {
+      KmsConfig config,
+      Tee tee,
+      Eip191 signatures,
+      AuditLog audit,
+      Clock clock,
+      Ticker ticker,
+      Supplier<BigInteger> chainId) {
     AttestationVerifier verifier =
         config
             .secret()

@@ -1,6 +1,5 @@
 package io.novakms.wiring;
 
-import io.novakms.registry.AppStatuses;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.AttestedCallers;
 import io.novakms.auth.CallerAuthentication;
@@ -52,6 +51,7 @@ import io.novakms.quorum.CatchUp;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.AppDirectory;
 import io.novakms.registry.AppOwners;
+import io.novakms.registry.AppStatuses;
 import io.novakms.registry.ChainFacts;
 import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.SecretChoice;
@@ -178,7 +178,8 @@ public final class NodeGraph implements AutoCloseable {
     Eip191 signatures = new Eip191(crypto);
     this.access = new CallerGraph(config, world, tee, signatures);
     AttestationGraph attestation =
-        new AttestationGraph(config, tee, signatures, access.audit, clock, ticker, () -> chainFacts().chainId());
+        new AttestationGraph(
+            config, tee, signatures, access.audit, clock, ticker, () -> chainFacts().chainId());
     this.handovers = attestation.handovers;
     this.attested = attestation.callers;
 

@@ -1,6 +1,5 @@
 package io.novakms.config;
 
-import java.util.Map;
 import static io.novakms.config.TestConfigs.assertRefused;
 import static io.novakms.config.TestConfigs.load;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
 import io.novakms.model.Measurement;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -44,7 +44,8 @@ class ClusterTieTest {
     SealedSecret sealed = sealedAt(trust);
 
     assertThat(node("default").open(SEALING, keys, sealed)).contains(SECRET);
-    assertThat(new ClusterTie(config(trust).chain(), () -> BigInteger.TEN).isOfAnotherCluster(sealed))
+    assertThat(
+            new ClusterTie(config(trust).chain(), () -> BigInteger.TEN).isOfAnotherCluster(sealed))
         .isTrue();
   }
 
@@ -61,7 +62,10 @@ class ClusterTieTest {
   private SealedSecret sealedAt(String trust) {
     return node(trust)
         .seal(
-            SEALING, keys.publicKey(), SECRET, Optional.of(EnclaveImage.named("next").measurement()));
+            SEALING,
+            keys.publicKey(),
+            SECRET,
+            Optional.of(EnclaveImage.named("next").measurement()));
   }
 
   private static Handovers node(String trust) {
@@ -71,10 +75,15 @@ class ClusterTieTest {
   private static KmsConfig config(String trust) {
     return TestSettings.with(
         Map.of(
-            "IN_ENCLAVE", "true",
-            "KMS_TRUST", trust,
-            "KMS_PEER_ATTESTATION", "require",
-            "KMS_PEER_SIGNER", "5e".repeat(48),
-            "KMS_SECRET_ORIGIN", SECRET.hash().toString()));
+            "IN_ENCLAVE",
+            "true",
+            "KMS_TRUST",
+            trust,
+            "KMS_PEER_ATTESTATION",
+            "require",
+            "KMS_PEER_SIGNER",
+            "5e".repeat(48),
+            "KMS_SECRET_ORIGIN",
+            SECRET.hash().toString()));
   }
 }

@@ -1,6 +1,5 @@
 package io.novakms.testing;
 
-import java.math.BigInteger;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
@@ -9,6 +8,7 @@ import io.novakms.crypto.Eip191;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.handover.Handovers;
 import io.novakms.tee.Tee;
+import java.math.BigInteger;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;

@@ -76,7 +76,9 @@ final class RotateStatusCommand extends Subcommand {
                       origin ->
                           output()
                               .line(
-                                  "The origin (KMS_SECRET_ORIGIN) has the hash " + origin + ". After a rotation that follows a weak image or a compromise, use the chain's hash instead."));
+                                  "The origin (KMS_SECRET_ORIGIN) has the hash "
+                                      + origin
+                                      + ". After a rotation that follows a weak image or a compromise, use the chain's hash instead."));
               view.notes(hash).forEach(note -> output().line(note + "."));
               output().line(phase.text);
               unfinished.forEach(line -> output().line("  " + line));

@@ -1,21 +1,20 @@
 package io.novakms.cli.node;
 
-import io.novakms.admin.AdminOperation;
-import io.novakms.caller.HttpTransport;
-import io.novakms.model.Hex;
-import io.novakms.crypto.CryptoProviders;
-import io.novakms.crypto.WalletKey;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.novakms.dev.ClusterOnAnvil.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AdminOperation;
+import io.novakms.caller.HttpTransport;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.WalletKey;
 import io.novakms.dev.ClusterOnAnvil;
 import io.novakms.dev.ClusterOnAnvil.Node;
 import io.novakms.devnet.Anvil;
@@ -23,6 +22,7 @@ import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.DevChain;
 import io.novakms.model.AppId;
+import io.novakms.model.Hex;
 import io.novakms.registry.AppStatus;
 import io.novakms.testing.Payments;
 import io.novakms.testing.TlsEnd;
@@ -45,7 +45,13 @@ import org.junit.jupiter.api.io.TempDir;
 class AppDataCommandsTest {
   private static final AppId APP = AppId.of(2);
   private static final Map<String, String> SETTINGS =
-      Map.of("MASTER_SECRET_HEX", "5a".repeat(32), "KMS_WRITE_TIMEOUT_MS", "10000");
+      Map.of(
+          "MASTER_SECRET_HEX",
+          "5a".repeat(32),
+          "KMS_WRITE_TIMEOUT_MS",
+          "10000",
+          "SYNC_INTERVAL_SECONDS",
+          "5");
 
   private DevChain chain;
   private ClusterOnAnvil cluster;
@@ -80,9 +86,10 @@ class AppDataCommandsTest {
     assertThat(run(node, "delete-app-data", APP, "--dry-run").ok().out()).contains("1100 values");
     assertThat(run(node, "delete-app-data", APP).err()).contains("Add --yes");
     assertThat(usage(node)).containsExactlyInAnyOrder("2 revoked 1100", "3 active 1");
-    await().atMost(PATIENCE).until(() -> node.status().at("/node/vouches").asBoolean());
 
-    assertThat(run(node, "delete-app-data", APP, "--yes").ok().out()).contains("Deleted 1100");
+    assertThat(run(node, "delete-app-data", APP, "--yes").out()).contains("Deleted 1100");
+    // It succeeds once a comparison has shown that the other member has no further value.
+    await().atMost(PATIENCE).untilAsserted(() -> run(node, "delete-app-data", APP, "--yes").ok());
 
     assertThat(usage(other)).containsExactlyInAnyOrder("2 revoked 0", "3 active 1");
     chain.setAppStatus(APP, AppStatus.ACTIVE);
