@@ -1,5 +1,6 @@
 package io.novakms.cluster;
 
+import org.junit.jupiter.api.AutoClose;
 import static io.novakms.cluster.BudgetsContract.used;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,21 +9,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.novakms.devnet.AppCallException;
 import io.novakms.devnet.AppClient;
-import io.novakms.devnet.AppHttp;
-import io.novakms.devnet.AppKeys;
-import io.novakms.devnet.DevChain;
-import io.novakms.devnet.Devnet;
 import io.novakms.testing.Payments;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,17 +24,8 @@ import org.junit.jupiter.api.Test;
 class BudgetsWithReleaseIT {
   private static final Payments AGENT = new Payments("agent", 100, 86_400);
 
-  private final List<OperatedNode> nodes = new ArrayList<>();
-  private Devnet devnet;
-  private AppKeys app;
-
-  @AfterEach
-  void stop() {
-    nodes.forEach(OperatedNode::close);
-    if (devnet != null) {
-      devnet.close();
-    }
-  }
+  @AutoClose private final OperatedCluster cluster = new OperatedCluster();
+  private final List<OperatedNode> nodes = cluster.nodes();
 
   @Test
   void budgetKeepsCountingWhileNodesChangeTheirRelease() throws IOException {
@@ -66,20 +50,7 @@ class BudgetsWithReleaseIT {
   }
 
   private void start(Release... releases) {
-    devnet = Clusters.start(BudgetsWithReleaseIT.class);
-    // From now on there is a block each second.
-    devnet.addNodes(List.of());
-    app = AppKeys.of(devnet.addApp("payer").identity());
-    for (Release release : releases) {
-      Path directory = devnet.file().resolveSibling("node-" + nodes.size());
-      Map<String, String> settings = new HashMap<>(OperatedNode.settings(devnet, directory));
-      settings.put("KMS_GATE_LEASE_SECONDS", "60");
-      OperatedNode node = new OperatedNode(directory, devnet, settings);
-      nodes.add(node);
-      node.install(release);
-      node.start();
-    }
-    nodes.forEach(node -> node.register(DevChain.FIRST_VERSION));
+    cluster.start(BudgetsWithReleaseIT.class, Map.of("KMS_GATE_LEASE_SECONDS", "60"), List.of(releases));
     eventually(
         () ->
             assertThat(nodes)
@@ -118,7 +89,6 @@ class BudgetsWithReleaseIT {
   }
 
   private AppClient client(int node) {
-    AppHttp http = AppHttp.trusting(devnet.certificateAuthority(), Duration.ofSeconds(30));
-    return new AppClient(app, nodes.get(node).contact(), http);
+    return cluster.client(nodes.get(node));
   }
 }

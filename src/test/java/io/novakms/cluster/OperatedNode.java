@@ -1,5 +1,6 @@
 package io.novakms.cluster;
 
+import java.util.List;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -167,6 +168,15 @@ final class OperatedNode implements AutoCloseable {
       Thread.currentThread().interrupt();
     } finally {
       OrphanGuard.ofThisJvm().drop(process.toHandle());
+    }
+  }
+
+  /** Kills {@code nodes} at the same moment, as {@code kill -9} does, and waits for their end. */
+  static void killAll(List<OperatedNode> nodes) {
+    nodes.forEach(node -> node.process.destroyForcibly());
+    for (OperatedNode node : nodes) {
+      await().atMost(Clusters.DEADLINE).until(() -> !node.process.isAlive());
+      OrphanGuard.ofThisJvm().drop(node.process.toHandle());
     }
   }
 

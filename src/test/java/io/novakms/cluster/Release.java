@@ -31,6 +31,9 @@ record Release(String name, Path war, Path files) {
   /** The commit of release 1.1.0. */
   static final String V1_1_0 = "8e86855d";
 
+  /** The commit of release 1.2.0. */
+  static final String V1_2_0 = "d20d80a5";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -77,7 +80,12 @@ record Release(String name, Path war, Path files) {
   }
 
   private boolean supportsPayara7() {
-    return equals(present()) || name.equals(V1_1_0);
+    return equals(present()) || name.equals(V1_1_0) || name.equals(V1_2_0);
+  }
+
+  /** Returns whether its nodes keep budgets. */
+  boolean hasBudgets() {
+    return equals(present()) || name.equals(V1_2_0);
   }
 
   private static Path cache() {

@@ -1,0 +1,62 @@
+package io.novakms.cluster;
+
+import static org.awaitility.Awaitility.await;
+
+import io.novakms.devnet.AppClient;
+import io.novakms.devnet.AppHttp;
+import io.novakms.devnet.AppKeys;
+import io.novakms.devnet.DevChain;
+import io.novakms.devnet.Devnet;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** {@link OperatedNode}s on a chain of their own, and one app. */
+final class OperatedCluster implements AutoCloseable {
+  private static final Duration CALL = Duration.ofSeconds(30);
+
+  private final List<OperatedNode> nodes = new ArrayList<>();
+  private Devnet devnet;
+  private AppKeys app;
+  private AppHttp http;
+
+  /** Starts and registers a node of each release, and returns when all are healthy. */
+  void start(Class<?> test, Map<String, String> more, List<Release> releases) {
+    devnet = Clusters.start(test);
+    // From now on there is a block each second.
+    devnet.addNodes(List.of());
+    app = AppKeys.of(devnet.addApp("wallets").identity());
+    http = AppHttp.trusting(devnet.certificateAuthority(), CALL);
+    for (Release release : releases) {
+      Path directory = devnet.file().resolveSibling("node-" + nodes.size());
+      Map<String, String> settings = new HashMap<>(OperatedNode.settings(devnet, directory));
+      settings.putAll(more);
+      OperatedNode node = new OperatedNode(directory, devnet, settings);
+      nodes.add(node);
+      node.install(release);
+      node.start();
+    }
+    nodes.forEach(node -> node.register(DevChain.FIRST_VERSION));
+    nodes.forEach(node -> await().atMost(Clusters.DEADLINE).until(node::isHealthy));
+  }
+
+  List<OperatedNode> nodes() {
+    return nodes;
+  }
+
+  /** Returns a client of the app for {@code node}, once that says who it is. */
+  AppClient client(OperatedNode node) {
+    return new AppClient(app, node.contact(), http);
+  }
+
+  @Override
+  public void close() {
+    nodes.forEach(OperatedNode::close);
+    if (devnet != null) {
+      devnet.close();
+    }
+  }
+}
