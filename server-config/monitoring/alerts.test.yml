@@ -176,6 +176,20 @@ tests:
           - labels: 'ALERTS{alertname="KmsNodeClosed",alertstate="firing",severity="warning",cluster="c",instance="a"}'
             value: 1
 
+  - name: a node that waits for consent is named, unless the others let it catch up
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_gate_state{cluster="c",instance="waits",state="journal_needs_consent"}'
+        values: '1x5'
+      - series: 'nova_kms_gate_state{cluster="c",instance="opens",state="journal_needs_consent"}'
+        values: '1 0x4'
+    promql_expr_test:
+      - expr: sum by (instance) (ALERTS{alertname="KmsJournalNeedsConsent",alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - labels: '{instance="waits"}'
+            value: 1
+
   - name: a drained node is no fault, until it is forgotten
     interval: 1m
     input_series:

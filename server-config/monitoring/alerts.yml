@@ -738,6 +738,20 @@ groups:
             secret and its data. Do not restart an enclave.
           runbook: docs/recover.md#an-unrelated-secret-is-on-the-chain
 
+      - alert: KmsJournalNeedsConsent
+        expr: max by (cluster, instance) (nova_kms_gate_state{state="journal_needs_consent"}) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} waits for consent to read its journal.'
+          description: >-
+            Members that restarted with it can't catch up, so consistent reads, conditional writes
+            and budgets may fail everywhere. Start all members. If the node stays closed and you
+            trust its disk, run 'nova-kms node read-older-journal --node URL' for
+            {{ $labels.instance }}.
+          runbook: docs/rotate.md#a-journal-from-before-a-rotation
+
       - alert: KmsJournalNotRewritten
         expr: >-
           sum by (cluster, instance) (nova_kms_journal_rewrite_state{state=~"rewriting|unread"}) > 0

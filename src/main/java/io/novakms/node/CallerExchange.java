@@ -141,7 +141,7 @@ public final class CallerExchange {
 
   private boolean hasExtension(Peer peer) {
     return node.health()
-        .of(peer.wallet())
+        .confirmed(peer.wallet())
         .flatMap(Probe::status)
         .filter(status -> status.protocol().contains(CallerList.EXTENSION))
         .isPresent();

@@ -26,6 +26,7 @@ import java.util.stream.StreamSupport;
  *     is not given
  * @param image {@code node.attestation.measurement}: the image that it runs, which proves nothing
  * @param restrictsSecret whether it says that it gives the master secret only to proven keys
+ * @param isWithoutJournal whether {@code node.journal_state} says that it keeps no journal
  */
 public record PeerDetails(
     Optional<String> reason,
@@ -36,7 +37,8 @@ public record PeerDetails(
     OptionalLong keys,
     boolean takesWrites,
     Optional<Measurement> image,
-    boolean restrictsSecret) {
+    boolean restrictsSecret,
+    boolean isWithoutJournal) {
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
@@ -51,6 +53,7 @@ public record PeerDetails(
           OptionalLong.empty(),
           false,
           Optional.empty(),
+          false,
           false);
 
   /** Takes a copy that can't change. */
@@ -71,7 +74,8 @@ public record PeerDetails(
         number(status.path("data_store").path("total_keys")),
         node.path("takes_writes").asBoolean(false),
         image(node.path("attestation").path("measurement")),
-        SecretAccess.isRestrictedAt(node));
+        SecretAccess.isRestrictedAt(node),
+        node.path("journal_state").asText().equals("off"));
   }
 
   private static Optional<Measurement> image(JsonNode text) {

@@ -65,4 +65,11 @@ public interface ClaimedKeys {
    * @throws io.novakms.model.KmsException UNAVAILABLE where that can't be said in time
    */
   Optional<DataRecord> read(VerifiedSecret secret, AppId app, String key);
+
+  /**
+   * Returns the sentences to append to an undecided request's message if members wait for an
+   * operator's consent to read their journals; otherwise an empty text. That wait may not end by
+   * itself, and members that restarted with them can't catch up meanwhile.
+   */
+  String awaitedConsent();
 }

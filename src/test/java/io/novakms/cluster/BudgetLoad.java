@@ -64,7 +64,10 @@ final class BudgetLoad implements AutoCloseable {
     await()
         .atMost(Clusters.DEADLINE)
         .ignoreExceptionsInstanceOf(AppCallException.class)
-        .until(() -> nodes.get().stream().allMatch(node -> BudgetsContract.used(node, KEY) == KEY.max()));
+        .until(
+            () ->
+                nodes.get().stream()
+                    .allMatch(node -> BudgetsContract.used(node, KEY) == KEY.max()));
   }
 
   private void spend() {

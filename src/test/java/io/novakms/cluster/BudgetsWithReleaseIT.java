@@ -1,6 +1,5 @@
 package io.novakms.cluster;
 
-import org.junit.jupiter.api.AutoClose;
 import static io.novakms.cluster.BudgetsContract.used;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +50,8 @@ class BudgetsWithReleaseIT {
   }
 
   private void start(Release... releases) {
-    cluster.start(BudgetsWithReleaseIT.class, Map.of("KMS_GATE_LEASE_SECONDS", "60"), List.of(releases));
+    cluster.start(
+        BudgetsWithReleaseIT.class, Map.of("KMS_GATE_LEASE_SECONDS", "60"), List.of(releases));
     eventually(
         () ->
             assertThat(nodes)

@@ -1,7 +1,5 @@
 package io.novakms.cluster;
 
-import org.junit.jupiter.api.AutoClose;
-import java.util.Collections;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,20 +9,22 @@ import io.novakms.devnet.AppClient;
 import io.novakms.devnet.DevChain;
 import io.novakms.testing.ControlTool;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three nodes of a former release are upgraded one after the other while an app works and, since release 1.2.0, spends a budget, and taken
- * back, as {@code docs/upgrade.md} says. Releases before 1.1.0 run on Payara 6 and Java 17, and
- * later ones on the server and JDK of the build. {@code -Dkms.release=COMMIT} tries one release
- * only.
+ * Three nodes of a former release are upgraded one after the other while an app works and, since
+ * release 1.2.0, spends a budget, and taken back, as {@code docs/upgrade.md} says. Releases before
+ * 1.1.0 run on Payara 6 and Java 17, and later ones on the server and JDK of the build. {@code
+ * -Dkms.release=COMMIT} tries one release only.
  */
 @Tag("long")
 class UpgradeIT {

@@ -301,6 +301,7 @@ class ConsoleRouteTest extends ServedNode {
             OptionalLong.empty(),
             false,
             Optional.empty(),
+            false,
             false);
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =

@@ -10,6 +10,7 @@ import io.novakms.store.LedgerKeys;
 import io.novakms.testing.Payments;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,41 @@ class BudgetsTest {
     cluster.awaitSettled();
 
     assertThat(used(node(1), DAILY)).isEqualTo(60);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nodeWithoutAJournalAcknowledgesOnlyWhatTheOthersHaveInTheirs(boolean isConditionalWrite) {
+    Map<String, String> settings = new HashMap<>(JOURNALS);
+    start(settings);
+    settings.clear();
+    Machine inMemory = cluster.add();
+    inMemory.start();
+    cluster.awaitSettled();
+    assertThat(inMemory.keepsJournal()).isFalse();
+    AppClient app = cluster.app();
+
+    // The power cut races with the push, which wins now and then.
+    for (int round = 1; round <= 3; round++) {
+      String lock = "lock-" + round;
+      Supplier<Reply> request =
+          () ->
+              isConditionalWrite
+                  ? cluster.sendPut(inMemory, lock, "mine", true)
+                  : app.call(inMemory, "POST", "/kms/sign", DAILY.pay(++nonce, 1));
+      ok(await(cluster.nodes().begin(app.process(), Duration.ZERO, request)));
+      cluster.machines().forEach(Machine::cutPower);
+      cluster.machines().forEach(Machine::start);
+      cluster.awaitSettled();
+      // The starts have used up the providers' rate limits, which the app's lookup needs.
+      cluster.pass(Duration.ofSeconds(30));
+
+      if (isConditionalWrite) {
+        assertThat(cluster.put(node(1), lock, "yours", true).status()).isEqualTo(409);
+      } else {
+        assertThat(used(node(1), DAILY)).isEqualTo(round);
+      }
+    }
   }
 
   @Test

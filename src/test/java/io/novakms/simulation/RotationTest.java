@@ -327,6 +327,34 @@ class RotationTest {
   }
 
   @Test
+  void membersThatWaitForAnUnreadJournalNameTheNodeAndTheCommand() {
+    start(DISKS);
+    DataCalls.ok(cluster.put(second, "kept", "x", false));
+    rotator.prepare(first);
+    cluster.members().forEach(Machine::kill);
+    cluster.nodes().chain().resetHash();
+    first.forgetSecrets();
+    cluster.pass(SimulatedChain.BLOCK);
+    cluster.members().forEach(Machine::start);
+    cluster.nodes().becomes(() -> second.isOpen() && third.isOpen());
+    cluster.pass(Duration.ofMinutes(1));
+    assertThat(first.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT)).isTrue();
+
+    assertThat(List.of(cluster.get(second, "kept", true), cluster.get(third, "missing", false)))
+        .extracting(AppClient.Reply::message)
+        .allSatisfy(
+            message ->
+                assertThat(message)
+                    .contains(
+                        first.wallet().address(),
+                        "'nova-kms node read-older-journal --node " + first.url() + "'"));
+
+    RotatingCalls.journal(first).readOlderJournal();
+    cluster.awaitSettled();
+    assertThat(DataCalls.text(cluster.get(second, "kept", true))).isEqualTo("x");
+  }
+
+  @Test
   void oldSeedIsNeitherServedNorOfferedAfterARotation() {
     Map<String, String> settings = new HashMap<>(DISKS);
     settings.put("MASTER_SECRET_HEX", "03".repeat(32));

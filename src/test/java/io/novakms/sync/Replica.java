@@ -326,6 +326,7 @@ public final class Replica implements FakeNetwork.Host {
         OptionalLong.empty(),
         false,
         Optional.empty(),
+        false,
         false);
   }
 

@@ -75,6 +75,7 @@ final class ClusterStatusCommand extends Subcommand {
             .put("url", member.url())
             .put("state", member.state())
             .put("problem", member.problem().isEmpty() ? null : member.problem());
+    json.put("consent_command", member.consentCommand().orElse(null));
     json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
     json.set("version", status.path("node").get("version"));
     json.put("generation", RotationView.generationOf(member).orElse(null));
@@ -89,6 +90,25 @@ final class ClusterStatusCommand extends Subcommand {
 
   private static boolean isPrepared(JsonNode member) {
     return member.at("/rotation/state").asText().equals("prepared");
+  }
+
+  /** Explains why requests can fail although enough members serve. */
+  private void printWaits(JsonNode members) {
+    if (members.valueStream().anyMatch(member -> !member.path("caught_up").asBoolean(true))) {
+      output()
+          .line(
+              "Consistent reads, conditional writes and budgets need a majority that has caught up.");
+    }
+    for (JsonNode member : members) {
+      if (member.hasNonNull("consent_command")) {
+        output()
+            .line(
+                member.path("url").asText()
+                    + " has an unread journal from before a rotation. If it stays closed although"
+                    + " all members run, and you trust its disk, end the wait with:");
+        output().line("  " + member.path("consent_command").asText());
+      }
+    }
   }
 
   private void print(JsonNode json) {
@@ -113,6 +133,7 @@ final class ClusterStatusCommand extends Subcommand {
         output().line(member.path("url").asText() + ": " + member.path("problem").asText());
       }
     }
+    printWaits(members);
     if (members.valueStream().anyMatch(ClusterStatusCommand::isPrepared)) {
       output().line("A rotation is prepared. See 'nova-kms rotate status'.");
     }

@@ -6,6 +6,7 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.Transport;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
+import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.UrlPolicy;
@@ -111,6 +112,14 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
             .findValuesAsText("wallet")
             .contains(other.address())
         : seen.isArray() && !texts(seen).contains(other.address());
+  }
+
+  /** Returns the command that lets this member open, if it waits for an operator's consent. */
+  Optional<String> consentCommand() {
+    String reason = status.at("/node/reason").asText();
+    return isRunning() && reason.equals(Reason.JOURNAL_NEEDS_CONSENT.code())
+        ? Optional.of("nova-kms node read-older-journal --node " + url)
+        : Optional.empty();
   }
 
   /** Returns the state in a few words. */

@@ -38,7 +38,7 @@ import java.util.function.Predicate;
  * Conditional writes and strong reads of this node's apps. Those of one key wait for each other
  * here, so that a node does not overtake itself.
  *
- * <p>A decided record is stored here, and pushed like any other. Where this node keeps a journal,
+ * <p>A decided record is stored here, and pushed like any other. If any member may keep a journal,
  * or more than a majority is to hold it, the answer waits for that as that of a plain write does:
  * what members accepted is in their memory alone. A plain write that met a promise always waits.
  */
@@ -95,7 +95,8 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     if (decided.result() instanceof Written done) {
       Optional<WriteConcern> awaited =
           Optional.of(concern.atLeast(write.concern()))
-              .filter(asked -> isJournalled || asked == WriteConcern.ALL);
+              .filter(
+                  asked -> isJournalled || asked == WriteConcern.ALL || claims.journals.mayExist());
       int replicas = store(secret, recordKey, decided, awaited);
       return new Outcome.Written(done.effect().version(), done.effect().atMs(), replicas);
     }
@@ -134,6 +135,11 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     Decided decided = decide(secret, recordKey, new ChangeFunction.Read());
     decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
     return ((Seen) decided.result()).live();
+  }
+
+  @Override
+  public String awaitedConsent() {
+    return claims.journals.awaitedConsent();
   }
 
   @Override
@@ -295,7 +301,8 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
 
   private UndecidedException lost(String why) {
     undecided.increment();
-    return new UndecidedException(why + ". It may still take effect; repeating it is safe");
+    return new UndecidedException(
+        why + ". It may still take effect; repeating it is safe" + awaitedConsent());
   }
 
   /**

@@ -60,6 +60,7 @@ public final class Claims {
   final ClaimNetwork network;
   final ClaimCapableMembers able;
   final LedgerMembers ledgerMembers;
+  final MemberJournals journals;
 
   private final DataStore store;
   private final DeltaPush push;
@@ -116,6 +117,7 @@ public final class Claims {
         new ClaimMember(
             store, intake, context.catchUp(), incarnations, memory, recovery, clock, ahead);
     this.ledgerMembers = new LedgerMembers(around.lastProbe());
+    this.journals = new MemberJournals(around.peers(), around.lastProbe());
     this.network =
         new ClaimNetwork(
             context,

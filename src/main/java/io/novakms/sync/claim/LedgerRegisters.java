@@ -31,6 +31,7 @@ public final class LedgerRegisters {
   private final SyncContext context;
   private final ReplicatedWrites writes;
   private final boolean isJournalled;
+  private final MemberJournals journals;
   private final Duration timeout;
   private final WaitingRequests waiting;
 
@@ -47,6 +48,7 @@ public final class LedgerRegisters {
     this.context = claims.context;
     this.writes = writes;
     this.isJournalled = isJournalled;
+    this.journals = claims.journals;
     this.timeout = timeout;
     this.waiting = new WaitingRequests(timeout, context.scheduler(), context.ticker());
   }
@@ -75,7 +77,7 @@ public final class LedgerRegisters {
 
   /**
    * Applies {@code update} once, and returns its result when a majority of all members holds the
-   * outcome: in their journals if this node keeps one. The caller must not run two updates of one
+   * outcome: in the journals of those that keep one. The caller must not run two updates of one
    * ledger at a time.
    *
    * @throws UndecidedException if that takes too long; the update may still take effect
@@ -98,7 +100,8 @@ public final class LedgerRegisters {
     } finally {
       operation.giveUp();
     }
-    if (isJournalled && decided.result() instanceof ChangeFunction.Written) {
+    if (decided.result() instanceof ChangeFunction.Written
+        && (isJournalled || journals.mayExist())) {
       hold(secret, recordKey, decided.record().orElseThrow());
     } else {
       decided
@@ -154,11 +157,12 @@ public final class LedgerRegisters {
     }
   }
 
-  private static UndecidedException undecided(String why) {
+  private UndecidedException undecided(String why) {
     return new UndecidedException(
         "the state of the key's budgets is unknown: "
             + why
             + ". Nothing was signed. A charge may have been made. Repeat the same request soon: the"
-            + " ledger does not charge its most recent payments again");
+            + " ledger does not charge its most recent payments again"
+            + journals.awaitedConsent());
   }
 }

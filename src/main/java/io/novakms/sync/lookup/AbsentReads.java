@@ -330,8 +330,9 @@ public final class AbsentReads {
 
   private UndecidedException undecided(KeyLookup question) {
     boolean isCaughtUp = catchUp.caughtUpView(question.secret().hash()).isPresent();
+    String consent = claimed.map(ClaimedKeys::awaitedConsent).orElse("");
     synchronized (this) {
-      return new UndecidedException(question.describe(isCaughtUp, catchUp.members()));
+      return new UndecidedException(question.describe(isCaughtUp, catchUp.members()) + consent);
     }
   }
 }

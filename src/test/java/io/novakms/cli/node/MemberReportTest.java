@@ -28,6 +28,21 @@ class MemberReportTest {
     assertThat(member.isSettledWith(Set.of(WALLET))).isTrue();
   }
 
+  @Test
+  void memberThatWaitsForConsentNamesTheCommandThatEndsTheWait() {
+    MemberReport member = servingWith(null);
+    assertThat(member.consentCommand()).isEmpty();
+
+    member
+        .status()
+        .withObjectProperty("node")
+        .put("service_available", false)
+        .put("reason", "journal_needs_consent");
+
+    assertThat(member.consentCommand())
+        .contains("nova-kms node read-older-journal --node https://node");
+  }
+
   private static MemberReport servingWith(Long graceLeftMs) {
     ObjectNode status = Output.object();
     status.putObject("cluster").put("total_instances", 1);
