@@ -2,13 +2,21 @@ package io.novakms.cli.keys;
 
 import io.novakms.policy.Rule;
 import io.novakms.policy.TransactionRule;
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Finds the funds that anyone can send to a key's address, but that its policy can't send on. */
 final class StrayFunds {
+  /** A transfer of a common token needs a gas limit of about 65,000. */
+  private static final BigInteger TRANSFER_FEE_AT_ONE_GWEI =
+      BigInteger.valueOf(65_000_000_000_000L);
+
+  private static final BigInteger HIGH_PRICE_GWEI = BigInteger.valueOf(1000);
+
   private StrayFunds() {}
 
   /** Returns the warnings for a policy whose rules {@code exits} move funds out. */
@@ -37,9 +45,12 @@ final class StrayFunds {
     List<String> warnings = new ArrayList<>();
     if (!locked.isEmpty()) {
       warnings.add(
-          ("Funds that reach this address can be locked forever: %s. A way out with \"any\" as 'to'"
-                  + " and 'chain_id' avoids that, as in 'nova-kms policy new payer'.")
-              .formatted(String.join(", and ", locked)));
+          "Funds that reach this address can be locked forever: "
+              + String.join(", and ", locked)
+              + "."
+              + gasPriceLimit(transactions)
+              + " See the way out of 'nova-kms policy new payer', which has \"any\" as 'to' and"
+              + " 'chain_id'.");
     }
     if (locksAccount(exits)) {
       warnings.add(
@@ -47,6 +58,21 @@ final class StrayFunds {
               + " owner. See 'nova-kms policy new smart-account'.");
     }
     return warnings;
+  }
+
+  /** Returns a sentence on the gas price that stops every token transfer, if it is realistic. */
+  private static String gasPriceLimit(List<TransactionRule> exits) {
+    return exits.stream()
+        .filter(rule -> rule.call().isPresent())
+        .map(rule -> rule.maxFee().divide(TRANSFER_FEE_AT_ONE_GWEI))
+        .max(Comparator.naturalOrder())
+        .filter(gwei -> gwei.compareTo(HIGH_PRICE_GWEI) < 0)
+        .map(
+            gwei ->
+                " Tokens also can't leave by a transaction once gas costs "
+                    + gwei.add(BigInteger.ONE)
+                    + " gwei.")
+        .orElse("");
   }
 
   static boolean sendsEveryToken(TransactionRule rule) {

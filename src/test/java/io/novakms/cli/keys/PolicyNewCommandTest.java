@@ -88,7 +88,10 @@ class PolicyNewCommandTest {
   @CsvSource({"pay, payer", "swap, trader", "safe, safe-owner"})
   void olderRecipeNamesItsSuccessorAndWhatItLocks(String recipe, String successor) {
     assertThat(run(recipe).ok().err())
-        .contains("For a new key, use 'nova-kms policy new " + successor + "'", "every token but ");
+        .contains(
+            "For a new key, use 'nova-kms policy new " + successor + "'",
+            "every token but ",
+            "once gas costs 16 gwei");
   }
 
   @Test

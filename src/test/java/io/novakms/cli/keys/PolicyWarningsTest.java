@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
 import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyVectors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -334,6 +337,26 @@ class PolicyWarningsTest {
     String policy = "{'policy': 1, 'callers': {'attested': {'%s': ['0x%s']}}}";
 
     assertWarns(warning, policy.formatted(set, octet.repeat(bytes)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"policy-corpus.jsonl", "policy-corpus-bounded.jsonl"})
+  void explainsAndJudgesEveryValidPolicyOfTheCorpus(String file) throws IOException {
+    List<Policy> policies =
+        Files.readAllLines(Path.of("src/test/resources/vectors", file)).stream()
+            .map(StrictJson::value)
+            .filter(line -> line.get("valid").booleanValue())
+            .map(line -> Policy.parse(StrictJson.value(line.get("policy_json").textValue())))
+            .toList();
+
+    assertThat(policies)
+        .hasSizeGreaterThan(50)
+        .allSatisfy(
+            policy -> {
+              assertThat(PolicySentences.of(policy)).hasSizeGreaterThan(policy.rules().size());
+              assertThat(PolicyWarnings.of(policy))
+                  .noneMatch(warning -> warning.contains("chain 0, there"));
+            });
   }
 
   private static String call(String function, String arguments) {
