@@ -2,10 +2,11 @@
 import { errorOf, isFinal, type Answer } from './answer.js';
 import { TimeUp, type Deadline } from './deadline.js';
 import { Refused, Unavailable, Undecided } from './errors.js';
-import { Http, NoAnswer, readUrl, type Response } from './http.js';
+import { Http, NoAnswer, type Response } from './http.js';
 import { optionalText, parseObject, type Json } from './json.js';
 import { BATCH, NoBatches, type Request, type Way } from './request.js';
 import { MAX_IN_FLIGHT, Slots } from './slots.js';
+import { readUrl } from './urls.js';
 
 const OPERATIONS = ['derive', 'get', 'put', 'delete'];
 const FIELDS = ['path', 'context', 'length', 'key', 'value', 'ttl_ms'];

@@ -3,15 +3,23 @@ import { Batches } from './batches.js';
 import { usage } from './budgets.js';
 import { Deadline, Session } from './deadline.js';
 import type { Directory, Node } from './directory.js';
-import { ciphertextGeneration, copyBytes, ROOT_KEY_PATH, seal, unseal } from './encryption.js';
+import {
+  ciphertextGeneration,
+  copyBytes,
+  opener,
+  ROOT_KEY_PATH,
+  sealer,
+  type Bytes,
+} from './encryption.js';
 import { pinOf, type Environment } from './environment.js';
 import { InvalidCiphertext, NovaKmsError, UnexpectedKey } from './errors.js';
 import { checksummed, fromHex, prefixed, readAddress, type Hex } from './ethereum.js';
 import { readGeneration } from './generations.js';
 import { readText } from './json.js';
+import { jwtSigner, type JwtSigner } from './jwt.js';
 import { CAPSULE_URL } from './keys.js';
 import { LatestKeys } from './latest.js';
-import { keyIterator, MAX_PAGE_SIZE, type KeyIterator } from './listing.js';
+import { keyIterator, MAX_PAGE_SIZE, type KeyIterator, type ListOptions } from './listing.js';
 import type { NonceManager } from './nonces.js';
 import {
   op,
@@ -148,12 +156,12 @@ export class NovaKms {
   /**
    * Encrypts data so that any instance of this app can decrypt it, also after rotations. Text is
    * encoded as UTF-8. The plaintext stays in this process, and the ciphertext is 53 bytes longer.
+   * The plaintext must be shorter than 2 GiB.
    */
-  async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Uint8Array> {
+  async encrypt(plaintext: Uint8Array | string, options: EncryptOptions = {}): Promise<Bytes> {
     checkOptions(options, 'associatedData', 'policy', 'generation');
     const { associatedData = '', policy, generation, timeoutMs, signal } = options;
-    const data = copyBytes('plaintext', plaintext);
-    const associated = copyBytes('associatedData', associatedData);
+    const seal = sealer(plaintext, copyBytes('associatedData', associatedData));
     const root =
       generation === undefined
         ? await this.#latest.derive(ROOT_KEY_PATH, policy, this.#deadline(options))
@@ -161,7 +169,7 @@ export class NovaKms {
             generation,
             key: await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs, signal }),
           };
-    return seal(root.key, root.generation, data, associated);
+    return seal(root.key, root.generation);
   }
 
   /**
@@ -177,10 +185,8 @@ export class NovaKms {
         `the ciphertext has generation ${generation}, but at least ${minGeneration} is required`,
       );
     }
-    const data = copyBytes('ciphertext', ciphertext);
-    const associated = copyBytes('associatedData', associatedData);
-    const key = await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs, signal });
-    return unseal(key, data, associated);
+    const open = opener(ciphertext, copyBytes('associatedData', associatedData));
+    return open(await this.derive(ROOT_KEY_PATH, { policy, generation, timeoutMs, signal }));
   }
 
   /** Returns a key's value, or undefined if it is proven that there is none. */
@@ -202,23 +208,29 @@ export class NovaKms {
     return this.#perform(op.delete(key, options), this.#deadline(options));
   }
 
-  /** Returns all keys with `prefix`, sorted by their UTF-8 bytes. */
-  async keys(prefix = '', options?: CallOptions): Promise<KeyList> {
-    checkOptions(options);
+  /** Returns all keys with `prefix`, sorted by their UTF-8 bytes. See `includeReserved`. */
+  async keys(prefix = '', options?: ListOptions & CallOptions): Promise<KeyList> {
+    checkOptions(options, 'includeReserved');
     const deadline = this.#deadline(options);
-    const pages = keyIterator((request) => this.#way.ask(request, deadline), prefix, MAX_PAGE_SIZE);
+    const pages = keyIterator(
+      (request) => this.#way.ask(request, deadline),
+      prefix,
+      MAX_PAGE_SIZE,
+      options,
+    );
     const keys: string[] = [];
     for await (const key of pages) keys.push(key);
     return Object.defineProperty(keys, 'isComplete', { value: pages.isComplete }) as KeyList;
   }
 
-  /** Iterates over the keys with `prefix`. The time limit applies to each page. */
-  iterKeys(prefix = '', options?: { pageSize?: number } & CallOptions): KeyIterator {
-    checkOptions(options, 'pageSize');
+  /** Iterates over the keys with `prefix`. The time limit applies to each page. See `includeReserved`. */
+  iterKeys(prefix = '', options?: { pageSize?: number } & ListOptions & CallOptions): KeyIterator {
+    checkOptions(options, 'pageSize', 'includeReserved');
     return keyIterator(
       (request) => this.#way.ask(request, this.#deadline(options)),
       prefix,
       options?.pageSize ?? 1000,
+      options,
     );
   }
 
@@ -332,6 +344,17 @@ export class NovaKms {
       policy: fixed.policy,
       nonceManager,
     });
+  }
+
+  /** Returns a signer of JSON Web Tokens. The default algorithm is `p256`, which gives ES256. */
+  async jwtSigner(key: string, options?: KeyOptions & CallOptions): Promise<JwtSigner> {
+    checkOptions(options, 'algorithm', 'policy', 'generation');
+    const { algorithm = 'p256', policy, signal, ...rest } = options ?? {};
+    const fixed = { ...rest, algorithm, policy: asPolicy(policy) };
+    const { publicKey } = await this.publicKey(key, { ...fixed, signal });
+    return jwtSigner(algorithm, publicKey, (content, given) =>
+      this.sign(key, content, { ...fixed, ...given }),
+    );
   }
 
   #deadline(options?: CallOptions): Deadline {

@@ -1,7 +1,7 @@
 import type { Deadline } from './deadline.js';
 import { p384PublicKey } from './envelope.js';
 import { fromHex, readAddress, toHex } from './ethereum.js';
-import { readUrl } from './http.js';
+import { readUrl } from './urls.js';
 
 /** A node of the cluster, as `NovaAppRegistry` lists it. */
 export interface Node {

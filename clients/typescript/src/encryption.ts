@@ -1,7 +1,14 @@
 // The ciphertext format of `encrypt`, which the clients for all languages share: `NKE`, the version,
 // the generation, a random salt of 32 bytes, and the output of AES-256-GCM. The salt gives each
 // message its own key, so the number of messages has no limit.
-import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
+import {
+  createCipheriv,
+  createDecipheriv,
+  hkdfSync,
+  randomBytes,
+  type Cipher,
+  type Decipher,
+} from 'node:crypto';
 import { InvalidCiphertext } from './errors.js';
 import { MAX_GENERATION } from './generations.js';
 import { readText } from './json.js';
@@ -16,6 +23,11 @@ const HEADER_BYTES = MAGIC.length + 2 + SALT_BYTES;
 const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
+const MAX_PLAINTEXT_BYTES = 2 ** 31 - 1;
+const CHUNK_BYTES = 1 << 16;
+
+/** Bytes over an `ArrayBuffer`, as `Response` and `Blob` need them. It works with any TypeScript. */
+export type Bytes = ReturnType<Uint8Array['slice']>;
 
 /**
  * Returns the generation that a ciphertext names. Only decryption shows that it is true.
@@ -40,49 +52,83 @@ export function ciphertextGeneration(ciphertext: Uint8Array): number {
   return generation;
 }
 
-/** Encrypts under a new data key, which is derived from that generation's root key. */
-export function seal(
-  rootKey: Uint8Array,
-  generation: number,
-  plaintext: Uint8Array,
+/**
+ * Copies a plaintext into the memory that will hold its ciphertext, and returns the function that
+ * encrypts it there under a new data key. The caller may then reuse its own buffer.
+ */
+export function sealer(
+  plaintext: Uint8Array | string,
   associatedData: Uint8Array,
-): Uint8Array {
-  const header = Buffer.concat([MAGIC, Buffer.of(VERSION, generation), randomBytes(SALT_BYTES)]);
-  const cipher = createCipheriv('aes-256-gcm', ...dataKey(rootKey, header));
-  cipher.setAAD(Buffer.concat([header, associatedData]));
-  // A copy, because a small Buffer shares its memory with others, such as the plaintext.
-  return new Uint8Array(
-    Buffer.concat([header, cipher.update(plaintext), cipher.final(), cipher.getAuthTag()]),
-  );
-}
-
-/** Decrypts a ciphertext that `ciphertextGeneration` has accepted. */
-export function unseal(
-  rootKey: Uint8Array,
-  ciphertext: Uint8Array,
-  associatedData: Uint8Array,
-): Secret {
-  const header = ciphertext.subarray(0, HEADER_BYTES);
-  const cipher = createDecipheriv('aes-256-gcm', ...dataKey(rootKey, header), {
-    authTagLength: TAG_BYTES,
-  });
-  cipher.setAAD(Buffer.concat([header, associatedData]));
-  cipher.setAuthTag(ciphertext.subarray(-TAG_BYTES));
-  const plaintext = cipher.update(ciphertext.subarray(HEADER_BYTES, -TAG_BYTES));
-  try {
-    cipher.final();
-  } catch {
-    throw new InvalidCiphertext(
-      'the ciphertext was changed, or was encrypted with other associated data, with another policy, or by another app or cluster',
+): (rootKey: Uint8Array, generation: number) => Bytes {
+  const length = Buffer.byteLength(bytesOrText('plaintext', plaintext));
+  if (length > MAX_PLAINTEXT_BYTES) {
+    throw new RangeError(
+      `'plaintext' must have at most ${MAX_PLAINTEXT_BYTES} bytes, but has ${length}; encrypt it in parts, with each part's number in its associated data`,
     );
   }
-  return new Secret(plaintext);
+  const sealed = new Uint8Array(HEADER_BYTES + length + TAG_BYTES);
+  const body = Buffer.from(sealed.buffer, HEADER_BYTES, length);
+  if (typeof plaintext === 'string') body.write(plaintext);
+  else body.set(plaintext);
+  return (rootKey, generation) => {
+    const header = Buffer.concat([MAGIC, Buffer.of(VERSION, generation), randomBytes(SALT_BYTES)]);
+    const cipher = createCipheriv('aes-256-gcm', ...dataKey(rootKey, header));
+    cipher.setAAD(Buffer.concat([header, associatedData]));
+    transform(cipher, body);
+    cipher.final();
+    sealed.set(header);
+    sealed.set(cipher.getAuthTag(), HEADER_BYTES + length);
+    return sealed;
+  };
+}
+
+/** Does the reverse of `sealer`, for a ciphertext that `ciphertextGeneration` has accepted. */
+export function opener(
+  ciphertext: Uint8Array,
+  associatedData: Uint8Array,
+): (rootKey: Uint8Array) => Secret {
+  const header = new Uint8Array(ciphertext.subarray(0, HEADER_BYTES));
+  const body = new Secret(ciphertext.subarray(HEADER_BYTES, -TAG_BYTES));
+  const tag = new Uint8Array(ciphertext.subarray(-TAG_BYTES));
+  return (rootKey) => {
+    const cipher = createDecipheriv('aes-256-gcm', ...dataKey(rootKey, header), {
+      authTagLength: TAG_BYTES,
+    });
+    cipher.setAAD(Buffer.concat([header, associatedData]));
+    cipher.setAuthTag(tag);
+    transform(cipher, body);
+    try {
+      cipher.final();
+    } catch {
+      body.fill(0);
+      throw new InvalidCiphertext(
+        'the ciphertext was changed, or was encrypted with other associated data, with another policy, or by another app or cluster',
+      );
+    }
+    return body;
+  };
+}
+
+/** Replaces the bytes by the cipher's output, which in GCM has the same length. */
+function transform(cipher: Cipher | Decipher, data: Uint8Array): void {
+  for (let start = 0; start < data.length; start += CHUNK_BYTES) {
+    const chunk = cipher.update(data.subarray(start, start + CHUNK_BYTES));
+    data.set(chunk, start);
+    // Newer runtimes let much more garbage pile up, but they can free a buffer at once.
+    const memory = chunk.buffer as { byteLength: number; transfer?(length: number): unknown };
+    if (memory.byteLength === CHUNK_BYTES) memory.transfer?.(0);
+  }
 }
 
 /** Copies an argument, which the caller may change during the request. Text becomes UTF-8. */
 export function copyBytes(name: string, value: unknown): Uint8Array {
-  if (value instanceof Uint8Array) return new Uint8Array(value);
-  if (typeof value === 'string') return Buffer.from(readText(name, value));
+  const given = bytesOrText(name, value);
+  return typeof given === 'string' ? Buffer.from(given) : new Uint8Array(given);
+}
+
+function bytesOrText(name: string, value: unknown): Uint8Array | string {
+  if (value instanceof Uint8Array) return value;
+  if (typeof value === 'string') return readText(name, value);
   throw new TypeError(`'${name}' must be a Uint8Array or a string`);
 }
 

@@ -42,9 +42,9 @@ export class EnvelopeCipher {
   /** @param privateKey a P-384 key in DER (PKCS #8) */
   constructor(privateKey: Uint8Array) {
     this.#key = createPrivateKey({ key: Buffer.from(privateKey), format: 'der', type: 'pkcs8' });
-    this.publicKey = p384PublicKey(
-      createPublicKey(this.#key).export({ format: 'der', type: 'spki' }),
-    );
+    const der = p384PublicKey(createPublicKey(this.#key).export({ format: 'der', type: 'spki' }));
+    // A small Buffer shares its memory with others, such as the private keys that were just decoded.
+    this.publicKey = Buffer.alloc(der.length, der);
   }
 
   seal(receiver: Uint8Array, plaintext: string): Envelope {

@@ -7,9 +7,9 @@ import type { Socket } from 'node:net';
 import { brand } from './brands.js';
 import { basic, connect, endpointOf, NotConnected, protocolOf } from './connections.js';
 import { parseObject, type Json } from './json.js';
+import { proxyFor } from './proxies.js';
 
 const MAX_RESPONSE_BYTES = 64 << 20;
-const DIRECT = ['127.0.0.1', 'localhost', '[::1]'];
 // Shorter than the servers' own limits, so that no request meets a connection that is closing.
 const IDLE_MS = 4000;
 const BAD_CERTIFICATE = /CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA/;
@@ -49,15 +49,6 @@ export interface Exchange {
   headers?: Record<string, string>;
   body?: object;
   signal: AbortSignal;
-}
-
-/** Parses an HTTP URL. The error does not repeat it, because it may contain an API key. */
-export function readUrl(name: string, text: string): URL {
-  const url = URL.canParse(text) ? new URL(text) : undefined;
-  if (!url || !['http:', 'https:'].includes(url.protocol)) {
-    throw new TypeError(`${name} must be a URL that starts with http:// or https://`);
-  }
-  return url;
 }
 
 /** Connections that are kept and shared. Idle ones do not keep the process alive. */
@@ -123,7 +114,7 @@ export class Http {
   #agent(target: URL): Agent {
     let agent = this.#agents.get(target.origin);
     if (!agent) {
-      const proxy = proxyFor(target);
+      const proxy = proxyFor(target, process.env);
       agent = Object.assign(new (protocolOf(target).Agent)({ keepAlive: true, timeout: IDLE_MS }), {
         createConnection: (
           { connecting }: { connecting: AbortSignal },
@@ -154,24 +145,6 @@ function readAuthorities(file: string): string[] {
   const certificates = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
   if (!certificates) throw new TypeError('the CA file must contain certificates in PEM format');
   return certificates.map((pem) => new X509Certificate(pem).toString());
-}
-
-/** Returns the proxy that the environment names. It is an enclave's only way out. */
-function proxyFor(target: URL): URL | undefined {
-  const variable = (name: string) => (process.env[name] ?? process.env[name.toUpperCase()])?.trim();
-  const proxy = variable(`${target.protocol.slice(0, -1)}_proxy`) || variable('all_proxy');
-  const isExcepted = (variable('no_proxy') ?? '')
-    .toLowerCase()
-    .split(/[\s,]+/)
-    .some((entry) => {
-      const suffix = entry.replace(/^\*?\.?/, '.');
-      return (
-        entry === '*' ||
-        (entry && [target.hostname, target.host].some((h) => `.${h}`.endsWith(suffix)))
-      );
-    });
-  if (!proxy || isExcepted || DIRECT.includes(target.hostname)) return undefined;
-  return readUrl('the proxy in the environment', proxy.includes('://') ? proxy : `http://${proxy}`);
 }
 
 function failure(error: NodeJS.ErrnoException): NoAnswer {

@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { secp256k1 } from '@noble/curves/secp256k1';
 import { EnvelopeCipher, type Envelope } from './envelope.js';
 import { addressOf, fromHex, messageHash, signDigest, toHex, type Hex } from './ethereum.js';
-import { Http, NoAnswer, readUrl, type Response } from './http.js';
+import { Http, NoAnswer, type Response } from './http.js';
+import { readUrl } from './urls.js';
 
 /** The address of the Capsule runtime inside an enclave, unless its manifest changes it. */
 export const CAPSULE_URL = 'http://127.0.0.1:18000';

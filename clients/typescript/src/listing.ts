@@ -4,6 +4,16 @@ import { DATA, type Request } from './request.js';
 
 export const MAX_PAGE_SIZE = 10_000;
 
+const RESERVED = 'nova-kms/';
+
+export interface ListOptions {
+  /**
+   * Whether to list the keys under `nova-kms/`, which hold the app's secrets and its list of admins.
+   * The default is true, so pass false before you delete what is listed.
+   */
+  includeReserved?: boolean;
+}
+
 /** The keys with a prefix, sorted by their UTF-8 bytes and fetched one page at a time. */
 export interface KeyIterator extends AsyncIterable<string> {
   /** Whether the node of each page so far was sure that it lacks no key. */
@@ -15,11 +25,15 @@ export function keyIterator(
   ask: (request: Request) => Promise<Json | undefined>,
   prefix: string,
   limit: number,
+  options?: ListOptions,
 ): KeyIterator {
   readText('prefix', prefix);
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_PAGE_SIZE) {
     throw new TypeError(`pageSize must be between 1 and ${MAX_PAGE_SIZE}`);
   }
+  const { includeReserved = true } = options ?? {};
+  if (typeof includeReserved !== 'boolean')
+    throw new TypeError("'includeReserved' must be true or false");
   const iterator = {
     isComplete: true,
     async *[Symbol.asyncIterator]() {
@@ -30,7 +44,7 @@ export function keyIterator(
           {};
         const page = readPage(response, prefix, after);
         iterator.isComplete &&= response.complete === true;
-        yield* page.keys;
+        yield* page.keys.filter((key) => includeReserved || !key.startsWith(RESERVED));
         after = page.next;
       } while (after !== undefined);
     },

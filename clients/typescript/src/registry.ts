@@ -12,9 +12,10 @@ import {
   word,
   type Hex,
 } from './ethereum.js';
-import { Http, NoAnswer, readUrl } from './http.js';
+import { Http, NoAnswer } from './http.js';
 import { isObject, optionalText } from './json.js';
 import { mapLimited, Slots } from './slots.js';
+import { readUrl } from './urls.js';
 
 const HELIOS_URL = 'http://127.0.0.1:18545';
 const MAX_AGE_MS = 300_000;

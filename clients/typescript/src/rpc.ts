@@ -2,8 +2,9 @@
 import { brand } from './brands.js';
 import { Deadline, TimeUp } from './deadline.js';
 import { Unavailable } from './errors.js';
-import { Http, NoAnswer, readUrl } from './http.js';
+import { Http, NoAnswer } from './http.js';
 import { isObject, optionalNumber, optionalText } from './json.js';
+import { readUrl } from './urls.js';
 
 const REQUEST_MS = 60_000;
 export const INTERNAL_ERROR = -32603;

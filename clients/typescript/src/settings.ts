@@ -14,10 +14,11 @@ import {
 } from './environment.js';
 import { readUnsigned, type Hex } from './ethereum.js';
 import { Fallback } from './fallback.js';
-import { Http, readUrl } from './http.js';
+import { Http } from './http.js';
 import { AppKeys, CAPSULE_URL, CapsuleKeys, type Keys } from './keys.js';
 import { Registry } from './registry.js';
 import type { Way } from './request.js';
+import { readUrl } from './urls.js';
 
 const DURATION = /^P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/i;
 

@@ -21,6 +21,9 @@ export type Encoding =
 /**
  * Bytes that `console.log`, templates and `JSON.stringify` do not show. They give a fingerprint that
  * changes with each process. For a library that needs a key as text, use `toString('hex')`.
+ *
+ * `console.dir`, a failed `assert` and Node's report of an uncaught error print the bytes of any
+ * `Uint8Array`. They do not print those of `crypto.createSecretKey(key)`.
  */
 export class Secret extends Uint8Array {
   static {

@@ -4,6 +4,7 @@ import { createPublicKey, verify } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { inspect } from 'node:util';
 import { encodeBase58 } from 'ethers';
+import * as jose from 'jose';
 import { Conflict, op, Policy, PolicyDenied, Refused, SecretNotSet, type NovaKms } from 'nova-kms';
 import { vectors } from './programs.js';
 
@@ -111,6 +112,37 @@ export async function contract(t: TestContext, kms: NovaKms): Promise<void> {
     await kms.setAdmins([admin, admin.toLowerCase()]);
     assert.equal((await kms.get('nova-kms/admins'))?.text(), JSON.stringify([admin.toLowerCase()]));
     await kms.delete('nova-kms/admins');
+  });
+
+  await t.test('a listing can leave out secrets and admins', async () => {
+    await kms.putMany({
+      'nova-kms/secrets/a': '',
+      'nova-kms/secrets/b': '',
+      'nova-kmsx': '',
+      novel: '',
+    });
+    const paged = [];
+    for await (const key of kms.iterKeys('nov', { pageSize: 1, includeReserved: false }))
+      paged.push(key);
+    assert.deepEqual(paged, ['nova-kmsx', 'novel']);
+    assert.deepEqual(await kms.keys('nov', { includeReserved: false }), paged);
+    assert.ok((await kms.keys('nov')).includes('nova-kms/secrets/a'));
+  });
+
+  await t.test('jose verifies tokens with the published key', async () => {
+    for (const algorithm of [undefined, 'ed25519'] as const) {
+      const { jwk, sign } = await kms.jwtSigner('issuer', { algorithm });
+      const token = await sign({ sub: 'ü' }, { header: { typ: 'at+jwt', alg: 'none' } });
+      const verified = await jose.jwtVerify(token, jose.createLocalJWKSet({ keys: [jwk] }));
+      const kid = await jose.calculateJwkThumbprint(jwk);
+      assert.deepEqual(verified.payload, { sub: 'ü' });
+      assert.deepEqual(verified.protectedHeader, {
+        typ: 'at+jwt',
+        kid,
+        alg: algorithm ? 'EdDSA' : 'ES256',
+      });
+    }
+    await assert.rejects(kms.jwtSigner('issuer', { algorithm: 'secp256k1' }), /p256 or ed25519/);
   });
 
   await t.test('signing input has the known digest or is refused', async () => {

@@ -1,8 +1,10 @@
 // Known answers for generations and encryption, and rotation in the fake.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { ciphertextGeneration, InvalidCiphertext } from 'nova-kms';
 import { FakeKms } from 'nova-kms/testing';
 import { vectors } from './programs.js';
@@ -81,7 +83,39 @@ test('the caller may reuse its buffer, and the ciphertext shares no memory', asy
   buffer.fill(0);
   const ciphertext = await pending;
   assert.equal(ciphertext.buffer.byteLength, ciphertext.length);
-  assert.equal((await kms.decrypt(ciphertext)).text(), 'data');
+  const opening = kms.decrypt(ciphertext);
+  ciphertext.fill(0);
+  assert.equal((await opening).text(), 'data');
+});
+
+test('data of any length round-trips, and is refused beyond the limit', async () => {
+  const kms = new FakeKms();
+  for (const length of [0, 65_535, 65_536, 65_537, 200_000]) {
+    const data = crypto.randomBytes(length);
+    assert.ok(data.equals(await kms.decrypt(await kms.encrypt(data))));
+  }
+  await assert.rejects(kms.encrypt(new Uint8Array(2 ** 31)), /at most 2147483647 bytes.*in parts/);
+});
+
+test('200 MiB take at most 2.2 times as much memory, with input and output', () => {
+  const size = 200 << 20;
+  for (const [input, call] of [
+    [`Buffer.alloc(${size}, 1)`, 'kms.encrypt(input)'],
+    // A changed ciphertext is decrypted completely before it is refused.
+    [`Buffer.alloc(${size}, small.subarray(0, 37))`, 'kms.decrypt(input).catch(() => {})'],
+  ]) {
+    const script = `
+      const kms = new (await import('nova-kms/testing')).FakeKms();
+      const small = await kms.encrypt('');
+      const before = process.memoryUsage.rss();
+      const input = ${input};
+      await ${call};
+      console.log((1024 * process.resourceUsage().maxRSS - before) / ${size});`;
+    const cwd = fileURLToPath(new URL('..', import.meta.url));
+    const options = ['--input-type=module', '-e', script];
+    const ratio = Number(execFileSync(process.execPath, options, { cwd, timeout: 120_000 }));
+    assert.ok(ratio > 1.9 && ratio <= 2.2, `${call}: ${ratio}`);
+  }
 });
 
 test('an invalid generation or a misplaced argument is a TypeError', async () => {

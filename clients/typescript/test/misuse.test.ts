@@ -1,16 +1,28 @@
 // Mistakes with keys and accounts fail, and say what to do.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { createSecretKey } from 'node:crypto';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { inspect } from 'node:util';
-import { PolicyDenied, Secret, Value, type Content, type KmsAccount } from 'nova-kms';
+import {
+  AppKeys,
+  Conflict,
+  Expired,
+  NovaKms,
+  PolicyDenied,
+  Registry,
+  Secret,
+  Value,
+  type KmsAccount,
+} from 'nova-kms';
 import { KmsSigner } from 'nova-kms/ethers';
 import { FakeKms } from 'nova-kms/testing';
 import * as viem from 'viem';
 import { getUserOperationHash, toCoinbaseSmartAccount } from 'viem/account-abstraction';
 import { privateKeyToAccount } from 'viem/accounts';
 import { base } from 'viem/chains';
+import { serve, vectors } from './programs.js';
 
 const PAYEE = viem.getAddress(`0x${'1a'.repeat(20)}`);
 const RULES = { policy: 1, allow: [{ message: { prefix: 'a' } }] };
@@ -50,6 +62,89 @@ test('each process has its own text, and warns once', () => {
   assert.equal(first.stderr.match(/toString\('hex'\)/g)?.length, 1);
 });
 
+test("the client's objects and errors show no secret, even to console.dir", async (t) => {
+  const wallet = '5ec7'.repeat(16);
+  const tee: string = JSON.parse(vectors('protocol.json')).envelope[0].sender_private_pkcs8;
+  const keys = new AppKeys(wallet, tee);
+  const url = await serve(t, (_, response) => response.writeHead(400).end('not configured'));
+  const registry = new Registry({ address: PAYEE, kmsAppId: 1, rpcUrl: `${url}/${wallet}` });
+  const [kms, capsule] = [
+    NovaKms.nodes(registry, { keys, timeoutMs: 100 }),
+    NovaKms.capsule({ url }),
+  ];
+  const fake = new FakeKms(Buffer.from(wallet, 'hex'));
+  const settings = {
+    VIA: 'nodes',
+    REGISTRY: PAYEE,
+    KMS_APP_ID: '1',
+    RPC_URL: url,
+    WALLET_KEY_FILE: wallet,
+    TEE_KEY_FILE: tee,
+  };
+  const failures = [
+    () => kms.put('k', wallet),
+    () => kms.encrypt(wallet),
+    () => kms.encrypt({ wallet } as never),
+    () => capsule.put('k', wallet),
+    () => capsule.put('k', `${wallet}\ud800`),
+    () => fake.decrypt(Buffer.from(wallet)),
+    () => new AppKeys(wallet, wallet),
+    () => new AppKeys(`${wallet}0`, tee),
+    () =>
+      NovaKms.configured(
+        Object.fromEntries(Object.entries(settings).map(([k, v]) => [`NOVA_KMS_CLIENT_${k}`, v])),
+      ),
+  ].map((call) =>
+    (async () => call())().then(
+      () => assert.fail(String(call)),
+      (error: unknown) => error,
+    ),
+  );
+  const opaque = createSecretKey(new Secret(Buffer.from(wallet, 'hex')));
+
+  for (const object of [
+    keys,
+    kms,
+    fake,
+    await fake.account('k'),
+    opaque,
+    ...(await Promise.all(failures)),
+  ]) {
+    const shown = inspect(object, {
+      customInspect: false,
+      showHidden: true,
+      depth: 9,
+      maxArrayLength: null,
+    });
+    assert.doesNotMatch(shown.replace(/\s/g, ''), /5ec75ec7|94,199,94,199|53,101,99,55/);
+    assert.ok(!shown.includes(tee.slice(-40)));
+  }
+  assert.equal(keys.publicKey.buffer.byteLength, keys.publicKey.length);
+});
+
+test("an app's own subclass of an error is not mistaken for the client's", () => {
+  class LockHeld extends Conflict {}
+  const errors = [
+    new LockHeld('a'),
+    new Expired('b'),
+    new Conflict('c'),
+    new Error('d'),
+    null,
+    'e',
+  ];
+  const kinds = (error: unknown) =>
+    [LockHeld, Expired, Conflict].filter((kind) => error instanceof kind);
+  assert.deepEqual(errors.map(kinds), [
+    [LockHeld, Conflict],
+    [Expired, Conflict],
+    [Conflict],
+    [],
+    [],
+    [],
+  ]);
+  assert.equal(new LockHeld('a').name, 'LockHeld');
+});
+
 test('a signature of another key is refused with both addresses', async () => {
   const [kms, replacement] = [new FakeKms(), new FakeKms('another seed')];
   const account = await kms.account('k', { unsafeSignHash: true });
@@ -61,8 +156,11 @@ test('a signature of another key is refused with both addresses', async () => {
     (a) => a.sign?.({ hash: viem.zeroHash }),
     (a) => new KmsSigner(a).signMessage('a'),
   ];
+  const issuer = await kms.jwtSigner('k');
   await Promise.all(signings.map((sign) => sign(account)));
-  kms.sign = (key: string, content: Content) => replacement.sign(key, content);
+  kms.sign = (...given) => replacement.sign(...given);
+
+  await assert.rejects(issuer.sign({}), { name: 'UnexpectedKey' });
 
   const message = new RegExp(`${await replacement.address('k')}.*${account.address}`);
   for (const sign of signings) {

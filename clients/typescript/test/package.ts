@@ -35,7 +35,7 @@ export async function installedPackage(t: TestContext, dev: Dev, anvil: string):
     `./${packed.trim()}`,
     ...TOOLS,
   ]);
-  for (const library of ['viem', 'ethers']) {
+  for (const library of ['viem', 'ethers', 'jose']) {
     symlinkSync(join(PROJECT, 'node_modules', library), join(folder, 'node_modules', library));
   }
   const readme = readFileSync(join(PROJECT, 'README.md'), 'utf8');

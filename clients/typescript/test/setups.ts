@@ -23,6 +23,7 @@ async function app() {
   await kms.put(name, Buffer.from('v'), { ifAbsent: true });
   await assert.rejects(kms.put(name, new Uint8Array(1), { ifAbsent: true }), Conflict);
   assert.equal((await kms.decrypt(await kms.encrypt(await kms.get(name)))).text(), 'v');
+  assert.equal((await kms.decrypt(await kms.encrypt(new Uint8Array(99_999)))).length, 99_999);
   assert.ok(await kms.delete(name));
   await new KmsSigner(await kms.account('k')).signMessage('hello');
   assert.equal((await new FakeKms().derive('k')).toString('hex').length, 64);
@@ -37,7 +38,36 @@ import { KmsSigner } from 'nova-kms/ethers';
 import { FakeKms } from 'nova-kms/testing';
 import type { NovaKms } from 'nova-kms';
 const kms: NovaKms = new FakeKms();
-export const signer: Promise<Signer> = kms.account('k').then((account) => new KmsSigner(account));`;
+export const signer: Promise<Signer> = kms.account('k').then((account) => new KmsSigner(account));
+export const response = kms.encrypt('data').then((ciphertext) => new Response(ciphertext));`;
+
+// Next.js gives each route its own minified copy of a package.
+const LIBRARY = `export * from 'nova-kms'; export * from 'nova-kms/testing';`;
+
+const TWO_BUNDLES = `
+import assert from 'node:assert/strict';
+import { inspect } from 'node:util';
+import * as one from './one.mjs';
+import * as two from './two.mjs';
+const kms = new one.FakeKms();
+await kms.put('k', 'v');
+const error = await kms.put('k', 'v', { ifAbsent: true }).catch((thrown) => thrown);
+assert.notEqual(one.Conflict, two.Conflict);
+assert.doesNotMatch(String(one.Conflict), /^class Conflict/);
+assert.deepEqual(
+  [two.NovaKmsError, two.Conflict, two.Expired, two.Refused].map((kind) => error instanceof kind),
+  [true, true, false, false],
+);
+assert.match(error.stack, /^Conflict: /);
+for (const [name, kind] of Object.entries(one).filter(([, kind]) => kind.prototype instanceof Error)) {
+  assert.deepEqual([new kind('').name, new kind('') instanceof two[name]], [name, true]);
+}
+const value = await kms.get('k');
+assert.ok(value instanceof two.Value && value instanceof two.Secret);
+assert.match(inspect(value), /<Value of 1 bytes>/);
+const [ours, theirs] = [one, two].map(({ Policy }) => new Policy({ policy: 1, callers: { min_version: 1 } }));
+assert.equal(await kms.address('k', { policy: theirs }), await kms.address('k', { policy: ours }));
+console.log('ok');`;
 
 const JWT = `
 import assert from 'node:assert/strict';
@@ -69,6 +99,8 @@ export async function setups(
     'app.cjs': REQUIRES + APP + PRINT,
     'app.test.js': `${REQUIRES + APP} test('app', app, 120_000);`,
     'jwt.mjs': JWT,
+    'library.mjs': LIBRARY,
+    'bundles.mjs': TWO_BUNDLES,
     'signer.cts': SIGNER_TYPE,
     'signer.mts': SIGNER_TYPE,
   };
@@ -90,9 +122,16 @@ export async function setups(
       await prints(node, bundle);
     }
   });
+  await t.test('classes are recognized across minified bundles', async () => {
+    const options = ['--bundle', '--minify', '--platform=node', '--format=esm'];
+    for (const bundle of ['one.mjs', 'two.mjs'])
+      await run([tool('esbuild'), 'library.mjs', ...options, `--outfile=${bundle}`]);
+    await prints(oldestNode, 'bundles.mjs');
+  });
   await t.test("ethers' Signer type in both module systems", async () => {
     const check = [...tsc, '--noEmit', 'signer.cts'];
     await run([...check, '--module', 'node16', 'signer.mts']);
+    await run([...check, '--module', 'nodenext']);
     await run([...check, '--module', 'commonjs', '--moduleResolution', 'node10']);
   });
   await t.test('a JWT of another key, or of the text of release 1.1.0, is refused', () =>
