@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.auth.Binding;
+import io.novakms.auth.CallerKind;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
@@ -74,6 +76,9 @@ final class Impostor {
     }
     if (call.method().equals("POST")) {
       Envelope envelope = Envelope.parse(json(call.body()));
+      if (call.target().contains("/secrets/list")) {
+        return sealedRefusal(call, envelope.sender());
+      }
       received.add(tee.decrypt(envelope.sender(), envelope.sealed()));
       return new Reply(400, Map.of(), "{}".getBytes(UTF_8));
     }
@@ -83,12 +88,22 @@ final class Impostor {
     return new Reply(reply.status(), reply.headers(), body.getBytes(UTF_8));
   }
 
+  /** A sealed response to the read before a write makes the command send that write. */
+  private Reply sealedRefusal(Call call, TeePublicKey person) {
+    String signature = call.headers().get(CallerKind.PERSON.signatureHeader());
+    Binding binding = Binding.of(call.method(), call.target(), signature);
+    ObjectNode refusal = object().set(Binding.FIELD, binding.ofAnswer(400, 0));
+    Envelope sealed = new Envelope(key(), tee.encrypt(person, refusal.toString()), Envelope.FIELD);
+    return new Reply(
+        400, Map.of(), object().set("sealed", sealed.toJson()).toString().getBytes(UTF_8));
+  }
+
   /**
    * Relays the requests of the enclave {@code bait} to {@code target}, but asks for the master
    * secret itself, under the bait's authentication.
    */
   Reply intercept(CapsuleEmulator bait, Node target, Call call) {
-    if (!call.target().equals("/sync")) {
+    if (!call.target().startsWith("/sync")) {
       return call.forwardTo(target.plain());
     }
     SecretSealing sealing = new SecretSealing(CRYPTO);
