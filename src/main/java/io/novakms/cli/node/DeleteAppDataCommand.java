@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     name = "delete-app-data",
     description =
         "Delete all values and secrets of an app that the registry shows as REVOKED, at every"
-            + " member. Its keys and budgets stay. This can't be undone, not even from a backup.",
+            + " member. Its keys and budgets stay. Older backups still contain the values.",
     footer = {
       "  nova-kms node delete-app-data 7 --dry-run --dir node-1",
       "  nova-kms node delete-app-data 7 --node https://kms-1.example.org --key operator.json"
