@@ -137,6 +137,14 @@ final class WildFly implements ServerUnderTest {
 
   @Override
   public void start() {
+    boot();
+    if (!deployed) {
+      redeploy();
+    }
+  }
+
+  /** Starts the server, and deploys nothing. */
+  void boot() {
     Path pidFile = plan.file("wildfly.pid");
     Supplier<String> logged = logFromNow();
     Process started =
@@ -161,9 +169,11 @@ final class WildFly implements ServerUnderTest {
     if (!isRunning()) {
       throw new IllegalStateException("WildFly ended at once; see " + log());
     }
-    if (!deployed) {
-      redeploy();
-    }
+  }
+
+  /** Returns the address of the management port, with an operator's name and password. */
+  URI management() {
+    return URI.create("http://%s:%s@127.0.0.1:%d/".formatted(USER, PASSWORD, managementPort));
   }
 
   @Override

@@ -138,6 +138,7 @@ class ConsolePageIT {
         .containsSubsequence("Last backup", "3 h ago", "61 days left", "0.04987 ETH", "Chain");
     assertThat(browser.count("[data-urgent]")).isZero();
     assertThat(browser.text("#development")).isEmpty();
+    browser.screenshot("open");
   }
 
   @Test
@@ -243,7 +244,7 @@ class ConsolePageIT {
     assertThat(browser.text("#picture-list"))
         .contains("No node sees localhost:20002.", "which nodes localhost:20002 can see");
     assertThat(browser.text("#cluster-open")).isEqualTo("2 open, 1 not known");
-    assertThat(browser.text(".facts"))
+    assertThat(browser.text("[aria-labelledby=replication-title]"))
         .contains("3 waiting", "12 refused: too few nodes", "4 undecided")
         .contains("1 of 3 caught up", "this node waits for localhost:20002")
         .contains("1 not compared", "28 records repaired here");
@@ -391,7 +392,7 @@ class ConsolePageIT {
             browser.run(
                 "return [...document.querySelectorAll('h1,h2,h3')]"
                     + ".filter(h => h.checkVisibility()).map(h => h.tagName).join(' ')"))
-        .isEqualTo("H1 H2 H2 H2 H2 H3 H3 H2");
+        .isEqualTo("H1 H2 H2 H2 H2 H3 H3 H2 H2");
     assertThat(browser.count("header, main, footer")).isEqualTo(3);
     assertThat(browser.count("table caption, table[aria-labelledby]")).isEqualTo(1);
     assertThat(browser.count("svg[role=img]:not([aria-labelledby])")).isZero();

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.Rectangle;
+import org.openqa.selenium.WebDriver;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -110,6 +112,9 @@ public final class Browser implements AutoCloseable {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
+        // The servers' consoles refer to their makers' sites.
+        "--no-proxy-server",
+        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost",
         "--hide-scrollbars",
         "--window-size=1280,900",
         "--user-data-dir=" + profile);
@@ -122,6 +127,11 @@ public final class Browser implements AutoCloseable {
     complaints();
     requests();
     driver.get(page.toString());
+  }
+
+  /** Returns the driver, for tests that fill in forms. */
+  public WebDriver driver() {
+    return driver;
   }
 
   /** Leaves the page, so that it asks nothing any more. */
@@ -198,13 +208,18 @@ public final class Browser implements AutoCloseable {
 
   /** The whole page as a picture in {@code target/console}. */
   public Path screenshot(String name) {
-    String data =
-        (String)
-            driver
-                .executeCdpCommand(
-                    "Page.captureScreenshot",
-                    Map.of("format", "png", "captureBeyondViewport", true))
-                .get("data");
+    return screenshot(name, Map.of("format", "png", "captureBeyondViewport", true));
+  }
+
+  /** A part of the page as a picture in {@code target/console}. */
+  public Path screenshot(String name, Rectangle part) {
+    Map<String, Object> clip =
+        Map.of("x", part.x, "y", part.y, "width", part.width, "height", part.height, "scale", 1);
+    return screenshot(name, Map.of("format", "png", "clip", clip));
+  }
+
+  private Path screenshot(String name, Map<String, Object> options) {
+    String data = (String) driver.executeCdpCommand("Page.captureScreenshot", options).get("data");
     Path file = Path.of("target", "console", name + ".png");
     try {
       Files.createDirectories(file.getParent());
