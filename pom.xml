@@ -1056,7 +1056,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What users get (docs/release.md): mvn -Prelease package. -->
+      <!-- What users get (docs/design/releases.md): mvn -Prelease package. -->
       <id>release</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>

@@ -26,7 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Plays this client for the conformance kit (docs/conformance.md), which starts it:
+ * Plays this client for the conformance kit (docs/reference/conformance.md), which starts it:
  *
  * <pre>
  * mvn -f clients/java package

@@ -1,4 +1,4 @@
-"""Plays this client for the conformance kit (docs/conformance.md), which starts it.
+"""Plays this client for the conformance kit (docs/reference/conformance.md), which starts it.
 
 mvn -q -Pconformance -Dclient='python clients/python/conformance.py'
 

@@ -1,4 +1,4 @@
-// Plays this client for the conformance kit (docs/conformance.md). Run `npm run build` first.
+// Plays this client for the conformance kit (docs/reference/conformance.md). Run `npm run build` first.
 // With --registry, the client finds the nodes on the chain.
 import { Buffer } from 'node:buffer';
 import process from 'node:process';

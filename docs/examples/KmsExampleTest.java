@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests against a real local node (see docs/dev.md). They need JUnit 5, the Java client, and {@code
+ * Tests against a real local node (see docs/guide/develop.md). They need JUnit 5, the Java client, and {@code
  * nova-kms} on the PATH or in the system property {@code nova-kms.command}.
  */
 class KmsExampleTest {

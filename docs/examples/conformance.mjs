@@ -1,4 +1,4 @@
-// The conformance kit's adapter for client.mjs (docs/conformance.md). Copied into a folder with
+// The conformance kit's adapter for client.mjs (docs/reference/conformance.md). Copied into a folder with
 // client.mjs and its two packages:
 //
 //   mvn -q -Pconformance -Dclient='node /path/to/conformance.mjs'

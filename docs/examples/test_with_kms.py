@@ -1,4 +1,4 @@
-"""Tests against a real local node: run `pytest test_with_kms.py` (see docs/dev.md).
+"""Tests against a real local node: run `pytest test_with_kms.py` (see docs/guide/develop.md).
 
 They need `nova-kms` on the PATH, and the Python client with its extras `eth` and `registry`.
 In your project, move the two fixtures to conftest.py.

@@ -5,7 +5,7 @@
 #     --build-arg BASE_IMAGE=...@sha256:... --build-arg BUILD_IMAGE=...@sha256:... -t nova-kms:enclave .
 #
 # The settings are in the image, so they are measured with it, and everybody can read them: no secret may be
-# among them, and none is needed. docs/deploy-enclave.md says what comes after.
+# among them, and none is needed. docs/guide/enclave.md says what comes after.
 #
 # Both images must be named with their digests, as build arguments or in the next two lines, which pin.sh
 # fills in. BASE_IMAGE is Debian. BUILD_IMAGE has Maven and the JDK from which the image's Java is made.
@@ -29,7 +29,7 @@ COPY server-config/payara server-config/payara
 # modes of files, which depend on the umask of the checkout.
 RUN find . -exec touch {} + && chmod -R u=rwX,go=rX . && sh server-config/enclave/package.sh
 
-# All that this image adds to its base, made so that others can make the same: docs/deploy-enclave.md.
+# All that this image adds to its base, made so that others can make the same: docs/guide/enclave.md.
 ARG PAYARA_MICRO_SHA256=3ad4bf8e17f9e1871aecefd6e84b104f5a08b3242020af995077910f4f914481
 RUN echo "${PAYARA_MICRO_SHA256}  target/server/payara-micro.jar" | sha256sum -c - \
   && sh server-config/enclave/assemble.sh /opt target/server/payara-micro.jar target/nova-kms.war
@@ -46,7 +46,7 @@ ARG KMS_CUSTODIANS
 ARG KMS_CUSTODY_THRESHOLD
 # The wallets that may drain, back up and restore a node over HTTP; an enclave has no JMX.
 ARG KMS_OPERATORS
-# Which images may have the secret; docs/secure.md says when to demand it.
+# Which images may have the secret; docs/design/security.md says when to demand it.
 ARG KMS_PEER_ATTESTATION
 ARG KMS_PEER_MEASUREMENTS
 ARG KMS_PEER_SIGNER
@@ -87,14 +87,14 @@ ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
 # All nodes have the same image: whichever is first makes the secret, and the chain takes one.
 ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
 
-# A node refuses a master secret that is unrelated to the one it served: see docs/recover.md.
+# A node refuses a master secret that is unrelated to the one it served: see docs/guide/recover.md.
 ENV KMS_NEW_SECRET=ask
 
-# A node closes if its light client shows no newer block than this: see docs/membership.md.
+# A node closes if its light client shows no newer block than this: see docs/guide/members.md.
 ENV CHAIN_MAX_AGE_SECONDS=120
 
 # How long nodes keep serving keys and stored values while none of them can read the chain. A
-# majority of hosts can delay a revocation by this long: see docs/registry.md.
+# majority of hosts can delay a revocation by this long: see docs/reference/commands.md#the-registry.
 ENV KMS_CHAIN_GRACE_SECONDS=3600
 
 # It opens warm: the first requests of apps would take many times as long as later ones.

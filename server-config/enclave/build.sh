@@ -54,7 +54,7 @@ cli=$(command -v capsule-cli) || fail "capsule-cli is not on the PATH; install v
   fail "$cli is not the pinned program; install version $version, with the SHA-256 $checksum"
 
 app_id=$(docker image inspect --format '{{.Id}}' nova-kms:enclave) ||
-  fail "there is no image nova-kms:enclave; build it first, as docs/deploy-enclave.md describes"
+  fail "there is no image nova-kms:enclave; build it first, as docs/guide/enclave.md describes"
 runtime_id=$(use_image "$runtime")
 kernel_id=$(use_image "$kernel")
 # The manifest's mode is measured, and would otherwise depend on the umask of the checkout.

@@ -1,4 +1,4 @@
-# The manifest of one node for build.sh and capsule-cli run; docs/deploy-enclave.md says how. It is in the image
+# The manifest of one node for build.sh and capsule-cli run; docs/guide/enclave.md says how. It is in the image
 # that is measured, and everybody can read it: no secret belongs here.
 version: v1                       # the only one
 name: nova-kms                    # of the enclave

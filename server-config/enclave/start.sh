@@ -1,6 +1,6 @@
 #!/bin/sh
 # Starts a node inside an AWS Nitro enclave, where the host name has no address, no name can be looked up,
-# and /tmp does not execute. It takes the settings from its environment (docs/deploy-enclave.md).
+# and /tmp does not execute. It takes the settings from its environment (docs/guide/enclave.md).
 #
 #   start.sh JAR WAR [JAVA_OPTION...]
 #

@@ -166,9 +166,9 @@ tests:
             exp_annotations:
               summary: 'a is closed: secret_unavailable.'
               description: >-
-                docs/troubleshooting.md explains each reason. The node's console and /status show
+                docs/reference/errors.md explains each reason. The node's console and /status show
                 the details. Do not restart a node only because it is closed.
-              runbook: docs/operate.md#check-a-nodes-health
+              runbook: docs/guide/operate.md#check-a-nodes-health
     promql_expr_test:
       - expr: ALERTS{alertname="KmsNodeClosed",alertstate="firing"}
         eval_time: 3m

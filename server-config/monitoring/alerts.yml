@@ -61,7 +61,7 @@ groups:
             Apps get no keys and no data. Read the reason on each node's console before you restart
             anything, because a restart discards the master secret and the data in the node's
             memory.
-          runbook: docs/recover.md
+          runbook: docs/guide/recover.md
 
       - alert: KmsFewNodesServe
         expr: >-
@@ -76,7 +76,7 @@ groups:
           description: >-
             That node may hold the last copy of the master secret and the data. Do not restart it.
             Bring the other nodes back one at a time.
-          runbook: docs/recover.md#most-nodes-are-lost
+          runbook: docs/guide/recover.md#most-nodes-are-lost
 
       - alert: KmsNodeDown
         expr: up{job="nova-kms"} == 0
@@ -89,7 +89,7 @@ groups:
             The process has ended, the machine is unreachable, the node refuses the token or address
             with 403, or Prometheus does not trust its certificate. Try GET /health. If the process
             has ended, start it again.
-          runbook: docs/recover.md#one-node-is-lost
+          runbook: docs/guide/recover.md#one-node-is-lost
 
       # Over all reasons together, since a node in trouble goes from one to another.
       - alert: KmsNodeClosed
@@ -104,9 +104,9 @@ groups:
             {{ with printf "nova_kms_gate_state{instance=%q} == 1" $labels.instance | query }}{{
             . | first | label "state" }}{{ end }}.
           description: >-
-            docs/troubleshooting.md explains each reason. The node's console and /status show the
+            docs/reference/errors.md explains each reason. The node's console and /status show the
             details. Do not restart a node only because it is closed.
-          runbook: docs/operate.md#check-a-nodes-health
+          runbook: docs/guide/operate.md#check-a-nodes-health
 
       - alert: KmsNodeLeftDrained
         expr: nova_kms_gate_state{state="drained"} == 1
@@ -118,7 +118,7 @@ groups:
           description: >-
             An operator closed the node for maintenance. Finish the maintenance and resume the node.
             A restart also resumes it.
-          runbook: docs/upgrade.md
+          runbook: docs/guide/upgrade.md
 
       - alert: KmsGateFlapping
         expr: increase(nova_kms_gate_changes_total{state="open"}[30m]) > 3
@@ -130,7 +130,7 @@ groups:
           description: >-
             The log category io.novakms.gate has the reason for each change. Usually the chain or
             the TEE responds too slowly for the lease.
-          runbook: docs/operate.md#check-a-nodes-health
+          runbook: docs/guide/operate.md#check-a-nodes-health
 
       - alert: KmsNodeRestarting
         expr: changes(process_start_time_seconds{job="nova-kms"}[1h]) > 2
@@ -142,7 +142,7 @@ groups:
             After each start the node must fetch the master secret and the data again. Read the log
             before each start: look for an out-of-memory error, or for a supervisor that restarts
             the node because it is closed.
-          runbook: docs/recover.md#one-node-is-lost
+          runbook: docs/guide/recover.md#one-node-is-lost
 
   - name: nova-kms-heartbeat
     rules:
@@ -158,7 +158,7 @@ groups:
           description: >-
             The latest ticks could not verify the node. Its console shows which step fails, usually
             because of the chain or the TEE.
-          runbook: docs/recover.md#the-chain-is-unreachable
+          runbook: docs/guide/outage.md
 
       - alert: KmsTicksFailing
         expr: instance:nova_kms_ticks_failed:ratio_rate5m > 0.3
@@ -170,7 +170,7 @@ groups:
           description: >-
             The chain, the TEE or a peer does not respond. The console and the log category
             io.novakms.node show which step fails.
-          runbook: docs/operate.md#check-a-nodes-health
+          runbook: docs/guide/operate.md#check-a-nodes-health
 
       - alert: KmsTicksHang
         expr: increase(nova_kms_ticks_broken_total[10m]) > 0
@@ -183,7 +183,7 @@ groups:
           description: >-
             The log category io.novakms.node has the details. Check the memory, garbage collection,
             threads and file systems of the machine.
-          runbook: docs/operate.md#check-a-nodes-health
+          runbook: docs/guide/operate.md#check-a-nodes-health
 
       - alert: KmsNoTicks
         expr: >-
@@ -198,7 +198,7 @@ groups:
           description: >-
             The node is closed and will not recover by itself. Take a thread dump for a bug report,
             and restart the node. The liveness probe also fails.
-          runbook: docs/operate.md#check-a-nodes-health
+          runbook: docs/guide/operate.md#check-a-nodes-health
 
   - name: nova-kms-chain
     rules:
@@ -214,7 +214,7 @@ groups:
             No member can read the chain. Known apps get keys, signatures and stored values, but
             writes fail and revocations do not take effect. Check the RPC provider and the chain. Do
             not restart nodes, because they can't open without the chain.
-          runbook: docs/registry.md#when-the-chain-is-away
+          runbook: docs/guide/outage.md
 
       - alert: KmsChainFailing
         expr: instance:nova_kms_chain_requests_failed:ratio_rate5m > 0.2
@@ -227,7 +227,7 @@ groups:
             If only one node is affected, test its NODE_URL from its machine. If all are affected,
             check the RPC provider and the chain. A node closes, or begins its grace period, if all
             of its requests fail for a whole lease.
-          runbook: docs/recover.md#the-chain-is-unreachable
+          runbook: docs/guide/outage.md
 
       # Fit the ten minutes to the chain: a few times what passes between two blocks.
       - alert: KmsChainStale
@@ -241,7 +241,7 @@ groups:
           description: >-
             The chain or the RPC provider makes no progress, so the node does not see removals and
             revocations. Set CHAIN_MAX_AGE_SECONDS to make nodes close in this case.
-          runbook: docs/recover.md#the-chain-is-unreachable
+          runbook: docs/guide/outage.md
 
   - name: nova-kms-replication
     rules:
@@ -255,7 +255,7 @@ groups:
           description: >-
             KmsRecordBlocksMajority and cluster.unreachable_members in /status name the members that
             do not respond. Start them, or remove their records from the registry.
-          runbook: docs/recover.md#most-nodes-are-lost
+          runbook: docs/guide/recover.md#most-nodes-are-lost
 
       # A node that is cut off sees all others as unreachable, so every node has to agree.
       - alert: KmsRecordBlocksMajority
@@ -270,7 +270,7 @@ groups:
           description: >-
             It counts in every majority, and no node reaches one. Start its node. If the node is gone
             for good, make sure that it is stopped, and remove this record from the registry.
-          runbook: docs/recover.md#most-nodes-are-lost
+          runbook: docs/guide/recover.md#most-nodes-are-lost
 
       - alert: KmsMembershipNotSettled
         expr: max by (cluster, instance) (nova_kms_membership_settled) == 0
@@ -282,7 +282,7 @@ groups:
           description: >-
             Writes need a majority of both the former and the new members until it has settled.
             cluster.membership.awaited in /status names the members that it waits for.
-          runbook: docs/membership.md#membership-changes
+          runbook: docs/design/chain.md#membership-changes
 
       - alert: KmsPeersUnreachable
         expr: nova_kms_peers{state="unreachable"} > 0
@@ -295,7 +295,7 @@ groups:
             cluster.unreachable_members in /status names them. If other nodes reach them, check DNS,
             firewalls and certificates between the nodes. If a node is gone for good, remove its
             record from the registry.
-          runbook: docs/operate.md#add-a-node-remove-a-node
+          runbook: docs/guide/members.md
 
       - alert: KmsPeerRejected
         expr: nova_kms_peers{state="rejected"} > 0
@@ -308,7 +308,7 @@ groups:
             These instances are stopped, not verified or on a revoked version, so they do not count
             as members. The log category io.novakms.peer names each one with the reason. Correct or
             remove their records.
-          runbook: docs/operate.md#add-a-node-remove-a-node
+          runbook: docs/guide/members.md
 
       - alert: KmsMemberUnusable
         expr: sum by (cluster, instance) (nova_kms_peers{state=~"unusable|unknown"}) > 0
@@ -323,7 +323,7 @@ groups:
             or teePubkey, a private address without KMS_ALLOW_PRIVATE_PEERS=true, or a record that
             the provider does not return. cluster.unusable_members in /status has the details.
             Correct the record.
-          runbook: docs/membership.md#a-record-with-a-mistake
+          runbook: docs/guide/members.md#a-record-with-a-mistake
 
       - alert: KmsPushFailing
         expr: nova_kms_peer_push_failing == 1
@@ -336,7 +336,7 @@ groups:
             The peer lacks values that apps wrote to this node. The log category io.novakms.sync
             shows the peer's response. If the peer is gone for good, remove its record from the
             registry.
-          runbook: docs/replication.md
+          runbook: docs/design/replication.md
 
       - alert: KmsWritesNotReplicated
         expr: >-
@@ -351,7 +351,7 @@ groups:
             Too few members for KMS_WRITE_CONCERN acknowledge its writes within
             KMS_WRITE_TIMEOUT_MS. nova_kms_peer_push_failing shows which members fail. Bring them
             back, or remove the records of those that are gone for good, because they still count.
-          runbook: docs/replication.md#when-a-write-is-answered
+          runbook: docs/design/replication.md#when-a-write-is-answered
 
       - alert: KmsReadsUndecided
         expr: >-
@@ -365,7 +365,7 @@ groups:
             The node lacks a value for some keys, and too few members confirm that none exists. Find
             the members that are down or have not caught up (nova_kms_vouching), and bring them
             back. If a member is gone for good, remove its record or declare it lost.
-          runbook: docs/recover.md#most-nodes-are-lost
+          runbook: docs/guide/recover.md#most-nodes-are-lost
 
       - alert: KmsKeysNotProtected
         expr: max by (cluster, instance) (nova_kms_create_only_unprotected_by) > 0
@@ -379,7 +379,7 @@ groups:
             {{ $value }} members run a release without conditional writes, so two instances of an
             app can overwrite each other's new wallet (KMS_CREATE_ONLY_KEYS). The log and the
             console name the members. Upgrade them, or remove them from the registry.
-          runbook: docs/app-api.md#keys-that-are-written-once
+          runbook: docs/reference/routes.md#keys-that-are-written-once
 
       - alert: KmsNotVouching
         expr: max by (cluster, instance) (nova_kms_vouching) == 0
@@ -391,7 +391,7 @@ groups:
           description: >-
             The node still needs the data of the members in node.awaited_members of /status. Do not
             restart another node until this one has caught up.
-          runbook: docs/replication.md#when-a-node-says-that-there-is-no-value
+          runbook: docs/design/replication.md#when-a-node-says-that-there-is-no-value
 
       - alert: KmsCopiesDiffer
         # While apps write, a comparison finds what is on its way.
@@ -410,7 +410,7 @@ groups:
             Comparisons normally repair differences within two SYNC_INTERVAL_SECONDS. Check which
             members the node cannot reach, whether records are refused
             (nova_kms_repair_refused_records), and the log category io.novakms.sync.
-          runbook: docs/replication.md#repair
+          runbook: docs/design/replication.md#repair
 
       - alert: KmsPushLagGrowing
         expr: >-
@@ -427,7 +427,7 @@ groups:
             Apps write faster than the node can push. Check the peer's load and the network. A
             larger SYNC_BATCH_SIZE and a shorter SYNC_INTERVAL_SECONDS help. Drain
             {{ $labels.instance }} before you stop it.
-          runbook: docs/replication.md
+          runbook: docs/design/replication.md
 
       # A peer's series begin with its membership. What it refused before the first scrape is offered
       # again, and counted again.
@@ -444,7 +444,7 @@ groups:
             The two nodes now hold different data. Compare their clocks and limits
             (MAX_KV_VALUE_SIZE_BYTES, MAX_SYNC_PAYLOAD_BYTES). The outcome label of
             nova_kms_merge_records_total on the peer gives the reason.
-          runbook: docs/replication.md#what-is-checked
+          runbook: docs/design/replication.md#what-is-checked
 
       - alert: KmsClockSkew
         expr: >-
@@ -460,7 +460,7 @@ groups:
           description: >-
             The times of records, requests or peers do not match this node's clock. Compare the
             clocks of all nodes, and correct the one that differs.
-          runbook: docs/operate.md#what-it-needs
+          runbook: docs/guide/operate.md#what-it-needs
 
       - alert: KmsVersionsDiffer
         expr: count by (cluster) (count by (cluster, version) (nova_kms_build_info)) > 1
@@ -471,7 +471,7 @@ groups:
           summary: The KMS {{ $labels.cluster }} has run {{ $value }} versions for six hours.
           description: >-
             An upgrade was started but not finished. Upgrade the remaining nodes.
-          runbook: docs/upgrade.md
+          runbook: docs/guide/upgrade.md
 
   - name: nova-kms-requests
     rules:
@@ -489,7 +489,7 @@ groups:
           description: >-
             Status 500 is an internal error: search the log for the X-Request-Id that the app
             received. Status 503 means that the chain, the TEE or too many members were unavailable.
-          runbook: docs/app-api.md
+          runbook: docs/reference/routes.md
 
       - alert: KmsRequestsSlow
         expr: instance:nova_kms_app_request_duration_seconds:p99_5m > 1
@@ -504,7 +504,7 @@ groups:
             Check the CPU load, garbage collection, whether native cryptography is in use
             (nova_kms_crypto_native), and the latency of the chain, on which the node looks up each
             app that it has not seen before.
-          runbook: docs/benchmarks.md
+          runbook: docs/reference/benchmarks.md
 
       # Five times the day's usual, and enough to matter.
       - alert: KmsRefusalsSurge
@@ -520,7 +520,7 @@ groups:
           description: >-
             Likely causes are a faulty new version of an app, a revoked app that keeps calling, or
             an attack. The audit log has the address and wallet of each authenticated caller.
-          runbook: docs/audit.md
+          runbook: docs/reference/audit.md
 
       # Any denial matters: a correct app does not ask for what its own policy forbids.
       - alert: KmsPolicyDenied
@@ -552,7 +552,7 @@ groups:
           description: >-
             Their writes will soon be refused with 507. Ask their developers to delete data, or
             raise MAX_APP_STORAGE_BYTES on every node. The audit log shows which apps write.
-          runbook: docs/app-api.md
+          runbook: docs/reference/routes.md
 
       - alert: KmsStoreNearlyFull
         expr: >-
@@ -567,7 +567,7 @@ groups:
           description: >-
             At the limit, the node refuses the writes of every app with 507, and rejects records
             from other nodes. Raise KMS_MAX_STORE_BYTES and -Xmx on one node at a time.
-          runbook: docs/operate.md
+          runbook: docs/guide/operate.md
 
       - alert: KmsWritesRefusedForSpace
         expr: >-
@@ -580,7 +580,7 @@ groups:
             An app has reached MAX_APP_STORAGE_BYTES, or the store has reached KMS_MAX_STORE_BYTES.
             No stored value is lost. The audit log names the apps. Ask them to delete data, or raise
             the limit on every node.
-          runbook: docs/app-api.md
+          runbook: docs/reference/routes.md
 
       - alert: KmsRequestsWithoutMemory
         expr: >-
@@ -596,7 +596,7 @@ groups:
             Many clients together have filled KMS_REQUEST_MEMORY_BYTES; a single client is limited
             to a share of it. If the traffic is legitimate, raise the setting and -Xmx. Otherwise
             block the traffic in front of the node.
-          runbook: docs/deploy-front.md
+          runbook: docs/guide/deploy.md#on-the-open-internet
 
       # All data is in the heap. Old generations have a limit that counts, others may have none (-1).
       - alert: KmsMemoryNearlyFull
@@ -612,7 +612,7 @@ groups:
             The node exits when it runs out of memory, and the other nodes hold the same data. Raise
             -Xmx on one node at a time. nova_kms_store_bytes shows how much of the heap is stored
             data.
-          runbook: docs/operate.md#what-it-needs
+          runbook: docs/guide/operate.md#what-it-needs
 
   - name: nova-kms-attestation
     rules:
@@ -631,7 +631,7 @@ groups:
             Either a node with an image that is not allowed was started, or an attacker is trying to
             get the secret. The audit events attestation.request and attestation.answer name the
             node, its image and the reason.
-          runbook: docs/upgrade.md#upgrade-with-required-attestation
+          runbook: docs/guide/upgrade.md#upgrade-with-required-attestation
 
       - alert: KmsImageNotProven
         expr: >-
@@ -647,7 +647,7 @@ groups:
             The node keeps serving, but it can't give the master secret to another node, or get it
             back after a restart. node.attestation.problem in /status gives the reason. An enclave
             in debug mode can never prove its image.
-          runbook: docs/secure.md#attestation-between-nodes
+          runbook: docs/design/security.md#attestation-between-nodes
 
   - name: nova-kms-custody
     rules:
@@ -708,7 +708,7 @@ groups:
             Custody files from before a rotation can't recover the cluster. Give the custodians the
             file that nova-kms rotate prepare saved, or the one from GET /custody, and have them
             rehearse with it.
-          runbook: docs/rotate.md#after-the-commit
+          runbook: docs/guide/rotate.md#after-the-commit
 
   - name: nova-kms-rotation
     rules:
@@ -725,7 +725,7 @@ groups:
             Any reset of the hash puts a prepared rotation into effect. Run nova-kms rotate status,
             and then commit or abort. If nobody started it, look for admin.rotate_prepare and
             rotation.held in the audit log.
-          runbook: docs/rotate.md#if-a-step-fails
+          runbook: docs/guide/rotate.md#if-a-step-fails
 
       - alert: KmsSecretReplaced
         expr: max by (cluster, instance) (nova_kms_secret_replaced) > 0
@@ -736,7 +736,7 @@ groups:
           description: >-
             Every key has changed, and all values read as absent. The node still has the former
             secret and its data. Do not restart an enclave.
-          runbook: docs/recover.md#an-unrelated-secret-is-on-the-chain
+          runbook: docs/guide/recover.md#an-unrelated-secret-is-on-the-chain
 
       - alert: KmsJournalNeedsConsent
         expr: max by (cluster, instance) (nova_kms_gate_state{state="journal_needs_consent"}) == 1
@@ -750,7 +750,7 @@ groups:
             and budgets may fail everywhere. Start all members. If the node stays closed and you
             trust its disk, run 'nova-kms node read-older-journal --node URL' for
             {{ $labels.instance }}.
-          runbook: docs/rotate.md#a-journal-from-before-a-rotation
+          runbook: docs/guide/rotate.md#a-journal-from-before-a-rotation
 
       - alert: KmsJournalNotRewritten
         expr: >-
@@ -764,7 +764,7 @@ groups:
             After a restart, the node would need the other members or an operator's consent to get
             its data back. Check that its disk has space for a second copy of the data, and read its
             log.
-          runbook: docs/rotate.md#a-journal-from-before-a-rotation
+          runbook: docs/guide/rotate.md#a-journal-from-before-a-rotation
 
   - name: nova-kms-journal
     rules:
@@ -780,7 +780,7 @@ groups:
           description: >-
             If all nodes lose their data, everything written since the last backup is lost. Check
             the job that runs "nova-kms node backup". Adjust this rule if you back up less often.
-          runbook: docs/steer.md#backups
+          runbook: docs/guide/operate.md#backups
 
       - alert: KmsJournalNotWriting
         expr: >-
@@ -797,7 +797,7 @@ groups:
             space on the disk of KMS_DATA_DIR, and the node continues by itself. If it is
             no_segment, check the disk and the permissions of the directory. If it is failed, check
             the disk and restart the node.
-          runbook: docs/recover.md#a-journal-that-cant-be-used
+          runbook: docs/guide/recover.md#a-journal-that-cant-be-used
 
       - alert: KmsJournalLagging
         expr: >-
@@ -812,7 +812,7 @@ groups:
           description: >-
             No sync of the journal has finished for 30 seconds, and writes are waiting. Check the
             disk of KMS_DATA_DIR, and which other programs write to it.
-          runbook: docs/operate.md#the-journals-disk
+          runbook: docs/guide/operate.md#the-journals-disk
 
   - name: nova-kms-certificates
     rules:
@@ -826,7 +826,7 @@ groups:
           description: >-
             Write a renewed key store over the old one. The node loads it within seconds, without a
             restart.
-          runbook: docs/certificates.md#renew-a-certificate
+          runbook: docs/guide/deploy.md#renew-a-certificate
 
       # Prometheus itself rejects an expired certificate, so the rule uses the last value that it read.
       - alert: KmsCertificateExpired
@@ -838,7 +838,7 @@ groups:
           description: >-
             Apps and peers cannot connect, and the node is not ready. Write a renewed key store over the
             old one. Do not restart the node: it loads the file within seconds.
-          runbook: docs/certificates.md#renew-a-certificate
+          runbook: docs/guide/deploy.md#renew-a-certificate
 
       - alert: KmsCertificateNotLoaded
         expr: nova_kms_tls_reload_failed == 1
@@ -850,7 +850,7 @@ groups:
           description: >-
             The node keeps its current certificate, but would have none after a restart. Its log says
             what is wrong with the file.
-          runbook: docs/certificates.md#if-the-new-file-is-bad
+          runbook: docs/guide/deploy.md#renew-a-certificate
 
   - name: nova-kms-libraries
     rules:
@@ -866,7 +866,7 @@ groups:
             The node uses Bouncy Castle or the JDK instead, and is several times slower. The WAR
             includes native libraries for Linux on x86-64 with glibc. The startup log says why they
             were not loaded.
-          runbook: docs/benchmarks.md
+          runbook: docs/reference/benchmarks.md
 
   - name: nova-kms-logs
     rules:
@@ -880,4 +880,4 @@ groups:
           description: >-
             Check that the process's output is being read, and that the disk of the log has space.
             With KMS_AUDIT_REQUIRED=true, the node refuses apps until it can write its audit log.
-          runbook: docs/audit.md#if-the-log-cannot-be-written
+          runbook: docs/reference/audit.md#if-the-log-cannot-be-written

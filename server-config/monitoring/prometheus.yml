@@ -1,5 +1,5 @@
 # How Prometheus scrapes the nodes of a Nova KMS. Merge it into your prometheus.yml, or start from it
-# and change what is in capitals. docs/monitor.md explains it.
+# and change what is in capitals. docs/reference/metrics.md explains it.
 
 global:
   # A node's gate is a lease of three ticks: 45 seconds by default, 15 under the profile "prod".

@@ -14,7 +14,7 @@ from nova_kms.testing import FakeKms
 
 def run_lock_recipe(kms: NovaKms) -> dict[str, Any]:
     """Returns the names that the recipe defines."""
-    page = (REPOSITORY / "docs" / "app-api.md").read_text(encoding="utf-8")
+    page = (REPOSITORY / "docs" / "guide" / "keys-and-values.md").read_text(encoding="utf-8")
     examples = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
     (recipe,) = (example for example in examples if "def acquire" in example)
     names: dict[str, Any] = {"kms": kms}

@@ -2,7 +2,7 @@
 pragma solidity ^0.8.24;
 
 /// @title A contract that knows who signed a message
-/// @notice The devnet's scene asks it, and docs/signing.md shows it.
+/// @notice The devnet's scene asks it, and docs/examples/MessageSigner.sol shows it.
 contract MessageSigner {
     /// @notice Who signed `message` as wallets do (EIP-191); zero where that is no signature.
     function signerOf(string calldata message, bytes32 r, bytes32 s, uint8 v) external pure returns (address) {

@@ -1,4 +1,4 @@
-// Why a gate is closed, and what an operator does about it. docs/troubleshooting.md has the same table.
+// Why a gate is closed, and what an operator does about it. docs/reference/errors.md has the same table.
 
 /** By reason code: what it means, and what to do. */
 export const REASONS = {
@@ -40,15 +40,15 @@ export const REASONS = {
   },
   secret_rolled_back: {
     means: 'the chain shows the hash of an earlier generation of the master secret, or of a cancelled rotation, for example after a reorganization; this node keeps its secret and data',
-    todo: 'do not restart it; have the owner reset the hash: see \'A wrong hash on the chain\' in docs/rotate.md',
+    todo: 'do not restart it; have the owner reset the hash: see \'A wrong hash on the chain\' in docs/guide/rotate.md',
   },
   secret_needs_consent: {
     means: 'the chain names a master secret unrelated to the one that this node served, or it has no hash while a data directory shows an earlier secret',
-    todo: 'do not restart the node; start a member that has the former secret, or see \'An unrelated secret is on the chain\' in docs/recover.md; to give the former secret up, run the command in the detail',
+    todo: 'do not restart the node; start a member that has the former secret, or see \'An unrelated secret is on the chain\' in docs/guide/recover.md; to give the former secret up, run the command in the detail',
   },
   secret_wrong_origin: {
     means: 'the chain names a master secret that does not match KMS_SECRET_ORIGIN',
-    todo: 'correct the setting if it is wrong; otherwise see \'An unrelated secret is on the chain\' in docs/recover.md',
+    todo: 'correct the setting if it is wrong; otherwise see \'An unrelated secret is on the chain\' in docs/guide/recover.md',
   },
   secret_unreadable: {
     means: 'this node can\'t read a .secrets file beside its keystore, which may hold the master secret or a later generation',
@@ -68,11 +68,11 @@ export const REASONS = {
   },
   journal_unusable: {
     means: 'this node can\'t use the journal in KMS_DATA_DIR: it belongs to another user, lacks permissions, is read-only, is open in another process, is from a later release or is damaged, or its disk is full or failing',
-    todo: 'do what the detail says; see \'A journal that can\'t be used\' in docs/recover.md',
+    todo: 'do what the detail says; see \'A journal that can\'t be used\' in docs/guide/recover.md',
   },
   journal_needs_consent: {
     means: 'this node has only a journal from before a rotation, which could be forged, and too few members have caught up to give it the data',
-    todo: 'start the other members; if that does not help, see \'A journal from before a rotation\' in docs/rotate.md',
+    todo: 'start the other members; if that does not help, see \'A journal from before a rotation\' in docs/guide/rotate.md',
   },
   awaiting_copy: {
     means: 'this node generated the master secret, and no other member has a copy yet',
@@ -80,11 +80,11 @@ export const REASONS = {
   },
   awaiting_snapshot: {
     means: 'this node has the secret, but no member has sent it the data yet',
-    todo: 'start another member; if no member with the data will come back, declare that with NodeControl lost: see docs/recover.md',
+    todo: 'start another member; if no member with the data will come back, declare that with NodeControl lost: see docs/guide/recover.md',
   },
   snapshot_too_large: {
     means: 'the members send their data only in one piece, which is larger than this node or its TEE accepts',
-    todo: 'see \'A snapshot that is too large\' in docs/replication.md',
+    todo: 'see \'A snapshot that is too large\' in docs/design/replication.md',
   },
   warming_up: {
     means: 'this node is sending requests to itself, so that the first app gets quick responses',
@@ -112,7 +112,7 @@ export const REASONS = {
   },
   drained: {
     means: 'an operator drained this node, and nothing else keeps it closed',
-    todo: 'resume it, or restart it',
+    todo: 'resume it, or set KMS_DRAIN to false if that drained it',
   },
   stopping: {
     means: 'the node is shutting down',

@@ -6,6 +6,7 @@ import io.novakms.hostile.AttackedServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,8 +41,10 @@ class DocsTest {
   private static final Pattern SOURCE =
       Pattern.compile("`((?:src|server-config|docs|clients)/[\\w./-]*\\w)`");
 
+  private static final Pattern CITATION = Pattern.compile("docs/[a-z/-]+\\.md(#[\\w-]+)?");
+
   static Stream<Path> documents() throws IOException {
-    try (Stream<Path> docs = Files.list(ROOT.resolve("docs"))) {
+    try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
       return Stream.concat(
           Stream.of("README.md", "SECURITY.md", "CONTRIBUTING.md", "CHANGELOG.md")
               .map(ROOT::resolve),
@@ -90,7 +93,7 @@ class DocsTest {
 
   @Test
   void everyAttackThatIsPlayedIsExplained() {
-    String explained = text(ROOT.resolve("docs/secure.md"));
+    String explained = text(ROOT.resolve("docs/design/security.md"));
     assertThat(AttackedServer.attacks().keySet())
         .allSatisfy(attack -> assertThat(explained).containsIgnoringCase(attack));
     assertThat(explained).contains(AttackedServer.attacksOverHttp2().keySet());
@@ -111,7 +114,38 @@ class DocsTest {
         }
       }
     }
-    assertThat(found).containsAll(documents().toList());
+    assertThat(found).containsAll(documents().filter(page -> !isRedirect(page)).toList());
+    assertThat(found).as("links must not lead through redirects").noneMatch(DocsTest::isRedirect);
+  }
+
+  @Test
+  void everyPathThatAReleaseCitesStillLeadsToThePage() throws IOException {
+    assertThat(Files.readAllLines(ROOT.resolve("src/test/resources/released/manual-paths.txt")))
+        .filteredOn(line -> !line.startsWith("#"))
+        .isNotEmpty()
+        .allMatch(path -> leadsSomewhere(Path.of("README.md"), path));
+  }
+
+  @Test
+  void everyPathThatTheProductCitesLeadsStraightToThePage() throws IOException {
+    List<String> cited = new ArrayList<>();
+    for (String directory : List.of("src/main", "server-config", "docs/examples")) {
+      try (Stream<Path> files = Files.walk(ROOT.resolve(directory))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+          matches(CITATION, text).map(MatchResult::group).forEach(cited::add);
+        }
+      }
+    }
+
+    assertThat(cited)
+        .isNotEmpty()
+        .allMatch(path -> leadsSomewhere(Path.of("README.md"), path))
+        .noneMatch(path -> isRedirect(target(Path.of("README.md"), path)));
+  }
+
+  private static boolean isRedirect(Path page) {
+    return text(page).startsWith("# Moved\n");
   }
 
   @ParameterizedTest

@@ -35,11 +35,11 @@ import org.web3j.crypto.ECKeyPair;
 import org.web3j.crypto.Sign;
 
 /**
- * The worked example of {@code docs/protocol.md}, computed with what Java and web3j have, as a
- * reader would, and not with the product.
+ * The worked example of {@code docs/design/protocol.md}, computed with what Java and web3j have, as
+ * a reader would, and not with the product.
  */
 class ProtocolDocTest {
-  private static final Path PAGE = Path.of("docs", "protocol.md");
+  private static final Path PAGE = Path.of("docs", "design", "protocol.md");
   private static final Pattern BLOCK = Pattern.compile("```\n(.*?)```", Pattern.DOTALL);
   private static final Pattern LINE = Pattern.compile("(\\S.*?) {2,}(\\S+)");
 

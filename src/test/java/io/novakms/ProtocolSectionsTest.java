@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@code docs/protocol.md} has every section that the sources cite by its number. */
+/**
+ * Checks that {@code docs/design/protocol.md} has every section that the sources cite by its
+ * number.
+ */
 class ProtocolSectionsTest {
   private static final Pattern HEADING = Pattern.compile("(?m)^## (\\d+)\\. ");
   private static final Pattern COMMENT_BREAK = Pattern.compile("\\s*\\n\\s*(?:\\*|//|#)?\\s*");
@@ -24,7 +27,7 @@ class ProtocolSectionsTest {
   void everyCitedSectionHasAHeading() throws IOException {
     List<String> headings =
         HEADING
-            .matcher(Files.readString(Path.of("docs/protocol.md")))
+            .matcher(Files.readString(Path.of("docs/design/protocol.md")))
             .results()
             .map(heading -> heading.group(1))
             .toList();

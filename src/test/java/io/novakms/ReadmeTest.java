@@ -35,7 +35,7 @@ class ReadmeTest {
   }
 
   private static List<Matcher> reasons() throws IOException {
-    return Files.readAllLines(Path.of("docs", "troubleshooting.md")).stream()
+    return Files.readAllLines(Path.of("docs", "reference", "errors.md")).stream()
         .map(ROW::matcher)
         .filter(Matcher::matches)
         .toList();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ThreatModelTest {
   @Test
   void everyAttackInTheManualHasTests() throws IOException {
-    String page = Files.readString(Path.of("docs/secure.md"));
+    String page = Files.readString(Path.of("docs/design/security.md"));
     String tables =
         page.substring(page.indexOf("## Attacks and defenses"), page.indexOf("## Hostile"));
     List<String> attacks =

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * The catalogue of every setting: the one source of names and bounds. Defaults are in {@link
  * PackagedDefaults}, except those that must not count as set. What each is for is in {@link
- * KmsConfig} and {@code docs/configuration.md}, which a test holds against the catalogue.
+ * KmsConfig} and {@code docs/reference/settings.md}, which a test holds against the catalogue.
  */
 final class Settings {
   private static final int MINUTE = 60;

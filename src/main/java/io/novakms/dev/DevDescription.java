@@ -12,7 +12,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Describes a development cluster in JSON, for test harnesses (docs/dev.md). */
+/** Describes a development cluster in JSON, for test harnesses (docs/guide/develop.md). */
 record DevDescription(
     NodeAddress node, URI rpc, MasterSecret secret, Path settingsFile, Path ownerKeyFile) {
   private static final String CLIENT = "NOVA_KMS_CLIENT_";

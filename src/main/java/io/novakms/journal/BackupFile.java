@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * A backup: a header, frames as in a segment, and a seal, behind which there is nothing
- * (docs/journal.md). One object writes or reads one file; not thread-safe.
+ * (docs/design/journal.md). One object writes or reads one file; not thread-safe.
  */
 final class BackupFile implements Closeable {
   private static final int BUFFER_BYTES = 1 << 20;

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** A record of an app, to and from the plaintext of a frame (docs/journal.md). */
+/** A record of an app, to and from the plaintext of a frame (docs/design/journal.md). */
 final class EntryCodec {
   private static final byte FORMAT = 1;
   private static final byte VALUE = 0;

@@ -7,11 +7,11 @@ import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
- * Frames of one file, to and from bytes (docs/journal.md). The checksum covers the number of the
- * segment and the place in it, so that no frame counts anywhere but where it was written; so does
- * the nonce, together with the kind and the beginning of the batch, so that the cipher confirms all
- * of that. No nonce serves for two different texts: a place is written once, or again with the
- * same.
+ * Frames of one file, to and from bytes (docs/design/journal.md). The checksum covers the number of
+ * the segment and the place in it, so that no frame counts anywhere but where it was written; so
+ * does the nonce, together with the kind and the beginning of the batch, so that the cipher
+ * confirms all of that. No nonce serves for two different texts: a place is written once, or again
+ * with the same.
  */
 final class FrameCodec {
   /** "NJ" in ASCII. */

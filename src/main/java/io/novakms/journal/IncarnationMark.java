@@ -32,7 +32,7 @@ public record IncarnationMark(
     }
   }
 
-  /** The plaintext of a frame that says it (docs/journal.md). */
+  /** The plaintext of a frame that says it (docs/design/journal.md). */
   byte[] encoded() {
     ByteBuffer buffer = ByteBuffer.allocate(FIXED_BYTES + known.size() * MEMBER_BYTES);
     buffer.put(FORMAT).put(isComplete ? COMPLETE : 0).putLong(incarnation).putLong(atMs);

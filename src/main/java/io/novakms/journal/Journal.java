@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A log of sealed records on disk (docs/journal.md).
+ * A log of sealed records on disk (docs/design/journal.md).
  *
  * <p>Guarantees:
  *

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The first {@link #BYTES} bytes of a file (docs/journal.md). The key of the file is derived from
- * all of them.
+ * The first {@link #BYTES} bytes of a file (docs/design/journal.md). The key of the file is derived
+ * from all of them.
  *
  * @param purpose what the file is
  * @param number of a segment, from 1; 0 of a backup

@@ -34,7 +34,7 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
     ALL_REMOVED
   }
 
-  /** Keeps it in {@code KMS_DATA_DIR} (docs/journal.md). Not thread-safe. */
+  /** Keeps it in {@code KMS_DATA_DIR} (docs/design/journal.md). Not thread-safe. */
   static final class Store {
     private static final System.Logger LOG = LogContext.logger("io.novakms.node");
     private static final String FILE = "membership";

@@ -93,7 +93,7 @@ final class GenerationRule {
                     "the chain has no hash, and "
                         + fact
                         + ", so this node generates none. Start or repair a member that has the"
-                        + " secret, or see 'If the chain has no hash' in docs/custody.md."
+                        + " secret, or see 'If the chain has no hash' in docs/guide/custody.md."
                         + TO_START_OVER));
   }
 

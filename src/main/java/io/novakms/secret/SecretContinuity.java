@@ -130,7 +130,7 @@ public final class SecretContinuity {
           Level.ERROR,
           "the master secret {0} has replaced the unrelated secret {1}: every key has changed, and"
               + " the values of apps read as absent. If that was not intended, see 'An unrelated"
-              + " secret is on the chain' in docs/recover.md. KMS_NEW_SECRET=ask prevents it",
+              + " secret is on the chain' in docs/guide/recover.md. KMS_NEW_SECRET=ask prevents it",
           secret.hash(),
           former.get());
     }
@@ -145,7 +145,7 @@ public final class SecretContinuity {
             + ", and none of its generations matches KMS_SECRET_ORIGIN, which is "
             + origin.orElseThrow()
             + ": correct the setting, or see 'An unrelated secret is on the chain' in"
-            + " docs/recover.md");
+            + " docs/guide/recover.md");
   }
 
   private static NotYet needsConsent(MasterSecret secret, String former) {
@@ -155,7 +155,7 @@ public final class SecretContinuity {
             + former
             + ", which this node served. With it, every key would change and all values would read"
             + " as absent. To keep the former secret, see 'An unrelated secret is on the chain' in"
-            + " docs/recover.md. To give it up, run 'nova-kms node use-secret "
+            + " docs/guide/recover.md. To give it up, run 'nova-kms node use-secret "
             + secret.hash()
             + "'");
   }

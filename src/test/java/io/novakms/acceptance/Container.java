@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * An image of {@code server-config/docker} in a container, as {@code docs/deploy-containers.md} has
+ * An image of {@code server-config/docker} in a container, as {@code docs/guide/containers.md} has
  * it run, but for the network: it has none, and {@link ContainerWays} lead in and out.
  */
 final class Container implements ServerUnderTest {

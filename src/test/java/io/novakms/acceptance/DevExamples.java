@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the pytest example of docs/dev.md as a user would, outside the checkout. */
+/** Runs the pytest example of docs/guide/develop.md as a user would, outside the checkout. */
 final class DevExamples {
   private static final String EXAMPLE = "test_with_kms.py";
 

@@ -188,7 +188,7 @@ final class WildFly implements ServerUnderTest {
     ended();
   }
 
-  /** For some hundredths of a second it says 404 by itself: see docs/deploy-wildfly.md. */
+  /** For some hundredths of a second it says 404 by itself: see docs/guide/deploy.md#wildfly. */
   @Override
   public boolean stopsListeningFirst() {
     return false;

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -155,10 +154,10 @@ record Release(String name, Path war, Path files) {
   /** The commands by which its manual has operators start Payara Micro. */
   String microCommands() {
     try {
-      String manual =
-          Files.readString(
-              files.resolve("docs").resolve("deploy-payara.md"), StandardCharsets.UTF_8);
-      String begin = "```sh\n";
+      Path page = files.resolve("docs/guide/deploy.md");
+      boolean hasGuide = Files.exists(page);
+      String manual = Files.readString(hasGuide ? page : files.resolve("docs/deploy-payara.md"));
+      String begin = hasGuide ? "```bash\n" : "```sh\n";
       int from = manual.indexOf(begin, manual.indexOf("## Payara Micro")) + begin.length();
       return manual.substring(from, manual.indexOf("```", from));
     } catch (IOException e) {

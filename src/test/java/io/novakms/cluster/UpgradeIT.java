@@ -22,9 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Three nodes of a former release are upgraded one after the other while an app works and, since
- * release 1.2.0, spends a budget, and taken back, as {@code docs/upgrade.md} says. Releases before
- * 1.1.0 run on Payara 6 and Java 17, and later ones on the server and JDK of the build. {@code
- * -Dkms.release=COMMIT} tries one release only.
+ * release 1.2.0, spends a budget, and taken back, as {@code docs/guide/upgrade.md} says. Releases
+ * before 1.1.0 run on Payara 6 and Java 17, and later ones on the server and JDK of the build.
+ * {@code -Dkms.release=COMMIT} tries one release only.
  */
 @Tag("long")
 class UpgradeIT {

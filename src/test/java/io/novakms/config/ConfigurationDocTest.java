@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Holds the documentation and the application's file of defaults against the catalogue. */
 class ConfigurationDocTest {
-  private static final Path DOCUMENT = Path.of("docs", "configuration.md");
+  private static final Path DOCUMENT = Path.of("docs", "reference", "settings.md");
   private static final String UNDER = ", under the `%s` profile `%s`";
 
   /** Settings with a default that are not in the file, for the reasons that it gives itself. */

@@ -27,7 +27,7 @@ final class ConformanceMain {
     if (command.isBlank()) {
       System.err.println(
           "which client? Name the command of its adapter: -Dclient='python adapter.py'."
-              + " docs/conformance.md says what it has to do");
+              + " docs/reference/conformance.md says what it has to do");
       System.exit(NOT_PLAYED);
     }
     // What honest nodes write to their logs is of no use to the author of a client.

@@ -81,7 +81,7 @@ class KitTest {
 
   @Test
   void pageNamesWhatTheDeployedRuntimeGetsWrong() throws IOException {
-    String page = Files.readString(Path.of("docs", "conformance.md"));
+    String page = Files.readString(Path.of("docs", "reference", "conformance.md"));
     String list = page.substring(page.indexOf("it gets wrong:"));
     Set<String> named =
         Pattern.compile("(?m)^- (.+)$")

@@ -39,7 +39,7 @@ import org.web3j.abi.datatypes.generated.Uint32;
 /** The page on proofs shows the real example contract, and the gas that anvil measures. */
 @ExtendWith(AnvilExtension.class)
 class ProofsDocTest {
-  private static final Path PAGE = Path.of("docs/proofs.md");
+  private static final Path PAGE = Path.of("docs/guide/signing.md");
   private static final String URL = "https://node.example";
   private static final int RESTARTS = 300;
   private static final JsonNode PROOF = ProofCases.FILE.at("/proofs/genuine");

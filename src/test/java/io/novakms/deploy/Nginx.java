@@ -39,8 +39,9 @@ final class Nginx implements AutoCloseable {
 
   /**
    * Starts it in front of the server at port {@code behind}, whose certificate is for {@code name};
-   * the file is filled in as {@code docs/deploy-front.md} says. Where the machine has none, the
-   * tests of the calling class are skipped; with {@code -Dkms.nginx=required} they fail.
+   * the file is filled in as {@code docs/guide/deploy.md#on-the-open-internet} says. Where the
+   * machine has none, the tests of the calling class are skipped; with {@code -Dkms.nginx=required}
+   * they fail.
    */
   static Nginx start(Path directory, CertificateAuthority authority, int behind, String name)
       throws IOException, GeneralSecurityException {

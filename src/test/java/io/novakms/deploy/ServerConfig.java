@@ -68,7 +68,7 @@ final class ServerConfig {
   /** The names of all settings that there are, and those that servers and Kubernetes add. */
   static Set<String> knownNames() throws IOException {
     Set<String> names = new TreeSet<>(NOT_SETTINGS);
-    Files.readAllLines(Path.of("docs", "configuration.md")).stream()
+    Files.readAllLines(Path.of("docs", "reference", "settings.md")).stream()
         .filter(line -> line.startsWith("| `"))
         .flatMap(line -> SETTING_OF_TABLE.matcher(line.split("\\|")[1]).results())
         .forEach(name -> names.add(name.group(1)));

@@ -76,7 +76,7 @@ class ExampleClientTest extends ServedNode {
       ObjectNode file = StrictJson.object(Files.readString(Path.of(devnet)));
       Files.writeString(Path.of(devnet), file.put("rpcUrl", anvil.url().toString()).toString());
 
-      assertThat(client.runScript(example("js"), devnet))
+      assertThat(client.runScript(example("treasury.mjs"), devnet))
           .isEqualTo("sent by " + run("address", "treasury") + ", status 0x1");
     }
   }
@@ -84,7 +84,7 @@ class ExampleClientTest extends ServedNode {
   @Test
   void contractOfThePageIsTheOneThatTheDevnetAsks() throws Exception {
     assertThat(Files.readString(Path.of("src", "devnet", "solidity", "MessageSigner.sol")))
-        .containsIgnoringWhitespaces(example("solidity"));
+        .containsIgnoringWhitespaces(example("MessageSigner.sol").split("\\{", 2)[1]);
   }
 
   @Test
@@ -102,9 +102,7 @@ class ExampleClientTest extends ServedNode {
     assertThat(run("get", "ключ/1")).isEqualTo("(none)");
   }
 
-  /** The first code in {@code language} on the page about signing. */
-  private static String example(String language) throws Exception {
-    String page = Files.readString(Path.of("docs", "signing.md"));
-    return page.split("```" + language + "\n", 2)[1].split("```", 2)[0];
+  private static String example(String name) throws Exception {
+    return Files.readString(Path.of("docs", "examples", name));
   }
 }

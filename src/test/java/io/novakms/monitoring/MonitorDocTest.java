@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Holds {@code docs/monitor.md} against the metrics of a node. */
+/** Holds {@code docs/reference/metrics.md} against the metrics of a node. */
 class MonitorDocTest {
   private static final Pattern METRIC = Pattern.compile("`(nova_kms_[a-z0-9_]+)`");
 

@@ -15,7 +15,7 @@ final class MonitoringFiles {
   static final Path ALERT_TESTS = DIRECTORY.resolve("alerts.test.yml");
   static final Path PROMETHEUS = DIRECTORY.resolve("prometheus.yml");
   static final Path DASHBOARD = DIRECTORY.resolve(Path.of("grafana", "nova-kms.json"));
-  static final Path DOCUMENT = Path.of("docs", "monitor.md");
+  static final Path DOCUMENT = Path.of("docs", "reference", "metrics.md");
   static final Path METRICS = Path.of("src", "test", "resources", "monitoring", "metrics.txt");
 
   private MonitoringFiles() {}

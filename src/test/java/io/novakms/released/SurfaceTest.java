@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Released is released: what users rely on stays as it is. What is new is free until it is
- * recorded, which each release does ({@code docs/release.md}).
+ * recorded, which each release does ({@code docs/design/releases.md}).
  */
 class SurfaceTest {
   @ParameterizedTest

@@ -127,7 +127,7 @@ class RequestIdsTest {
         .isGreaterThan(first.path("updated_at_ms").asLong());
   }
 
-  /** The recipe in docs/app-api.md. */
+  /** The recipe in docs/reference/routes.md. */
   @Test
   void newLockHolderFencesOutTheFormerOneByRewritingTheData() {
     calls = new DataCalls(3);

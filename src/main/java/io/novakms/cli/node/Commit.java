@@ -165,7 +165,7 @@ record Commit(
           "The chain has the unexpected hash "
               + landed.get()
               + ". A reorganization may have removed the rotation, or another instance set it. Keep"
-              + " the nodes running, and see 'A wrong hash on the chain' in docs/rotate.md.");
+              + " the nodes running, and see 'A wrong hash on the chain' in docs/guide/rotate.md.");
     }
     String text = "The new hash landed: generation " + target.generation() + " is in effect.";
     output.progress("The chain has the new hash " + target.hash() + ".");

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
           + " if the chain names it, and offers its hash if the chain has none. This lasts for one"
           + " hour, or until the node restarts.",
       "With a secret that is unrelated to the former one, every key changes and all values read as"
-          + " absent. See docs/recover.md."
+          + " absent. See docs/guide/recover.md."
     },
     footer = {
       "  nova-kms node use-secret 0x"

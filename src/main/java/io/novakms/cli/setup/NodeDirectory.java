@@ -101,7 +101,7 @@ final class NodeDirectory {
     NewDirectory.create(path);
     ToolFiles.createForOwner(
         path.resolve(SETTINGS),
-        "# The node's settings: see docs/configuration.md.\n" + settingsText);
+        "# The node's settings: see docs/reference/settings.md.\n" + settingsText);
     ToolFiles.createForOwner(
         path.resolve(TLS_PROPERTIES),
         "javax.net.ssl.keyStore="

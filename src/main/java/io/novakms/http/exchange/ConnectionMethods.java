@@ -35,7 +35,7 @@ final class ConnectionMethods {
             LOG.log(
                 Level.WARNING,
                 "this server is neither Payara nor WildFly, so the node cannot close the"
-                    + " connections of slow clients; put it behind a front (docs/deploy-front.md)");
+                    + " connections of slow clients; put it behind a front (docs/guide/deploy.md#on-the-open-internet)");
       }
     } catch (NoSuchMethodException e) {
       support.reportMissing(e.getMessage());

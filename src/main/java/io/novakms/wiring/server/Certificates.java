@@ -61,7 +61,7 @@ public class Certificates {
       LOG.log(
           Level.ERROR,
           "the node cannot find this server's TLS listeners, so it neither monitors nor reloads"
-              + " their certificates; use a server version that docs/deploy.md lists",
+              + " their certificates; use a server version that docs/guide/deploy.md lists",
           cause);
     }
     isFailing = true;

@@ -41,7 +41,7 @@ final class PayaraListening {
 
   static final String CANNOT_CONTROL =
       "the node cannot control the listeners of this Payara, so clients may not reach it and it is"
-          + " not ready; use a server version that docs/deploy.md lists";
+          + " not ready; use a server version that docs/guide/deploy.md lists";
 
   private static final String NO_PORT = "no_open_port";
 

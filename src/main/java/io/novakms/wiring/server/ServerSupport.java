@@ -37,7 +37,7 @@ public class ServerSupport {
         Level.ERROR,
         "this server has no method {0}, which the node needs to protect itself from slow and"
             + " pipelining clients, so the node is not ready; use a server version that"
-            + " docs/deploy.md lists",
+            + " docs/guide/deploy.md lists",
         method);
   }
 

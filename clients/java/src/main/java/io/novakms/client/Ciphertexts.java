@@ -14,7 +14,10 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
 import org.bouncycastle.crypto.params.HKDFParameters;
 
-/** The ciphertext format that all Nova KMS clients share (docs/generations.md). */
+/**
+ * The ciphertext format that all Nova KMS clients share
+ * (docs/guide/keys-and-values.md#after-a-rotation).
+ */
 final class Ciphertexts {
   /** The derivation path of the root key, and the HKDF info of each message's key. */
   static final String PATH = "nova-kms/encrypt/v1";

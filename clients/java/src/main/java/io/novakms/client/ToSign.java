@@ -52,7 +52,8 @@ public final class ToSign {
   /**
    * A transaction of Ethereum. For secp256k1 only.
    *
-   * @param json the fields that docs/signing.md names, such as {@code chain_id} and {@code nonce}
+   * @param json the fields that docs/guide/signing.md names, such as {@code chain_id} and {@code
+   *     nonce}
    */
   public static ToSign transaction(String json) {
     return converted("transaction", Json.usersObject("a transaction", json));
@@ -60,7 +61,7 @@ public final class ToSign {
 
   /**
    * A transaction as a map, with the field names of {@code eth_signTransaction} or of
-   * docs/signing.md. Amounts may be {@link BigInteger}s, and data may be a byte array.
+   * docs/guide/signing.md. Amounts may be {@link BigInteger}s, and data may be a byte array.
    */
   public static ToSign transaction(Map<String, ?> fields) {
     return converted("transaction", fields);

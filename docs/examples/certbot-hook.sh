@@ -1,0 +1,22 @@
+#!/bin/sh
+# Renews a node's key store. Save it as /etc/letsencrypt/renewal-hooks/deploy/nova-kms, make it
+# executable, and fill in the certificate's name, the server's user and the two paths. To create the
+# first key store, run it once with RENEWED_LINEAGE set to the certificate's directory.
+#
+# The password is in tls.properties on Payara Micro, and in server.env on the other servers. A node
+# from "nova-kms init DIR" has DIR/tls.p12 and DIR/tls.properties, or under systemd
+# /var/lib/nova-kms/tls.p12 and /etc/nova-kms/tls.properties.
+set -eu
+[ "$RENEWED_LINEAGE" = /etc/letsencrypt/live/kms-1.example.com ] || exit 0
+user=nova-kms
+store=/etc/nova-kms/tls.p12
+password_file=/etc/nova-kms/tls.properties
+
+PASSWORD=$(sed -n 's/^javax.net.ssl.keyStorePassword=//p; s/^TLS_KEYSTORE_PASSWORD=//p' "$password_file")
+export PASSWORD
+umask 077
+openssl pkcs12 -export -name nova-kms \
+  -inkey "$RENEWED_LINEAGE/privkey.pem" -in "$RENEWED_LINEAGE/fullchain.pem" \
+  -passout env:PASSWORD -out "$store.new"
+chown "$user" "$store.new"
+mv "$store.new" "$store"

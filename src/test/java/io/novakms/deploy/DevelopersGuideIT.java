@@ -1,0 +1,21 @@
+package io.novakms.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the commands of the app developers' guide against the development node. */
+@Tag("ci")
+class DevelopersGuideIT {
+  @Test
+  void commandsRunAsTheyStand() throws Exception {
+    String pages = GuideCommands.pages("develop", "secrets", "signing", "app-in-enclave");
+
+    String printed = GuideCommands.run("develop", pages, "nova-kms", "dev", "--port", "0", "--");
+
+    assertThat(printed)
+        .contains(
+            "hello", "DB_PASSWORD", "\"success\":true", "\"found\":true", "\"value\":\"aGVsbG8=\"");
+  }
+}

@@ -1,0 +1,86 @@
+package io.novakms.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.devnet.OrphanGuard;
+import io.novakms.testing.BuiltWar;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the commands of the guide as they stand, in one shell and an empty directory. Blocks that
+ * are marked {@code sh} run. Those marked {@code bash} need root, an enclave or another machine.
+ */
+final class GuideCommands {
+  private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
+  private static final long MINUTES = 20;
+
+  /** Whatever the commands leave running ends with the shell, which waits for it. */
+  private static final String SHELL =
+      "set -eu\ntrap 'kill $(jobs -p) 2> /dev/null || :; wait' EXIT\n";
+
+  private GuideCommands() {}
+
+  /** Returns the text of the guide's pages with these names. */
+  static String pages(String... names) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (String name : names) {
+      text.append(Files.readString(Path.of("docs", "guide", name + ".md")));
+    }
+    return text.toString();
+  }
+
+  /**
+   * Runs the commands in {@code text}, which must all succeed, and returns their output.
+   *
+   * @param name names the directory under {@code target/clusters}
+   * @param wrapper the words of a command that starts the shell, if any
+   */
+  static String run(String name, String text, String... wrapper)
+      throws IOException, InterruptedException {
+    Path directory = Path.of("target", "clusters", name).toAbsolutePath();
+    if (Files.exists(directory)) {
+      Tool.run("rm", "-r", directory.toString());
+    }
+    Path empty = Files.createDirectories(directory.resolve("empty"));
+    Path script = directory.resolve("commands.sh");
+    Path output = directory.resolve("commands.log");
+    Files.writeString(
+        script,
+        SHELL
+            + COMMANDS
+                .matcher(text)
+                .results()
+                .map(block -> block.group(1))
+                .collect(Collectors.joining("\n")));
+
+    List<String> line = new ArrayList<>(List.of("env"));
+    line.addAll(List.of(wrapper));
+    line.addAll(List.of("bash", script.toString()));
+    ProcessBuilder shell = new ProcessBuilder(line).directory(empty.toFile());
+    Path target = BuiltWar.path().toAbsolutePath().getParent();
+    String programs = target.resolve("bin") + ":" + target.resolve("npm/node_modules/.bin");
+    shell.environment().merge("PATH", programs, (others, first) -> first + ":" + others);
+    shell.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    shell.environment().put("RELEASE", target.getParent().toString());
+    Process process = shell.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+    OrphanGuard.ofThisJvm().add(process.toHandle());
+    try {
+      boolean ended = process.waitFor(MINUTES, TimeUnit.MINUTES);
+      String printed = Files.readString(output);
+      assertThat(ended).as("ended in time, after: %s", printed).isTrue();
+      assertThat(process.exitValue()).as(printed).isZero();
+      return printed;
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+      OrphanGuard.ofThisJvm().drop(process.toHandle());
+    }
+  }
+}
