@@ -50,14 +50,20 @@ public final class CallerKeys {
   }
 
   Envelope seal(TeePublicKey receiver, String text) {
-    byte[] nonce = new byte[NONCE_BYTES];
-    random.nextBytes(nonce);
+    byte[] nonce = random(NONCE_BYTES);
     byte[] sealed = cipher.encrypt(receiver, nonce, text.getBytes(StandardCharsets.UTF_8));
     return new Envelope(publicKey(), new EncryptedPayload(nonce, sealed), Envelope.FIELD);
   }
 
   byte[] open(TeePublicKey sender, EncryptedPayload sealed) throws DecryptionException {
     return cipher.decrypt(sender, sealed.nonce(), sealed.ciphertext());
+  }
+
+  /** Returns fresh random bytes. */
+  byte[] random(int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
   }
 
   @Override

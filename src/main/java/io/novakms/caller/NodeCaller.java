@@ -10,11 +10,12 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.P384;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.Hex;
+import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHttp;
 import io.novakms.tee.TeeKeys;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -38,17 +39,22 @@ public final class NodeCaller {
   private final NodeAddress node;
   private final CallerKeys keys;
   private final Transport transport;
-  private final SecureRandom random = CryptoProviders.available().random();
+  private final Clock clock;
+  private final Ticker ticker;
   private final BlockingDeque<KeptNonce> nonces = new LinkedBlockingDeque<>(MAX_KEPT_NONCES);
 
   /** A nonce that came with a signed response. */
-  private record KeptNonce(String text, long receivedAtNanos) {
-    boolean isRecent() {
-      return System.nanoTime() - receivedAtNanos < RECENT.toNanos();
-    }
-  }
+  private record KeptNonce(String text, long receivedAtNanos) {}
 
-  private NodeCaller(CallerKind kind, NodeAddress node, CallerKeys keys, Transport transport) {
+  private NodeCaller(
+      CallerKind kind,
+      NodeAddress node,
+      CallerKeys keys,
+      Transport transport,
+      Clock clock,
+      Ticker ticker) {
+    this.clock = clock;
+    this.ticker = ticker;
     this.kind = kind;
     this.node = node;
     this.keys = keys;
@@ -57,14 +63,21 @@ public final class NodeCaller {
 
   /** Returns a caller of the {@code /kms} routes, with the registered keys of an app's instance. */
   public static NodeCaller asApp(NodeAddress node, CallerKeys keys, Transport transport) {
-    return new NodeCaller(CallerKind.APP, node, keys, transport);
+    return asApp(node, keys, transport, Clock.systemUTC(), System::nanoTime);
+  }
+
+  /** As above, with the sources of wall time and of elapsed time. */
+  public static NodeCaller asApp(
+      NodeAddress node, CallerKeys keys, Transport transport, Clock clock, Ticker ticker) {
+    return new NodeCaller(CallerKind.APP, node, keys, transport, clock, ticker);
   }
 
   /** Returns a caller of the {@code /apps} and {@code /admin} routes, with a person's wallet. */
   public static NodeCaller asPerson(NodeAddress node, WalletKey wallet, Transport transport) {
     CryptoProviders crypto = CryptoProviders.available();
     CallerKeys keys = new CallerKeys(new TeeKeys(wallet, new P384(crypto).generate()), crypto);
-    return new NodeCaller(CallerKind.PERSON, node, keys, transport);
+    return new NodeCaller(
+        CallerKind.PERSON, node, keys, transport, Clock.systemUTC(), System::nanoTime);
   }
 
   /** Returns the node that is called. */
@@ -82,7 +95,7 @@ public final class NodeCaller {
    * @throws CallException if the node refuses, or no trustworthy response arrives
    */
   public JsonNode call(String method, String route, Optional<ObjectNode> body, Duration limit) {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long deadline = ticker.nanos() + limit.toNanos();
     KeptNonce kept = nonces.pollFirst();
     if (kept != null) {
       try {
@@ -116,13 +129,13 @@ public final class NodeCaller {
     } catch (CallException e) {
       throw e.beforeSending();
     }
-    long deadline = System.nanoTime() + limit.toNanos();
+    long deadline = ticker.nanos() + limit.toNanos();
     return send(change.method(), change.route(), Optional.of(change.body()), nonce, deadline);
   }
 
   private Optional<String> recentNonce() {
     return Optional.ofNullable(nonces.peekFirst())
-        .filter(KeptNonce::isRecent)
+        .filter(kept -> ticker.nanos() - kept.receivedAtNanos() < RECENT.toNanos())
         .filter(nonces::remove)
         .map(KeptNonce::text);
   }
@@ -158,7 +171,7 @@ public final class NodeCaller {
       String method, String plainRoute, Optional<ObjectNode> body, String nonce, long deadline) {
     // A repeated nonce can give two requests the same signature, but not the same route.
     String route = plainRoute + (plainRoute.contains("?") ? "&r=" : "?r=") + unique();
-    Instant now = Instant.now();
+    Instant now = clock.instant();
     String timestamp = Long.toString(now.getEpochSecond());
     String message = ProofOfPossession.message(kind, nonce, node.wallet(), timestamp);
     ObjectNode bound =
@@ -198,7 +211,7 @@ public final class NodeCaller {
           .head()
           .header(NEXT_NONCE)
           .filter(NodeCaller::isNonce)
-          .ifPresent(next -> nonces.offerFirst(new KeptNonce(next, System.nanoTime())));
+          .ifPresent(next -> nonces.offerFirst(new KeptNonce(next, ticker.nanos())));
     }
     return check.content(response);
   }
@@ -211,16 +224,14 @@ public final class NodeCaller {
   }
 
   private String unique() {
-    byte[] bytes = new byte[UNIQUE_BYTES];
-    random.nextBytes(bytes);
-    return Hex.encode(bytes);
+    return Hex.encode(keys.random(UNIQUE_BYTES));
   }
 
   private static boolean isNonce(String text) {
     return text.matches("[A-Za-z0-9+/=]{1,128}");
   }
 
-  private static Duration timeLeft(long deadline) {
-    return Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
+  private Duration timeLeft(long deadline) {
+    return Duration.ofNanos(Math.max(1, deadline - ticker.nanos()));
   }
 }

@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.StrictJson;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.http.message.Json;
 import io.novakms.model.Reason;
 import io.novakms.peer.PeerHttp.Answer;
 import io.novakms.peer.PeerHttp.Head;
 import io.novakms.peer.PeerHttp.Request;
+import io.novakms.secret.TestSecrets;
 import io.novakms.simulation.KeylessMember.Disguise;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -118,6 +121,28 @@ class HoldersTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void underRequiredAttestationAHandoverProvesOnlyAnotherImage(boolean isAnotherImage) {
+    cluster = new ChangingCluster(1, 0, Map.of());
+    cluster.nodes().chain().setHash(TestSecrets.secret(3).hash());
+    a = enclave(Map.of("MASTER_SECRET_HEX", "03".repeat(32)));
+    a.equipWith(SimulatedTee::asRelease120);
+    front(a, (request, body) -> body.remove("certificates"));
+    a.start();
+    cluster.nodes().becomes(a::isOpen);
+    String listed = EnclaveImage.named("whichever").measurement().toString();
+    b = enclave(isAnotherImage ? Map.of("KMS_PEER_MEASUREMENTS", listed) : Map.of());
+    // No request of the first node arrives, so none can serve as its proof.
+    front(b, (request, body) -> {}, "/sync");
+
+    b.start();
+    cluster.pass(MINUTE.multipliedBy(2));
+
+    assertThat(b.isOpen()).isEqualTo(isAnotherImage);
+    assertThat(b.isClosedFor(Reason.AWAITING_SNAPSHOT)).isEqualTo(!isAnotherImage);
+  }
+
   @Test
   void currentMembersAreNeverChallenged() {
     start(3, Map.of());
@@ -190,6 +215,12 @@ class HoldersTest {
     cluster = new ChangingCluster(1, size, settings);
     a = cluster.machines().get(0);
     b = cluster.machines().get(1);
+  }
+
+  private Machine enclave(Map<String, String> more) {
+    Map<String, String> settings = new HashMap<>(more);
+    settings.put("KMS_PEER_SIGNER", SimulatedEnclaves.SIGNER);
+    return cluster.nodes().add(SimulatedEnclaves.demanding(SimulatedEnclaves.trusting(settings)));
   }
 
   private KeylessMember keyless(Disguise disguise) {

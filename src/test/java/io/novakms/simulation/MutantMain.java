@@ -55,6 +55,7 @@ public final class MutantMain {
         new Group(Mutant.ofClaims(), RegisterSearch.class),
         new Group(Mutant.ofHandovers(), HandoverSearch.class),
         new Group(MembershipMutants.all(), MembershipMutants.class),
+        new Group(HostileMutants.all(), HostileMutants.class),
         new Group(RetryMutants.all(), RetryMutants.class),
         new Group(SameSecretMutants.all(), SameSecretMutants.class),
         new Group(RotationMutants.all(), RotationMutants.class));
