@@ -71,6 +71,8 @@ final class HostileRun {
         app.checkEverything();
       }
       return app.violation();
+    } catch (AssertionError waitedInVain) {
+      return Optional.of("progress: the nodes did not open or catch up: " + waitedInVain);
     }
   }
 
