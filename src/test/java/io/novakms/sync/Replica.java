@@ -33,6 +33,7 @@ import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
 import io.novakms.sync.repair.Repair;
 import io.novakms.sync.snapshot.SnapshotPull;
+import io.novakms.tee.Envelope;
 import io.novakms.tee.Tee;
 import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
@@ -343,7 +344,11 @@ public final class Replica implements FakeNetwork.Host {
       throw new KmsException(KmsException.Kind.UNAVAILABLE, "the gate is closed");
     }
     onAnswer.run();
-    ObjectNode envelope = JsonNodeFactory.instance.objectNode().put("nonce", "00");
+    ObjectNode envelope =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("nonce", "00")
+            .put(Envelope.SENDER, Members.KEY.hex());
     return graph
         .sync()
         .answer(
