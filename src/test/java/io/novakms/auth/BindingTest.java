@@ -41,10 +41,12 @@ class BindingTest {
   }
 
   @Test
-  void requestOfAPeerNamesNoRoute() {
+  void requestOfAPeerNamesTheQueryButNoPath() {
     assertThat(binding.ofPeerRequest(NOW).toString())
         .isEqualTo(
-            "{\"method\":\"PUT\",\"request\":\"" + SHA256_OF_ABC + "\",\"at_ms\":1700000000000}");
+            "{\"method\":\"PUT\",\"query\":\"x=1\",\"request\":\""
+                + SHA256_OF_ABC
+                + "\",\"at_ms\":1700000000000}");
   }
 
   @Test
