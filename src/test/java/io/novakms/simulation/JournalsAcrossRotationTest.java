@@ -32,6 +32,8 @@ class JournalsAcrossRotationTest {
     ok(calls.send(0, value("before", "1")));
     List<Long> incarnations = incarnations();
     operator.rotate();
+    // Nodes tick every second after a commit, which uses up the provider's rate limit.
+    calls.nodes.pass(Duration.ofSeconds(15));
     ok(calls.send(1, value("after", "2")));
     awaitRewritten();
 

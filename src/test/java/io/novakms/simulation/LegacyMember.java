@@ -210,7 +210,7 @@ final class LegacyMember implements Network.Host {
       }
       ObjectNode plain = conduct.answer(from.wallet(), opened);
       if (opened.has(Binding.FIELD)) {
-        Binding binding = Binding.of("POST", "/sync", signature);
+        Binding binding = Binding.of("POST", "/sync?" + request.url().getRawQuery(), signature);
         plain.set(Binding.FIELD, binding.ofAnswer(200, clock.millis()));
       }
       return answered(200, envelopes.seal(key, plain, Envelope.field(envelope)), proof);
