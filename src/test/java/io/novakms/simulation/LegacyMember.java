@@ -22,6 +22,7 @@ import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.SyncExtensions;
 import io.novakms.tee.Envelope;
 import io.novakms.tee.Envelopes;
 import io.novakms.tee.ReplayGuard;
@@ -209,7 +210,7 @@ final class LegacyMember implements Network.Host {
         cluster.broken("isolated", from.name() + " sent a ledger to " + name);
       }
       ObjectNode plain = conduct.answer(from.wallet(), opened);
-      if (opened.has(Binding.FIELD)) {
+      if (opened.has(Binding.FIELD) && bindsResponses()) {
         Binding binding = Binding.of("POST", "/sync?" + request.url().getRawQuery(), signature);
         plain.set(Binding.FIELD, binding.ofAnswer(200, clock.millis()));
       }
@@ -218,6 +219,15 @@ final class LegacyMember implements Network.Host {
       ObjectNode refusal = JsonNodeFactory.instance.objectNode().put("code", e.code());
       return answered(Errors.status(e.kind()), refusal.put("message", "refused"), proof);
     }
+  }
+
+  /** Every request has a binding, but only a member that lists the extension returns one. */
+  private boolean bindsResponses() {
+    return conduct
+        .status()
+        .at("/node/protocol")
+        .valueStream()
+        .anyMatch(name -> name.asText().equals(SyncExtensions.BOUND_ANSWER));
   }
 
   private static PeerHttp.Answer answered(int status, JsonNode body, Map<String, String> more) {
