@@ -3912,6 +3912,11 @@ components:
         permissions_digest:
           description: A digest of the permissions of apps that it would accept in an outage
           type: string
+        renewal_age_ms:
+          description: How long ago its last renewal of those permissions began
+          type: integer
+          format: int64
+          minimum: 0
         withdrawal_age_ms:
           description: How long ago it last found a permission revoked or changed; missing if never
           type: integer
