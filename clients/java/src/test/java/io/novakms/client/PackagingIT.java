@@ -68,7 +68,8 @@ class PackagingIT {
 
   @Test
   void programRunsWithTheOldestJackson() throws Exception {
-    Files.writeString(app.resolve("Main.java"), PROGRAM);
+    // The source launcher of JDK 22 and newer requires the directory to match the package.
+    Files.writeString(Files.createDirectory(app.resolve("app")).resolve("Main.java"), PROGRAM);
     String jars;
     try (Stream<Path> libraries = Files.list(TARGET.resolve("lib"))) {
       Object[] others =
@@ -76,7 +77,7 @@ class PackagingIT {
       jars = path(JAR, TARGET.resolve("oldest-jackson/*"), path(others));
     }
 
-    assertThat(run("java", "-cp", jars, "Main.java", BudgetsTest.POLICY.normalForm()))
+    assertThat(run("java", "-cp", jars, "app/Main.java", BudgetsTest.POLICY.normalForm()))
         .isEqualToIgnoringNewLines("hello[ether]");
   }
 
