@@ -59,8 +59,6 @@ class MembershipChangeTest {
     cluster.nodes().network().cut(new Network.Link(a.name(), older.name()));
     older.start();
     cluster.pass(MINUTE.multipliedBy(3));
-    // Members tell it in their responses, and an idle node may be the one that is always asked.
-    assertThat(cluster.put(a, "plain", "x", false).status()).isEqualTo(200);
 
     AppClient.Reply refused = cluster.put(a, "lock", "mine", true);
 

@@ -213,11 +213,15 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
         claims.recovery.state().isCaughtUp());
   }
 
-  private void requireAble() {
+  private void requireNoOlderMember() {
     Set<Wallet> lacking = unable();
     if (!lacking.isEmpty()) {
       throw lost("these members run a release without conditional writes: " + lacking);
     }
+  }
+
+  private void requireAble() {
+    requireNoOlderMember();
     claims.know();
     if (claims.recovery.isChanging()) {
       throw lost("several members left at once; conditional writes wait until all nodes know it");
@@ -225,6 +229,13 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   }
 
   private Decided decide(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
+    Decided decided = decideInTurn(secret, recordKey, change);
+    // The members' responses may have named an older member that this node cannot reach.
+    requireNoOlderMember();
+    return decided;
+  }
+
+  private Decided decideInTurn(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
     if (!waiting.begin()) {
       throw lost(waiting.count() + " conditional writes are already waiting for other members");
     }
