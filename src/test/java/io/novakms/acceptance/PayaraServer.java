@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class PayaraServer implements ServerUnderTest {
   private static final Path SCRIPTS = Path.of("server-config", "payara").toAbsolutePath();
-  private static final String ADMIN_PASSWORD = "acceptance-only";
+  static final String ADMIN_PASSWORD = "acceptance-only";
   private static final Duration STEP = Duration.ofMinutes(10);
   private static final Duration ENDING = Duration.ofSeconds(120);
 
@@ -94,14 +94,19 @@ final class PayaraServer implements ServerUnderTest {
 
   @Override
   public void start() {
-    asadmin("start-domain").with(plan.settings()).with(secrets()).run(STEP);
-    process = processOfDomain();
-    process.ifPresent(running -> OrphanGuard.ofThisJvm().add(running));
+    boot();
     if (isDeployed) {
       awaitStarted();
     }
     deploy("--force=true");
     isDeployed = true;
+  }
+
+  /** Starts the server, and deploys nothing. */
+  void boot() {
+    asadmin("start-domain").with(plan.settings()).with(secrets()).run(STEP);
+    process = processOfDomain();
+    process.ifPresent(running -> OrphanGuard.ofThisJvm().add(running));
   }
 
   /**
