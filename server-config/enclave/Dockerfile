@@ -90,11 +90,11 @@ ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
 # A node refuses a master secret that is unrelated to the one it served: see docs/guide/recover.md.
 ENV KMS_NEW_SECRET=ask
 
-# A node closes if its light client shows no newer block than this: see docs/guide/members.md.
+# A node closes if its light client shows no newer block than this: see docs/design/chain.md.
 ENV CHAIN_MAX_AGE_SECONDS=120
 
 # How long nodes keep serving keys and stored values while none of them can read the chain. A
-# majority of hosts can delay a revocation by this long: see docs/reference/commands.md#the-registry.
+# majority of hosts can delay a revocation by this long: see docs/guide/outage.md.
 ENV KMS_CHAIN_GRACE_SECONDS=3600
 
 # It opens warm: the first requests of apps would take many times as long as later ones.

@@ -36,7 +36,7 @@ export const REASONS = {
   },
   secret_refused: {
     means: 'other members have the master secret, but they don\'t allow this node\'s image, or this node doesn\'t allow theirs',
-    todo: 'start an image that is signed with the certificate of their KMS_PEER_SIGNER, and that has the same signer or names their image in KMS_PEER_MEASUREMENTS; or have the custodians give this node their shares while the others serve',
+    todo: 'start an image that is signed with the certificate of their KMS_PEER_SIGNER, and that has the same signer or names their image in KMS_PEER_PREDECESSORS; or have the custodians give this node their shares while the others serve',
   },
   secret_rolled_back: {
     means: 'the chain shows the hash of an earlier generation of the master secret, or of a cancelled rotation, for example after a reorganization; this node keeps its secret and data',
@@ -84,7 +84,7 @@ export const REASONS = {
   },
   snapshot_too_large: {
     means: 'the members send their data only in one piece, which is larger than this node or its TEE accepts',
-    todo: 'see \'A snapshot that is too large\' in docs/design/replication.md',
+    todo: 'see \'A snapshot is too large\' in docs/guide/recover.md',
   },
   warming_up: {
     means: 'this node is sending requests to itself, so that the first app gets quick responses',

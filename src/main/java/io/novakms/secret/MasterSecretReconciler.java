@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 public final class MasterSecretReconciler {
   private static final String WAYS =
       "; this node and a member must allow each other's image (KMS_PEER_SIGNER,"
-          + " KMS_PEER_MEASUREMENTS); otherwise custodians can give this node their"
+          + " KMS_PEER_PREDECESSORS); otherwise custodians can give this node their"
           + " shares, even while other members serve";
 
   private final MasterSecretHolder holder;

@@ -166,7 +166,7 @@ public final class SnapshotPull {
           ? awaiting(
               "this node set its data aside because other members had caught up, and the"
                   + " registry lists no other member any more: restore the data"
-                  + " (docs/design/replication.md, Stale data)")
+                  + " (docs/guide/recover.md, Data was set aside as stale)")
           : Optional.of(sources.endOfAttempt(peers));
     }
     if (sources.noneServes(peers) && hasOwnSecret()) {

@@ -163,7 +163,7 @@ final class SnapshotSources {
   private String tooLarge() {
     return "the snapshot of peer "
         + String.join(", of peer ", tooLarge.values())
-        + " can't be taken: see 'A snapshot that is too large' in docs/design/replication.md, or set"
+        + " can't be taken: see 'A snapshot is too large' in docs/guide/recover.md, or set"
         + " KMS_OPEN_WITHOUT_SNAPSHOT=true to open without it";
   }
 }
