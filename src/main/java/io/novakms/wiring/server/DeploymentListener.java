@@ -33,6 +33,7 @@ public class DeploymentListener implements ServletContextListener {
 
   @Override
   public void contextInitialized(ServletContextEvent event) {
+    ClassPreloader.loadAll(event.getServletContext());
     ClassLoader application = event.getServletContext().getClassLoader();
     if (PayaraProperties.isPayara()) {
       certificates.monitor(new PayaraTlsListeners(application));
