@@ -28,7 +28,7 @@ public final class OrphanGuard {
 
   private final Writer pipe;
 
-  private OrphanGuard(Writer pipe) {
+  OrphanGuard(Writer pipe) {
     this.pipe = pipe;
   }
 
@@ -51,9 +51,10 @@ public final class OrphanGuard {
     }
   }
 
-  /** Puts a process on the list. */
+  /** Puts a process on the list until it ends, after which its number may become another's. */
   public void add(ProcessHandle process) {
     say("add " + process.pid());
+    process.onExit().thenRun(() -> drop(process));
   }
 
   /** Takes a process that has ended off the list: its number may soon be another's. */

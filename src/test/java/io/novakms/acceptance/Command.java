@@ -61,7 +61,6 @@ record Command(List<String> line, Path directory, Map<String, String> environmen
     try {
       Process process = builder.start();
       OrphanGuard.ofThisJvm().add(process.toHandle());
-      process.onExit().thenRun(() -> OrphanGuard.ofThisJvm().drop(process.toHandle()));
       return process;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot run " + line.get(0), e);

@@ -95,7 +95,6 @@ final class Launcher {
               .start();
       process.getOutputStream().close();
       OrphanGuard.ofThisJvm().add(process.toHandle());
-      process.onExit().thenRun(() -> OrphanGuard.ofThisJvm().drop(process.toHandle()));
       return new Running(process, out, err);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

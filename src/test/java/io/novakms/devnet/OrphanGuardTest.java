@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.novakms.testing.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Scanner;
@@ -35,6 +36,19 @@ class OrphanGuardTest {
       jvm.destroyForcibly();
     }
     dropped.destroyForcibly();
+  }
+
+  @Test
+  void processThatHasEndedLeavesTheListByItself() throws IOException {
+    StringWriter orders = new StringWriter();
+    Process process = new ProcessBuilder("sleep", "600").start();
+    new OrphanGuard(orders).add(process.toHandle());
+
+    process.destroyForcibly();
+
+    await()
+        .atMost(DEADLINE)
+        .until(() -> orders.toString().endsWith("drop " + process.pid() + "\n"));
   }
 
   /** A JVM with two children, one of them on the guard's list. */

@@ -39,7 +39,6 @@ public record Program(List<String> line, Path directory, Map<String, String> env
       builder.environment().putAll(environment);
       Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
       OrphanGuard.ofThisJvm().add(process.toHandle());
-      process.onExit().thenRun(() -> OrphanGuard.ofThisJvm().drop(process.toHandle()));
       boolean ended = process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS);
       if (!ended) {
         process.destroyForcibly().waitFor();
