@@ -12,33 +12,13 @@ import {
   type Hex,
 } from './ethereum.js';
 import { isObject, type Json } from './json.js';
-import { NonceTurns, type NonceManager } from './nonces.js';
+import { NonceTurns } from './nonces.js';
 import type { Content } from './operations.js';
 import type { Policy } from './policy.js';
 import { sweep, type SweepOptions, type Swept } from './sweep.js';
 import { libraryFields } from './transactions.js';
-import type { TypedData } from './typed-data.js';
 import type { Signature, SignedAuthorization } from './values.js';
-
-/**
- * An account for viem's `createWalletClient` and its other functions. It sends the whole
- * transaction or message to the node, so policies and the audit log see what is signed. It rejects
- * with `UnexpectedKey` rather than return a signature of another address.
- */
-export interface KmsAccount {
-  readonly type: 'local';
-  readonly source: 'novaKms';
-  readonly address: Hex;
-  readonly publicKey: Hex;
-  signMessage: (parameters: { message: string | { raw: Hex | Uint8Array } }) => Promise<Hex>;
-  signTypedData: (parameters: TypedData) => Promise<Hex>;
-  signTransaction: (transaction: object, options?: { serializer?: unknown }) => Promise<Hex>;
-  signAuthorization: (authorization: object) => Promise<SignedAuthorization>;
-  /** Signs a bare hash. It exists only with the option `unsafeSignHash`. */
-  sign?: (parameters: { hash: Hex }) => Promise<Hex>;
-  /** It exists only with the option `nonceManager`. */
-  nonceManager?: NonceManager;
-}
+import type { KmsAccount, NonceManager } from './viem.js';
 
 /** What `NovaKms.account` returns. */
 export interface SweepingAccount extends KmsAccount {

@@ -20,7 +20,6 @@ import { jwtSigner, type JwtSigner } from './jwt.js';
 import { CAPSULE_URL } from './keys.js';
 import { LatestKeys } from './latest.js';
 import { keyIterator, MAX_PAGE_SIZE, type KeyIterator, type ListOptions } from './listing.js';
-import type { NonceManager } from './nonces.js';
 import {
   op,
   type Content,
@@ -48,6 +47,7 @@ import type {
   Value,
   Written,
 } from './values.js';
+import type { NonceManager } from './viem.js';
 
 export interface TimeLimit {
   /** The time limit of a call, including its wait in the client's queue. The default is 30 s. */

@@ -15,9 +15,9 @@ import {
   type TypedDataDomain,
   type TypedDataField,
 } from 'ethers';
-import type { KmsAccount } from './account.js';
 import { libraryFields } from './transactions.js';
 import { inTurn } from './turns.js';
+import type { KmsAccount } from './viem.js';
 
 /** A signer whose key stays in the cluster: `new KmsSigner(await kms.account(name), provider)`. */
 export class KmsSigner extends AbstractSigner {

@@ -1,5 +1,5 @@
 // A client of Nova KMS: keys, secrets, values and signatures for apps that run in TEEs.
-export type { KmsAccount, SweepingAccount } from './account.js';
+export type { SweepingAccount } from './account.js';
 export {
   NovaKms,
   type AccountOptions,
@@ -20,7 +20,6 @@ export type { Hex } from './ethereum.js';
 export type { Jwk, JwtOptions, JwtSigner } from './jwt.js';
 export { AppKeys, CapsuleKeys, type Keys } from './keys.js';
 export type { KeyIterator, ListOptions } from './listing.js';
-export type { NonceManager } from './nonces.js';
 export * from './operations.js';
 export { Policy, type PolicyLike } from './policy.js';
 export { verifyKeyProof, type VerifiedKey, type VerifyOptions } from './proofs.js';
@@ -30,3 +29,4 @@ export { ProviderRpcError, type Rpc } from './rpc.js';
 export type { SweepOptions, Swept } from './sweep.js';
 export type { TypedData } from './typed-data.js';
 export * from './values.js';
+export type { KmsAccount, NonceManager } from './viem.js';

@@ -1,24 +1,11 @@
 // Makes a nonce manager of viem survive denials. viem's own hands out nonces before anything is
 // signed, so the transactions after a denied one wait behind a gap forever.
-import type { Hex } from './ethereum.js';
 import { chainOf, type Rpc } from './rpc.js';
 import { countOf } from './sending.js';
+import type { NonceManager, Sender } from './viem.js';
 
 /** How long others wait for a transaction that has a nonce but is neither signed nor given up. */
 const LEASE_MS = 10_000;
-
-interface Sender {
-  address: Hex;
-  chainId: number;
-}
-
-/** The shape of viem's `NonceManager`. */
-export interface NonceManager {
-  consume(parameters: Sender & { client: unknown }): Promise<number>;
-  get(parameters: Sender & { client: unknown }): Promise<number>;
-  increment(parameters: Sender): void;
-  reset(parameters: Sender & { nonce?: number }): void;
-}
 
 /** The transaction that has taken a nonce, and that the others wait for. */
 interface Turn {

@@ -1,10 +1,10 @@
 // An account as an EIP-1193 provider, for libraries that take no viem account or ethers signer.
-import type { KmsAccount } from './account.js';
 import { NovaKmsError, PolicyDenied, Refused } from './errors.js';
 import { fromHex, type Hex } from './ethereum.js';
 import { isObject, optionalText, parseObject } from './json.js';
 import { chainOf, INTERNAL_ERROR, ProviderRpcError, type Chain, type Rpc } from './rpc.js';
 import { countOf, withSigned } from './sending.js';
+import type { KmsAccount } from './viem.js';
 
 const UNAUTHORIZED = 4100;
 const UNSUPPORTED_METHOD = 4200;

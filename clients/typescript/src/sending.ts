@@ -1,10 +1,10 @@
 // Completes a transaction with what the chain knows, and sends it.
-import type { KmsAccount } from './account.js';
 import type { Hex } from './ethereum.js';
 import { defined, type Json } from './json.js';
 import type { Chain } from './rpc.js';
 import { wireTransaction } from './transactions.js';
 import { inTurn } from './turns.js';
+import type { KmsAccount } from './viem.js';
 
 /** Returns a number as JSON-RPC takes it. */
 export function quantity(number: bigint | number): Hex {

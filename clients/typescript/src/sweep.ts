@@ -1,5 +1,4 @@
 // Sends an account's whole balance of a token or of ether.
-import type { KmsAccount } from './account.js';
 import { Deadline } from './deadline.js';
 import { encodeTransaction } from './encoding.js';
 import { Refused, Undecided } from './errors.js';
@@ -20,6 +19,7 @@ import { chainOf, type Chain, type Rpc } from './rpc.js';
 import { baseFee, countOf, quantity } from './sending.js';
 import { wireTransaction } from './transactions.js';
 import { inTurn } from './turns.js';
+import type { KmsAccount } from './viem.js';
 
 const PLAIN_TRANSFER_GAS = 21_000n;
 const POLL_MS = 500;
