@@ -1,8 +1,7 @@
 package io.novakms.bench;
 
 import io.novakms.registry.MeteredCluster;
-import io.novakms.registry.ProviderMeter;
-import io.novakms.registry.ProviderMeter.Dials;
+import io.novakms.registry.ProviderLimits;
 import java.time.Duration;
 
 /**
@@ -21,10 +20,10 @@ final class ProvidersPart implements Part {
   @Override
   public void measure(Settings settings, Report report) {
     double longest = 0;
-    for (Dials dials : ProviderMeter.PROVIDERS) {
+    for (ProviderLimits limits : ProviderLimits.TYPICAL) {
       for (int size : SIZES) {
-        try (MeteredCluster cluster = new MeteredCluster(dials, size)) {
-          String what = dials + ", " + size + " members: ";
+        try (MeteredCluster cluster = new MeteredCluster(limits, size)) {
+          String what = limits + ", " + size + " members: ";
           double first = secondsToRead(cluster);
           report.add(Figure.of(name(), what + "first tick", first, "s elapsed"));
           cluster.mine();

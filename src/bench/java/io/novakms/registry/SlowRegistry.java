@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.registry.rpc.RpcDouble;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,21 +24,21 @@ public final class SlowRegistry implements AutoCloseable {
   /** Where {@code KMSRegistry} is. */
   public static final Wallet KMS_REGISTRY = Structs.wallet(902);
 
-  private final ScriptedRegistry contracts = new ScriptedRegistry();
-  private final RpcDouble rpc = RpcDouble.answering(contracts);
+  private final MemoryRegistry contracts = new MemoryRegistry();
+  private final ScriptedProvider rpc = ScriptedProvider.answering(contracts);
   private final List<Wallet> wallets = new ArrayList<>();
   private final Map<JsonNode, String> known = new ConcurrentHashMap<>();
 
   /** A registry without members that takes {@code latency} for each request. */
   public SlowRegistry(Duration latency) {
-    rpc.misbehave(
-        (exchange, batch) -> {
+    rpc.follow(
+        batch -> {
           long end = System.nanoTime() + latency.toNanos();
           String answer = known.computeIfAbsent(batch, this::answer);
           for (long left = latency.toNanos(); left > 0; left = end - System.nanoTime()) {
             LockSupport.parkNanos(left);
           }
-          RpcDouble.send(exchange, 200, answer);
+          return Reply.of(200, answer);
         });
   }
 

@@ -7,7 +7,7 @@ import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.tool.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,8 +31,8 @@ class CommandsWithoutChainTest {
   private final TestShell shell = DevApps.ownerShell(cluster);
 
   @AutoClose
-  private final RpcDouble provider =
-      RpcDouble.inFrontOf(
+  private final ScriptedProvider provider =
+      ScriptedProvider.inFrontOf(
           ClusterSettings.of(Optional.of(cluster.settingsFile()), Optional.empty(), Map.of())
               .rpc());
 

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.KeystoreFile;
 import io.novakms.tool.SettingsFile;
 import java.io.IOException;
@@ -81,8 +81,9 @@ class InitCommandTest {
   @CsvSource({"false, , 120", "true, , ", "false, 0, 0", "true, 30, 30"})
   void blocksGetAMaximumAgeUnlessTheChainMinesOnDemandOrTheUserChoosesOne(
       boolean minesOnDemand, String chosen, String written) {
-    try (RpcDouble chain =
-        RpcDouble.answering(call -> RpcDouble.result(BooleanNode.valueOf(minesOnDemand)))) {
+    try (ScriptedProvider chain =
+        ScriptedProvider.answering(
+            call -> ScriptedProvider.result(BooleanNode.valueOf(minesOnDemand)))) {
       String setting = chosen == null ? "KMS_CONSOLE=true" : "CHAIN_MAX_AGE_SECONDS=" + chosen;
 
       shell.with("NODE_URL", chain.url()).run("init", node, "--dev-ca", ca, "--set", setting).ok();

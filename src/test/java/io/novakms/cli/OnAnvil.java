@@ -5,7 +5,7 @@ import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.DevChain;
 import io.novakms.devnet.RpcClient;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.ScriptedProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,14 +24,14 @@ abstract class OnAnvil {
   @TempDir Path directory;
   Path settings;
   RpcClient chain;
-  RpcDouble provider;
+  ScriptedProvider provider;
   private String snapshot;
 
   @BeforeEach
   void prepare(Anvil anvil) throws IOException {
     chain = new RpcClient(anvil.url());
     snapshot = chain.call("evm_snapshot").asText();
-    provider = RpcDouble.inFrontOf(anvil.url());
+    provider = ScriptedProvider.inFrontOf(anvil.url());
     settings = directory.resolve("cluster.env");
     Path key = Files.writeString(directory.resolve("owner.key"), DevChain.OWNER_PRIVATE_KEY);
     shell.with("NOVA_KMS_SETTINGS", settings).with("NOVA_KMS_KEY_FILE", key);

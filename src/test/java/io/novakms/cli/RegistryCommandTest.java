@@ -3,17 +3,14 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.devnet.CertificateAuthority;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.TeeKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -127,28 +124,15 @@ class RegistryCommandTest extends OnAnvil {
   @Test
   void deployTrustsTheAuthorityInTheEnvironment() throws IOException {
     CertificateAuthority authority = CertificateAuthority.create(directory.resolve("ca.pem"));
-    HttpsServer front = HttpsServer.create(ANY_PORT, 0);
     Instant end = Instant.now().plus(Duration.ofDays(1));
-    front.setHttpsConfigurator(new HttpsConfigurator(authority.servingContext("localhost", end)));
-    front.createContext(
-        "/",
-        exchange -> {
-          JsonNode request = new ObjectMapper().readTree(exchange.getRequestBody());
-          RpcDouble.send(exchange, 200, provider.properAnswer(request).toString());
-        });
-    front.start();
-    try {
-      Path second = directory.resolve("second.env");
-      shell.with("NOVA_KMS_SETTINGS", second);
-      shell.with("NODE_URL", "https://localhost:" + front.getAddress().getPort());
+    Path second = directory.resolve("second.env");
+    shell.with("NOVA_KMS_SETTINGS", second);
+    shell.with("NODE_URL", provider.httpsUrl(authority.servingContext("localhost", end)));
 
-      assertThat(change("deploy").err()).contains("TLS with it failed", "--ca");
-      shell.with("KMS_CA_FILE", authority.file());
-      change("deploy").ok();
-      assertThat(second).content().contains("NODE_URL=https://localhost:", "KMS_APP_ID=1");
-    } finally {
-      front.stop(0);
-    }
+    assertThat(change("deploy").err()).contains("TLS with it failed", "--ca");
+    shell.with("KMS_CA_FILE", authority.file());
+    change("deploy").ok();
+    assertThat(second).content().contains("NODE_URL=https://localhost:", "KMS_APP_ID=1");
   }
 
   @Test
@@ -192,8 +176,9 @@ class RegistryCommandTest extends OnAnvil {
             "{\"node\":{\"tee_wallet\":\"%s\",\"tee_pubkey\":\"%s\"%s}}",
             keys.walletKey().wallet().address(), keys.envelopeKeys().publicKey().hex(), more);
     HttpServer node = HttpServer.create(ANY_PORT, 0);
-    node.createContext("/status", exchange -> RpcDouble.send(exchange, 200, status));
-    node.createContext("/identity", exchange -> RpcDouble.send(exchange, identityStatus, "{}"));
+    node.createContext("/status", exchange -> ScriptedProvider.send(exchange, 200, status));
+    node.createContext(
+        "/identity", exchange -> ScriptedProvider.send(exchange, identityStatus, "{}"));
     node.start();
     try {
       return change("register", "--node", "http://127.0.0.1:" + node.getAddress().getPort());

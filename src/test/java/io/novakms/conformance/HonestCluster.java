@@ -18,8 +18,8 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
-import io.novakms.registry.ScriptedRegistry;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.store.DataRecord;
 import io.novakms.tee.Envelope;
 import io.novakms.tee.KeystoreTee;
@@ -72,7 +72,7 @@ final class HonestCluster implements AutoCloseable {
   private final MasterSecret secret;
   private final RegistryOfNodes members;
   private final RegistryOfNodes contracts;
-  private final RpcDouble rpc;
+  private final ScriptedProvider rpc;
   private final List<TlsEnd> ends = new ArrayList<>();
   private final List<HonestNode> nodes = new CopyOnWriteArrayList<>();
   private final AtomicLong apps = new AtomicLong(1);
@@ -83,7 +83,7 @@ final class HonestCluster implements AutoCloseable {
     secret = newSecret();
     members = new RegistryOfNodes(secret.hash());
     contracts = new RegistryOfNodes(secret.hash());
-    rpc = RpcDouble.answering(contracts::answer);
+    rpc = ScriptedProvider.answering(contracts::answer);
     for (int i = 0; i < NODES; i++) {
       int number = i;
       ends.add(new TlsEnd(asked -> answer(nodes.get(number), asked)));
@@ -103,7 +103,7 @@ final class HonestCluster implements AutoCloseable {
   }
 
   /** Where clients read it. */
-  RpcDouble rpc() {
+  ScriptedProvider rpc() {
     return rpc;
   }
 
@@ -245,7 +245,7 @@ final class HonestCluster implements AutoCloseable {
     settings.put("NODE_URL", "http://127.0.0.1");
     settings.put("NOVA_APP_REGISTRY_ADDRESS", registry.address().address());
     settings.put("KMS_REGISTRY_ADDRESS", registry.kmsAddress().address());
-    settings.put("KMS_APP_ID", ScriptedRegistry.KMS.toString());
+    settings.put("KMS_APP_ID", MemoryRegistry.KMS.toString());
     settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     settings.put("KMS_WRITE_CONCERN", "majority");
     settings.put("MASTER_SECRET_HEX", Hex.encode(InsecureSecretAccess.bytes(secret)));
@@ -257,7 +257,12 @@ final class HonestCluster implements AutoCloseable {
     settings.put("RATE_LIMIT_PER_MINUTE", "100000");
     settings.put("NONCE_RATE_LIMIT_PER_MINUTE", "100000");
     KmsConfig config = TestSettings.with(settings);
-    return new HonestNode(config, keys, registry.transport(), new Network(), threads);
+    return new HonestNode(
+        config,
+        keys,
+        ScriptedProvider.answering(registry::answer).transport(),
+        new Network(),
+        threads);
   }
 
   private static MasterSecret newSecret() {

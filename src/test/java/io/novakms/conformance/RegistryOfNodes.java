@@ -1,20 +1,13 @@
 package io.novakms.conformance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.registry.ScriptedRegistry;
+import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.Structs;
-import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.registry.rpc.RpcTransport;
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +17,7 @@ import java.util.List;
 
 /** Both contracts, with the nodes and apps that it is told. */
 final class RegistryOfNodes {
-  private final ScriptedRegistry contracts = new ScriptedRegistry();
+  private final MemoryRegistry contracts = new MemoryRegistry();
   private final List<Wallet> nodes = new ArrayList<>();
   private int instances;
 
@@ -51,7 +44,7 @@ final class RegistryOfNodes {
 
   /** Lists a node. */
   synchronized void join(Wallet wallet, TeePublicKey key, URI url) {
-    register(ScriptedRegistry.KMS, wallet, key, url);
+    register(MemoryRegistry.KMS, wallet, key, url);
     nodes.add(wallet);
     contracts.list(nodes.toArray(Wallet[]::new));
     contracts.head++;
@@ -82,34 +75,9 @@ final class RegistryOfNodes {
     contracts.instance(instance);
   }
 
-  /** How a node in this process reads it. */
-  RpcTransport transport() {
-    return new RpcTransport() {
-      @Override
-      public InputStream post(String json) {
-        ArrayNode answers = JsonNodeFactory.instance.arrayNode();
-        for (JsonNode call : StrictJson.value(json)) {
-          answers.add(answer(call).put("jsonrpc", "2.0").set("id", call.path("id")));
-        }
-        return new ByteArrayInputStream(answers.toString().getBytes(StandardCharsets.UTF_8));
-      }
-
-      @Override
-      public void close() {
-        // Nothing is open.
-      }
-    };
-  }
-
   /** Answers a call of JSON-RPC. */
   synchronized ObjectNode answer(JsonNode call) {
-    return switch (call.path("method").asText()) {
-      case "eth_chainId" -> RpcDouble.result("0x7a69");
-      case "eth_blockNumber" -> RpcDouble.result("0x" + Long.toHexString(contracts.head));
-      case "eth_getBlockByNumber" -> block(contracts.apply(call));
-      case "eth_call" -> contracts.apply(call);
-      default -> RpcDouble.error(-32601, "no such method", "");
-    };
+    return block(contracts.apply(call));
   }
 
   /** It is of now: a chain that stands still is none. */

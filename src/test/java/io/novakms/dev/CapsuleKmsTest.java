@@ -9,7 +9,7 @@ import io.novakms.caller.NodeAddress;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.KmsException;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.TeeIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,7 +59,7 @@ class CapsuleKmsTest {
   void notFoundFromOneFrontOutweighsTheErrorsOfOtherNodes() throws IOException {
     HttpServer front =
         HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-    front.createContext("/busy", exchange -> RpcDouble.send(exchange, 503, "{}"));
+    front.createContext("/busy", exchange -> ScriptedProvider.send(exchange, 503, "{}"));
     front.start();
     try {
       String base = "http://127.0.0.1:" + front.getAddress().getPort();

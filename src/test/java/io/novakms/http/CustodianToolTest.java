@@ -14,9 +14,9 @@ import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.registry.ScriptedRegistry;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.secret.TestSecrets;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.testing.ControlTool;
@@ -63,16 +63,8 @@ class CustodianToolTest extends ServedNode {
   private static String anna;
   private static String ben;
 
-  private final ScriptedRegistry registry = new ScriptedRegistry();
-  private String chainId = "0x7a69";
-
-  @AutoClose
-  private final RpcDouble rpc =
-      RpcDouble.answering(
-          call ->
-              call.path("method").asText().equals("eth_chainId")
-                  ? RpcDouble.result(chainId)
-                  : registry.apply(call));
+  private final MemoryRegistry registry = new MemoryRegistry();
+  @AutoClose private final ScriptedProvider rpc = ScriptedProvider.answering(registry);
 
   private final TestTerminal terminal = new TestTerminal(PASSWORD);
   private String url;
@@ -362,7 +354,7 @@ class CustodianToolTest extends ServedNode {
     registry.answer(registry.kms.masterSecretHash(), "0x" + "12".repeat(32));
     assertNothingIsSent("hash on the chain differs from this file's");
 
-    chainId = "0x1";
+    registry.chainId = 1;
     assertNothingIsSent("the provider serves chain 1, but the custody file is for chain 31337");
   }
 

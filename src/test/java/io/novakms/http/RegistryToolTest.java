@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.StrictJson;
 import io.novakms.devnet.Anvil;
@@ -15,12 +13,11 @@ import io.novakms.devnet.DevChain;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.RpcClient;
 import io.novakms.registrar.RegistryTool;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.TestTerminal;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -205,27 +202,14 @@ class RegistryToolTest extends ServedNode {
   void nodeMayHaveACertificateOfAnAuthorityOfItsOwn() throws IOException {
     Path ca = directory.resolve("ca.pem");
     CertificateAuthority authority = CertificateAuthority.create(ca);
-    HttpsServer front =
-        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     Instant end = Instant.now().plus(Duration.ofHours(1));
-    front.setHttpsConfigurator(new HttpsConfigurator(authority.servingContext("localhost", end)));
-    front.createContext(
-        "/",
-        exchange -> {
-          byte[] body = "{\"message\": \"came through\"}".getBytes(StandardCharsets.UTF_8);
-          exchange.sendResponseHeaders(404, body.length);
-          exchange.getResponseBody().write(body);
-          exchange.close();
-        });
-    front.start();
-    try {
-      String there = "https://localhost:" + front.getAddress().getPort();
+    try (ScriptedProvider front = ScriptedProvider.answering(new MemoryRegistry())) {
+      front.reply(404, "{\"message\": \"came through\"}");
+      String there = front.httpsUrl(authority.servingContext("localhost", end)).toString();
 
       assertThat(run(2, "register", "--node", there)).contains("TLS with it failed");
       assertThat(run(2, "register", "--node", there, "--ca", ca.toString()))
           .contains("it answered 404 came through");
-    } finally {
-      front.stop(0);
     }
   }
 

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.WalletKey;
 import io.novakms.registry.rpc.JsonRpc;
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.testing.Members;
@@ -17,7 +15,6 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
@@ -31,10 +28,11 @@ class AccountTest {
   private static final String SEND = "eth_sendRawTransaction";
   private static final String RECEIPT = "eth_getTransactionReceipt";
 
-  private final Map<String, ObjectNode> answers = new ConcurrentHashMap<>();
+  private final MemoryRegistry chain = new MemoryRegistry();
+  private final Map<String, ObjectNode> answers = chain.methods;
   private final AtomicLong nanos = new AtomicLong();
   private Runnable whileItWaits = () -> {};
-  @AutoClose private final RpcDouble node = RpcDouble.answering(this::answer);
+  @AutoClose private final ScriptedProvider node = ScriptedProvider.answering(chain);
 
   @AutoClose
   private final JsonRpc rpc = ChainSettings.at(node.url()).clients(THREADS, this::nanos).get(0);
@@ -44,12 +42,6 @@ class AccountTest {
 
   /** A chain without a history of fees, on which the account has one ether. */
   AccountTest() {
-    answers.put("eth_estimateGas", RpcDouble.result("0x5208"));
-    answers.put("eth_getBalance", RpcDouble.result("0xde0b6b3a7640000"));
-    answers.put("eth_chainId", RpcDouble.result("0x1"));
-    answers.put("eth_getTransactionCount", RpcDouble.result("0x0"));
-    answers.put("eth_getBlockByNumber", object("baseFeePerGas", "0x7"));
-    answers.put(SEND, RpcDouble.result("0x00"));
     answers.put(RECEIPT, receipt("0x1"));
   }
 
@@ -77,7 +69,7 @@ class AccountTest {
     SEND + ", invalid sender, refused the transaction"
   })
   void refusalOfTheChainIsNamed(String method, String error, String words) {
-    answers.put(method, RpcDouble.error(-32000, error, ""));
+    answers.put(method, ScriptedProvider.error(-32000, error, ""));
 
     assertThatThrownBy(this::send).hasMessageContaining(words);
     assertThat(node.calls(RECEIPT)).isEmpty();
@@ -93,7 +85,7 @@ class AccountTest {
 
   @Test
   void transactionThatIsNotMinedIsSentOnceAndNamed() {
-    answers.put(RECEIPT, RpcDouble.nullResult());
+    answers.put(RECEIPT, ScriptedProvider.nullResult());
 
     assertThatThrownBy(this::send)
         .hasMessageMatching("transaction 0x\\w{64} was sent, and is not mined after 5 s.*");
@@ -105,7 +97,7 @@ class AccountTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean isReceipt = batch.toString().contains(RECEIPT);
-          RpcDouble.send(
+          ScriptedProvider.send(
               exchange,
               isReceipt ? 500 : 200,
               isReceipt ? "" : node.properAnswer(batch).toString());
@@ -117,7 +109,7 @@ class AccountTest {
 
   @Test
   void providerThatStaysBehindTheLastTransactionIsNamedAfterABoundedWait() {
-    answers.put("eth_blockNumber", RpcDouble.result("0x8"));
+    answers.put("eth_blockNumber", ScriptedProvider.result("0x8"));
     send();
     whileItWaits = () -> nanos.addAndGet(Duration.ofMinutes(3).toNanos());
 
@@ -132,7 +124,7 @@ class AccountTest {
 
   @Test
   void interruptEndsTheWaitForATransactionAndStays() {
-    answers.put(RECEIPT, RpcDouble.nullResult());
+    answers.put(RECEIPT, ScriptedProvider.nullResult());
     whileItWaits = Thread.currentThread()::interrupt;
 
     Throwable failure = catchThrowable(this::send);
@@ -151,17 +143,12 @@ class AccountTest {
         Optional.of(Members.wallet(2)), "0x", BigInteger.ONE, Duration.ofSeconds(5), hash -> {});
   }
 
-  private ObjectNode answer(JsonNode call) {
-    ObjectNode answer = answers.get(call.path("method").asText());
-    return answer == null ? RpcDouble.error(-32601, "Method not found", "") : answer.deepCopy();
-  }
-
   private static ObjectNode receipt(String status) {
-    return RpcDouble.result(
-        RpcDouble.JSON.createObjectNode().put("status", status).put("blockNumber", "0x9"));
+    return ScriptedProvider.result(
+        ScriptedProvider.JSON.createObjectNode().put("status", status).put("blockNumber", "0x9"));
   }
 
   private static ObjectNode object(String field, String value) {
-    return RpcDouble.result(RpcDouble.JSON.createObjectNode().put(field, value));
+    return ScriptedProvider.result(ScriptedProvider.JSON.createObjectNode().put(field, value));
   }
 }

@@ -16,7 +16,6 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
 import java.util.Map;
@@ -35,7 +34,7 @@ class AppDirectoryAnvilTest {
   private static final Wallet APP = wallet(1);
 
   private final Anvil anvil;
-  @AutoClose private final RpcDouble node;
+  @AutoClose private final ScriptedProvider node;
   private DevChain contracts;
   @AutoClose private Web3Chain chain;
   private AppId app;
@@ -43,7 +42,7 @@ class AppDirectoryAnvilTest {
 
   AppDirectoryAnvilTest(Anvil anvil) {
     this.anvil = anvil;
-    this.node = RpcDouble.inFrontOf(anvil.url());
+    this.node = ScriptedProvider.inFrontOf(anvil.url());
     use(DevChain.deploy(anvil.url()));
   }
 
@@ -185,7 +184,7 @@ class AppDirectoryAnvilTest {
     node.changeEach(
         (call, proper) ->
             proper.path("result").isTextual()
-                ? RpcDouble.error(-32000, "header not found", "")
+                ? ScriptedProvider.error(-32000, "header not found", "")
                 : proper);
 
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.find(APP));

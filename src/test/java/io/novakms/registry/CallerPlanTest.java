@@ -1,6 +1,6 @@
 package io.novakms.registry;
 
-import static io.novakms.registry.ScriptedRegistry.KMS;
+import static io.novakms.registry.MemoryRegistry.KMS;
 import static io.novakms.registry.Structs.wallet;
 import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Records of a caller that no registry should give. */
-class CallerPlanTest extends OnScriptedRegistry {
+class CallerPlanTest extends OnMemoryRegistry {
   private void answerWith(Consumer<InstanceFields> change) {
     InstanceFields fields = Structs.instance(1, wallet(1)).with(change);
     registry.answer(registry.apps.getInstanceByWallet(wallet(1)), fields.encoded());

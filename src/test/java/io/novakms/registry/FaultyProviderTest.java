@@ -7,7 +7,6 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
-import io.novakms.registry.FaultyChain.Fault;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.tx.Submission.State;
 import io.novakms.tee.KeystoreTee;
@@ -15,6 +14,7 @@ import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTicker;
 import io.novakms.wiring.server.ExecutorScheduler;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
@@ -27,37 +27,61 @@ class FaultyProviderTest {
   private static final SecretHash HASH = new SecretHash("ab".repeat(32));
   private static final Duration TTL = Duration.ofSeconds(60);
 
-  @AutoClose private final FaultyChain provider = new FaultyChain(HASH);
+  private final MemoryRegistry registry = new MemoryRegistry();
+  @AutoClose private final ScriptedProvider provider = ScriptedProvider.answering(registry);
   private final ManualTicker ticker = new ManualTicker();
   private final Tee tee =
       new KeystoreTee(TeeKeys.generate(CryptoProviders.available()), CryptoProviders.available());
 
   @AutoClose
-  private final Web3Chain chain = provider.open(tee, Clock.systemUTC(), ticker, pause -> {});
+  private final Web3Chain chain =
+      ChainSettings.at(provider.url()).open(tee, Clock.systemUTC(), ticker, pause -> {});
 
   private final AppAuthorizer apps =
       new AppAuthorizer(
           chain, TTL, Duration.ofSeconds(30), ticker, new ExecutorScheduler(Runnable::run));
+
+  /** The chain is at block 100. Before block 96 it had neither members nor a hash. */
+  FaultyProviderTest() {
+    registry.chainId = 1;
+    registry.since(
+        ProviderFault.FIRST_BLOCK,
+        registry.apps.getActiveInstances(MemoryRegistry.KMS),
+        Structs.wallets(Structs.firstWallets(3)));
+    registry.since(ProviderFault.FIRST_BLOCK, registry.kms.masterSecretHash(), "0x" + HASH.hex());
+    for (int i = 1; i <= 3; i++) {
+      Structs.InstanceFields fields = Structs.instance(i, Structs.wallet(i));
+      fields.url = ("https://node-" + i + ".example").getBytes(StandardCharsets.UTF_8);
+      registry.instance(fields);
+    }
+    registry.instance(Structs.instance(50, ProviderFault.APP));
+    // So that a fault can affect a single read.
+    registry.bundles = false;
+  }
+
+  private int transactions() {
+    return provider.calls("eth_sendRawTransaction").size();
+  }
 
   @Test
   void providerThatTurnsToAnotherChainIsNotBelievedUntilItReturns() {
     chain.read();
     assertThat(chain.chainId()).isOne();
 
-    provider.serveChain(84_532);
+    registry.chainId = 84_532;
 
     assertThatThrownBy(chain::read)
         .isInstanceOf(ChainException.class)
         .hasMessageContaining("now serves chain 84532, but this node started on chain 1");
-    assertThatThrownBy(() -> apps.authorize(FaultyChain.APP)).hasMessageContaining("not known");
-    provider.serveChain(1);
+    assertThatThrownBy(() -> apps.authorize(ProviderFault.APP)).hasMessageContaining("not known");
+    registry.chainId = 1;
     assertThat(chain.read().members()).hasSize(3);
   }
 
   @ParameterizedTest
-  @MethodSource("io.novakms.registry.FaultyChain#passing")
-  void everythingIsReadThoughNotAtOnce(Fault fault) {
-    provider.suffer(fault);
+  @MethodSource("io.novakms.registry.ProviderFault#passing")
+  void everythingIsReadThoughNotAtOnce(ProviderFault fault) {
+    fault.afflict(provider, registry);
 
     ChainSnapshot snapshot = chain.read();
 
@@ -67,53 +91,53 @@ class FaultyProviderTest {
   }
 
   @ParameterizedTest
-  @MethodSource("io.novakms.registry.FaultyChain#passing")
-  void callerIsPermittedThoughNotAtOnce(Fault fault) {
+  @MethodSource("io.novakms.registry.ProviderFault#passing")
+  void callerIsPermittedThoughNotAtOnce(ProviderFault fault) {
     chain.read();
-    provider.suffer(fault);
+    fault.afflict(provider, registry);
 
-    assertThat(apps.authorize(FaultyChain.APP).wallet()).isEqualTo(FaultyChain.APP);
+    assertThat(apps.authorize(ProviderFault.APP).wallet()).isEqualTo(ProviderFault.APP);
   }
 
   @ParameterizedTest
-  @MethodSource("io.novakms.registry.FaultyChain#lasting")
-  void callerIsNeverRefusedOnAnUnknown(Fault fault) {
+  @MethodSource("io.novakms.registry.ProviderFault#lasting")
+  void callerIsNeverRefusedOnAnUnknown(ProviderFault fault) {
     chain.read();
-    provider.suffer(fault);
+    fault.afflict(provider, registry);
 
     assertPermittedOrUnknown();
-    provider.recover();
+    provider.behave();
 
-    assertThat(apps.authorize(FaultyChain.APP).wallet()).isEqualTo(FaultyChain.APP);
+    assertThat(apps.authorize(ProviderFault.APP).wallet()).isEqualTo(ProviderFault.APP);
   }
 
   @ParameterizedTest
-  @MethodSource("io.novakms.registry.FaultyChain#lasting")
-  void permissionOutlastsWhatIsUnknown(Fault fault) {
+  @MethodSource("io.novakms.registry.ProviderFault#lasting")
+  void permissionOutlastsWhatIsUnknown(ProviderFault fault) {
     chain.read();
-    apps.authorize(FaultyChain.APP);
-    provider.suffer(fault);
+    apps.authorize(ProviderFault.APP);
+    fault.afflict(provider, registry);
     // From here on each call refreshes.
     ticker.advance(TTL.dividedBy(4).multipliedBy(3));
 
     for (int call = 0; call < 3; call++) {
-      assertThat(apps.authorize(FaultyChain.APP).wallet()).isEqualTo(FaultyChain.APP);
+      assertThat(apps.authorize(ProviderFault.APP).wallet()).isEqualTo(ProviderFault.APP);
       ticker.advance(Duration.ofSeconds(4));
     }
   }
 
   private void assertPermittedOrUnknown() {
     try {
-      apps.authorize(FaultyChain.APP);
+      apps.authorize(ProviderFault.APP);
     } catch (KmsException e) {
       assertThat(e.kind()).as(e.getMessage()).isEqualTo(Kind.UNAVAILABLE);
     }
   }
 
   @ParameterizedTest
-  @MethodSource("io.novakms.registry.FaultyChain#lasting")
-  void submissionIsNeverGivenUpOnAnUnknown(Fault fault) {
-    provider.suffer(fault);
+  @MethodSource("io.novakms.registry.ProviderFault#lasting")
+  void submissionIsNeverGivenUpOnAnUnknown(ProviderFault fault) {
+    fault.afflict(provider, registry);
 
     for (int tick = 0; tick < 2; tick++) {
       try {
@@ -122,18 +146,18 @@ class FaultyProviderTest {
         assertThat(e).hasMessageNotContaining("upgrade your plan");
       }
     }
-    provider.recover();
+    provider.behave();
 
     assertThat(chain.submit(HASH).state()).isEqualTo(State.PENDING);
-    assertThat(provider.transactions()).isPositive();
+    assertThat(transactions()).isPositive();
   }
 
   @ParameterizedTest
-  @MethodSource("io.novakms.registry.FaultyChain#passing")
-  void transactionIsSentThoughNotAtOnce(Fault fault) {
-    provider.suffer(fault);
+  @MethodSource("io.novakms.registry.ProviderFault#passing")
+  void transactionIsSentThoughNotAtOnce(ProviderFault fault) {
+    fault.afflict(provider, registry);
 
-    for (int tick = 0; tick < 3 && provider.transactions() == 0; tick++) {
+    for (int tick = 0; tick < 3 && transactions() == 0; tick++) {
       try {
         chain.submit(HASH);
       } catch (ChainException e) {
@@ -141,6 +165,6 @@ class FaultyProviderTest {
       }
     }
 
-    assertThat(provider.transactions()).isPositive();
+    assertThat(transactions()).isPositive();
   }
 }

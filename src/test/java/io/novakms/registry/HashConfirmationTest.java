@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.rpc.PinnedReads;
 import io.novakms.registry.rpc.Quantity;
-import io.novakms.registry.rpc.RpcDouble;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From when on a hash on the chain may be built upon. */
-class HashConfirmationTest extends OnScriptedRegistry {
+class HashConfirmationTest extends OnMemoryRegistry {
   private static final String HASH = "0x" + "ab".repeat(32);
   private static final String OTHER = "0x" + "cd".repeat(32);
 
@@ -27,7 +26,7 @@ class HashConfirmationTest extends OnScriptedRegistry {
         (call, proper) -> {
           String method = call.path("method").asText();
           boolean isUnknown = method.endsWith("_getAutomine") && !method.equals(automine);
-          return isUnknown ? RpcDouble.error(-32601, "no such method", "") : proper;
+          return isUnknown ? ScriptedProvider.error(-32601, "no such method", "") : proper;
         });
   }
 
@@ -148,7 +147,9 @@ class HashConfirmationTest extends OnScriptedRegistry {
     node.changeEach(
         (call, proper) -> {
           String early = Quantity.of(registry.head - PinnedReads.DEPTH);
-          return call.at("/params/1").asText().equals(early) ? RpcDouble.result("0x") : proper;
+          return call.at("/params/1").asText().equals(early)
+              ? ScriptedProvider.result("0x")
+              : proper;
         });
 
     assertAwaited();

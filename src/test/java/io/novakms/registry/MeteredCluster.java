@@ -1,19 +1,13 @@
 package io.novakms.registry;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.novakms.crypto.CryptoProviders;
-import io.novakms.registry.ProviderMeter.Dials;
+import io.novakms.registry.ScriptedProvider.Script;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
-import io.novakms.registry.rpc.RpcDouble;
-import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTime;
 import io.novakms.wiring.server.ExecutorScheduler;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -27,14 +21,26 @@ public final class MeteredCluster implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final ManualTime time = new ManualTime();
-  private final ScriptedRegistry registry = new ScriptedRegistry();
+  private final MemoryRegistry registry = new MemoryRegistry();
+  private final ScriptedProvider provider = ScriptedProvider.answering(registry);
   private final int members;
   private final Web3Chain chain;
 
   /** A cluster of {@code members}, of which nothing was read yet. */
-  public MeteredCluster(Dials dials, int members) {
+  public MeteredCluster(ProviderLimits limits, int members) {
     this.members = members;
     registry.withPeers(members);
+    Script limited = limits.script(time::nanos, () -> registry.head, registry);
+    provider.follow(
+        batch -> {
+          Duration needed = limits.needed(batch);
+          if (needed.compareTo(TIMEOUT) > 0) {
+            time.advance(TIMEOUT);
+            throw new InterruptedIOException("timeout");
+          }
+          time.advance(needed);
+          return limited.reply(batch);
+        });
     chain =
         new Web3Chain(
             ChainSettings.at(URI.create("http://provider.example")).with(TIMEOUT).build(),
@@ -42,7 +48,7 @@ public final class MeteredCluster implements AutoCloseable {
                 TeeKeys.generate(CryptoProviders.available()), CryptoProviders.available()),
             time,
             time,
-            (url, timeout, most) -> new Connection(new ProviderMeter(dials, time::nanos)),
+            (url, timeout, most) -> provider.transport(),
             new SkippedPauses(new ExecutorScheduler(Runnable::run), time::advance),
             ChainListener.NONE);
   }
@@ -87,32 +93,5 @@ public final class MeteredCluster implements AutoCloseable {
   @Override
   public void close() {
     chain.close();
-  }
-
-  /** To the provider, in this cluster's time. */
-  private final class Connection implements RpcTransport {
-    private final ProviderMeter meter;
-
-    Connection(ProviderMeter meter) {
-      this.meter = meter;
-    }
-
-    @Override
-    public InputStream post(String json) throws IOException {
-      ArrayNode batch = (ArrayNode) RpcDouble.JSON.readTree(json);
-      Duration needed = meter.needed(batch);
-      if (needed.compareTo(TIMEOUT) > 0) {
-        time.advance(TIMEOUT);
-        throw new InterruptedIOException("timeout");
-      }
-      time.advance(needed);
-      String answers = meter.answer(batch, registry.head, registry).toString();
-      return new ByteArrayInputStream(answers.getBytes(StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public void close() {
-      // Nothing is open.
-    }
   }
 }

@@ -2,7 +2,6 @@ package io.novakms.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.registry.ProviderMeter.Dials;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,15 +16,15 @@ class MeteredProviderTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   static Stream<Arguments> clusters() {
-    return ProviderMeter.PROVIDERS.stream()
+    return ProviderLimits.TYPICAL.stream()
         .flatMap(
-            dials -> IntStream.of(3, 20, 50).mapToObj(members -> Arguments.of(dials, members)));
+            limits -> IntStream.of(3, 20, 50).mapToObj(members -> Arguments.of(limits, members)));
   }
 
   @ParameterizedTest
   @MethodSource("clusters")
-  void closedNodeOpensWithinAMinuteAndStaysOpen(Dials dials, int members) {
-    try (MeteredCluster cluster = new MeteredCluster(dials, members)) {
+  void closedNodeOpensWithinAMinuteAndStaysOpen(ProviderLimits limits, int members) {
+    try (MeteredCluster cluster = new MeteredCluster(limits, members)) {
       Duration complete = Duration.ZERO;
       for (Duration start = Duration.ZERO; start.compareTo(MINUTE.multipliedBy(4)) < 0; ) {
         boolean read = cluster.read();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.RpcDouble;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How often a node asks a provider that fails. */
-class ProviderBackOffTest extends OnScriptedRegistry {
+class ProviderBackOffTest extends OnMemoryRegistry {
   private static final Duration TICK = Duration.ofSeconds(5);
   private static final int TICKS = 120;
 
@@ -39,7 +38,7 @@ class ProviderBackOffTest extends OnScriptedRegistry {
 
   @Test
   void providerThatFailsEveryCallGetsFewerThanItsUsualCalls() {
-    node.changeEach((call, answer) -> RpcDouble.error(-32603, "internal error", ""));
+    node.changeEach((call, answer) -> ScriptedProvider.error(-32603, "internal error", ""));
 
     failTicks(TICKS);
 
@@ -49,7 +48,8 @@ class ProviderBackOffTest extends OnScriptedRegistry {
   @Test
   void failingLookUpsOfOneWalletDoNotPauseTheTicks() {
     Wallet stranger = Structs.wallet(77);
-    registry.answer(registry.apps.getInstanceByWallet(stranger), RpcDouble.error(1, "failed", ""));
+    registry.answer(
+        registry.apps.getInstanceByWallet(stranger), ScriptedProvider.error(1, "failed", ""));
 
     for (int i = 0; i < 10; i++) {
       ticker.advance(TICK);
@@ -110,7 +110,7 @@ class ProviderBackOffTest extends OnScriptedRegistry {
         (exchange, batch) -> {
           headers.forEach(exchange.getResponseHeaders()::add);
           node.behave();
-          RpcDouble.send(exchange, status, body);
+          ScriptedProvider.send(exchange, status, body);
         });
   }
 

@@ -2,7 +2,6 @@ package io.novakms.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.tx.RevertReason;
@@ -53,9 +52,9 @@ class ProviderErrorsTest {
   void hashMeansAcceptedAndNothingMeansNothing() {
     assertThat(
             SubmitOutcome.of(
-                new RpcResponse.Result(RpcDouble.JSON.getNodeFactory().textNode("0x1"))))
+                new RpcResponse.Result(ScriptedProvider.JSON.getNodeFactory().textNode("0x1"))))
         .isEqualTo(SubmitOutcome.ACCEPTED);
-    assertThat(SubmitOutcome.of(new RpcResponse.Result(RpcDouble.JSON.nullNode())))
+    assertThat(SubmitOutcome.of(new RpcResponse.Result(ScriptedProvider.JSON.nullNode())))
         .isEqualTo(SubmitOutcome.UNKNOWN);
     assertThat(SubmitOutcome.of(Failure.MISSING)).isEqualTo(SubmitOutcome.UNKNOWN);
     assertThat(SubmitOutcome.of(new Failure(429, "slow down", "")))

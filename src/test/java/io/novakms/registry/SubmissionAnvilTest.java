@@ -22,7 +22,6 @@ import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.KmsRegistryContract;
 import io.novakms.registry.rpc.Quantity;
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.registry.tx.Submission;
 import io.novakms.registry.tx.Submission.State;
 import io.novakms.tee.KeystoreTee;
@@ -62,7 +61,7 @@ class SubmissionAnvilTest {
 
   // One for each test: some of them stop it, or stop it mining.
   private final Anvil anvil = Anvil.start();
-  private final RpcDouble node = RpcDouble.inFrontOf(anvil.url());
+  private final ScriptedProvider node = ScriptedProvider.inFrontOf(anvil.url());
   private final DevChain contracts = DevChain.deploy(anvil.url());
   private final ManualTicker ticker = new ManualTicker();
   private final Tee tee =
@@ -108,7 +107,7 @@ class SubmissionAnvilTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean sending = batch.toString().contains("eth_sendRawTransaction");
-          RpcDouble.send(exchange, 200, sending ? lie : node.properAnswer(batch).toString());
+          ScriptedProvider.send(exchange, 200, sending ? lie : node.properAnswer(batch).toString());
         });
   }
 
@@ -213,7 +212,7 @@ class SubmissionAnvilTest {
     Submission first = assertSubmitted(State.PENDING);
     ticker.advance(RESUBMIT_AFTER);
     // The replacement gets lost on its way, although the node says that it took it.
-    answerTransactionsWith(RpcDouble.result("0x00"));
+    answerTransactionsWith(ScriptedProvider.result("0x00"));
     assertThat(assertSubmitted(State.PENDING).transactionHash())
         .isNotEqualTo(first.transactionHash());
     node.behave();
@@ -404,7 +403,7 @@ class SubmissionAnvilTest {
           if (batch.toString().contains("eth_sendRawTransaction")) {
             exchange.close();
           } else {
-            RpcDouble.send(exchange, 200, answer.toString());
+            ScriptedProvider.send(exchange, 200, answer.toString());
           }
         });
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.submit(HASH));
@@ -476,7 +475,7 @@ class SubmissionAnvilTest {
 
   @Test
   void refusalForAnUnknownReasonIsNotRepeatedAndLeavesNothingPending() {
-    answerTransactionsWith(RpcDouble.error(-32005, "foreign words", ""));
+    answerTransactionsWith(ScriptedProvider.error(-32005, "foreign words", ""));
 
     assertThatExceptionOfType(ChainException.class)
         .isThrownBy(() -> chain.submit(HASH))

@@ -11,7 +11,6 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.Quantity;
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.registry.tx.Submission;
 import io.novakms.registry.tx.Submission.State;
 import io.novakms.tee.KeystoreTee;
@@ -23,7 +22,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,8 +36,9 @@ class SubmissionTest {
   private static final SecretHash HASH = new SecretHash("ab".repeat(32));
   private static final BigInteger GWEI = BigInteger.TEN.pow(9);
 
-  private final Map<String, ObjectNode> answers = new ConcurrentHashMap<>();
-  @AutoClose private final RpcDouble node = RpcDouble.answering(this::answer);
+  private final MemoryRegistry registry = new MemoryRegistry();
+  private final Map<String, ObjectNode> answers = registry.methods;
+  @AutoClose private final ScriptedProvider node = ScriptedProvider.answering(this::answer);
   private final ManualTicker ticker = new ManualTicker();
   private final Tee tee =
       new KeystoreTee(TeeKeys.generate(CryptoProviders.available()), CryptoProviders.available());
@@ -49,31 +48,25 @@ class SubmissionTest {
       ChainSettings.at(node.url()).open(tee, Clock.systemUTC(), ticker, pause -> {});
 
   SubmissionTest() {
-    answers.put("eth_call", RpcDouble.result("0x"));
-    answers.put("eth_estimateGas", RpcDouble.result("0xc350"));
-    nonce(7);
-    answers.put("eth_getBalance", RpcDouble.result(Numeric.encodeQuantity(BigInteger.TEN.pow(18))));
-    answers.put("eth_chainId", RpcDouble.result("0x1"));
-    answers.put("eth_getTransactionReceipt", RpcDouble.nullResult());
-    answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
-    ObjectNode block = RpcDouble.JSON.createObjectNode();
+    registry.chainId = 1;
+    ObjectNode block = ScriptedProvider.JSON.createObjectNode();
     answers.put(
         "eth_getBlockByNumber",
-        RpcDouble.result(block.put("baseFeePerGas", Numeric.encodeQuantity(gwei(10)))));
-    answers.put("eth_maxPriorityFeePerGas", RpcDouble.result(Numeric.encodeQuantity(gwei(3))));
+        ScriptedProvider.result(block.put("baseFeePerGas", Numeric.encodeQuantity(gwei(10)))));
+    answers.put(
+        "eth_maxPriorityFeePerGas", ScriptedProvider.result(Numeric.encodeQuantity(gwei(3))));
   }
 
   /** What Helios answers: it has no fee history, and no block that is pending. */
   private ObjectNode answer(JsonNode call) {
     if (call.path("params").path(1).asText().equals("pending")) {
-      return RpcDouble.error(-32602, "could not parse block tag", "");
+      return ScriptedProvider.error(-32602, "could not parse block tag", "");
     }
-    ObjectNode answer = answers.get(call.path("method").asText());
-    return answer == null ? RpcDouble.error(-32601, "Method not found", "") : answer.deepCopy();
+    return registry.apply(call);
   }
 
   private void nonce(long next) {
-    answers.put("eth_getTransactionCount", RpcDouble.result(Quantity.of(next)));
+    answers.put("eth_getTransactionCount", ScriptedProvider.result(Quantity.of(next)));
   }
 
   private static BigInteger gwei(long count) {
@@ -110,8 +103,8 @@ class SubmissionTest {
   void raceThatWasLostForAnEarlierHashDoesNotDelayTheNextOne() {
     assertPending();
     nonce(8);
-    ObjectNode failed = RpcDouble.JSON.createObjectNode().put("status", "0x0");
-    answers.put("eth_getTransactionReceipt", RpcDouble.result(failed));
+    ObjectNode failed = ScriptedProvider.JSON.createObjectNode().put("status", "0x0");
+    answers.put("eth_getTransactionReceipt", ScriptedProvider.result(failed));
 
     Submission next = chain.submit(new SecretHash("cd".repeat(32)));
 
@@ -131,7 +124,8 @@ class SubmissionTest {
 
   @Test
   void blockWithoutBaseFeeIsReported() {
-    answers.put("eth_getBlockByNumber", RpcDouble.result(RpcDouble.JSON.createObjectNode()));
+    answers.put(
+        "eth_getBlockByNumber", ScriptedProvider.result(ScriptedProvider.JSON.createObjectNode()));
 
     assertThatExceptionOfType(ChainException.class)
         .isThrownBy(() -> chain.submit(HASH))
@@ -141,7 +135,7 @@ class SubmissionTest {
   @ParameterizedTest
   @CsvSource({"eth_getTransactionCount", "eth_chainId"})
   void whatNothingReplacesIsADoubt(String method) {
-    answers.remove(method);
+    answers.put(method, ScriptedProvider.error(-32601, "Method not found", ""));
 
     assertThatExceptionOfType(ChainException.class)
         .isThrownBy(() -> chain.submit(HASH))
@@ -194,7 +188,7 @@ class SubmissionTest {
         "{\"baseFeePerGas\":[\"a lot\"]}",
       })
   void historyThatSaysNothingIsDoneWithout(String history) throws JsonProcessingException {
-    answers.put("eth_feeHistory", RpcDouble.result(RpcDouble.JSON.readTree(history)));
+    answers.put("eth_feeHistory", ScriptedProvider.result(ScriptedProvider.JSON.readTree(history)));
 
     assertPending();
 
@@ -205,8 +199,8 @@ class SubmissionTest {
   void rewardThatSaysNothingLeavesTheOthers() throws JsonProcessingException {
     answers.put(
         "eth_feeHistory",
-        RpcDouble.result(
-            RpcDouble.JSON.readTree(
+        ScriptedProvider.result(
+            ScriptedProvider.JSON.readTree(
                 "{\"baseFeePerGas\":[\"0x1\",\"0x2540be400\"],"
                     + "\"reward\":[[\"-0x1\"],null,[\"0x77359400\"]]}")));
 
@@ -221,10 +215,10 @@ class SubmissionTest {
     "-32000,transaction underpriced",
   })
   void nodeThatAsksForMoreGetsMoreUntilItTakesIt(int code, String message) {
-    answers.put("eth_sendRawTransaction", RpcDouble.error(code, message, ""));
+    answers.put("eth_sendRawTransaction", ScriptedProvider.error(code, message, ""));
     assertPending();
     assertPending();
-    answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
+    answers.put("eth_sendRawTransaction", ScriptedProvider.result("0x00"));
     assertPending();
 
     assertThat(sentNonces()).containsOnly(7L).hasSize(3);
@@ -234,7 +228,7 @@ class SubmissionTest {
   @Test
   void replacementThatIsRefusedInUnknownWordsOffersMoreTheNextTime() {
     assertPending();
-    answers.put("eth_sendRawTransaction", RpcDouble.error(-32000, "whatever", ""));
+    answers.put("eth_sendRawTransaction", ScriptedProvider.error(-32000, "whatever", ""));
     ticker.advance(RESUBMIT_AFTER);
     assertPending();
     assertPending();
@@ -246,11 +240,11 @@ class SubmissionTest {
   @ParameterizedTest
   @ValueSource(strings = {"eth_estimateGas", "eth_sendRawTransaction"})
   void walletThatCantPayIsSaidInWhateverWords(String method) {
-    answers.put(method, RpcDouble.error(-32004, "Upfront cost exceeds account balance", ""));
+    answers.put(method, ScriptedProvider.error(-32004, "Upfront cost exceeds account balance", ""));
 
     assertThat(chain.submit(HASH).state()).isEqualTo(State.UNPAYABLE);
-    answers.put("eth_estimateGas", RpcDouble.result("0xc350"));
-    answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
+    answers.put("eth_estimateGas", ScriptedProvider.result("0xc350"));
+    answers.put("eth_sendRawTransaction", ScriptedProvider.result("0x00"));
     assertPending();
     assertThat(sent()).isNotEmpty();
   }
@@ -259,7 +253,7 @@ class SubmissionTest {
   @ValueSource(
       strings = {"eth_getBalance", "eth_estimateGas", "eth_call", "eth_maxPriorityFeePerGas"})
   void whatTheNodeCantSayKeepsNothingFromBeingSent(String method) {
-    answers.put(method, RpcDouble.nullResult());
+    answers.put(method, ScriptedProvider.nullResult());
 
     assertPending();
 
@@ -268,9 +262,9 @@ class SubmissionTest {
 
   @Test
   void nodeThatSaysNothingToATransactionGetsItAgain() {
-    answers.put("eth_sendRawTransaction", RpcDouble.nullResult());
+    answers.put("eth_sendRawTransaction", ScriptedProvider.nullResult());
     assertPending();
-    answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
+    answers.put("eth_sendRawTransaction", ScriptedProvider.result("0x00"));
     assertPending();
     assertPending();
 
@@ -282,16 +276,16 @@ class SubmissionTest {
   void receiptThatIsNotAnsweredIsNeverTakenForNone() {
     assertPending();
     nonce(8);
-    answers.put("eth_getTransactionReceipt", RpcDouble.error(429, "too many requests", ""));
-    answers.put("eth_call", RpcDouble.error(3, "execution reverted", "0x"));
+    answers.put("eth_getTransactionReceipt", ScriptedProvider.error(429, "too many requests", ""));
+    answers.put("eth_call", ScriptedProvider.error(3, "execution reverted", "0x"));
 
     assertPending();
 
-    ObjectNode receipt = RpcDouble.JSON.createObjectNode().put("status", "0x1");
-    answers.put("eth_getTransactionReceipt", RpcDouble.result(receipt));
+    ObjectNode receipt = ScriptedProvider.JSON.createObjectNode().put("status", "0x1");
+    answers.put("eth_getTransactionReceipt", ScriptedProvider.result(receipt));
     assertThat(chain.submit(HASH).state()).isEqualTo(State.MINED);
     answers.put(
-        "eth_getTransactionReceipt", RpcDouble.result(receipt.deepCopy().putNull("status")));
+        "eth_getTransactionReceipt", ScriptedProvider.result(receipt.deepCopy().putNull("status")));
     assertPending();
   }
 
@@ -300,7 +294,7 @@ class SubmissionTest {
     assertPending();
     ticker.advance(RESUBMIT_AFTER);
     nonce(8);
-    answers.put("eth_call", RpcDouble.error(3, "execution reverted", "0x"));
+    answers.put("eth_call", ScriptedProvider.error(3, "execution reverted", "0x"));
 
     assertPending();
     ticker.advance(RESUBMIT_AFTER.minusSeconds(1));
@@ -313,19 +307,19 @@ class SubmissionTest {
 
   @Test
   void missingReceiptIsRequestedFromTheNextProvider() {
-    ObjectNode receipt = RpcDouble.JSON.createObjectNode().put("status", "0x1");
-    try (RpcDouble second =
-            RpcDouble.answering(
+    ObjectNode receipt = ScriptedProvider.JSON.createObjectNode().put("status", "0x1");
+    try (ScriptedProvider second =
+            ScriptedProvider.answering(
                 call ->
                     call.path("method").asText().equals("eth_getTransactionReceipt")
-                        ? RpcDouble.result(receipt)
+                        ? ScriptedProvider.result(receipt)
                         : answer(call));
         Web3Chain both =
             ChainSettings.at(List.of(node.url(), second.url()))
                 .open(tee, Clock.systemUTC(), ticker, pause -> {})) {
       both.submit(HASH);
       nonce(8);
-      answers.put("eth_call", RpcDouble.error(3, "execution reverted", "0x"));
+      answers.put("eth_call", ScriptedProvider.error(3, "execution reverted", "0x"));
 
       assertThat(both.submit(HASH).state()).isEqualTo(State.PENDING);
       assertThat(both.submit(HASH).state()).isEqualTo(State.MINED);
@@ -344,9 +338,9 @@ class SubmissionTest {
 
   @Test
   void transactionThatOffersTheMostIsNotReplaced() {
-    ObjectNode dear = RpcDouble.JSON.createObjectNode();
+    ObjectNode dear = ScriptedProvider.JSON.createObjectNode();
     dear.put("baseFeePerGas", Numeric.encodeQuantity(gwei(5_000)));
-    answers.put("eth_getBlockByNumber", RpcDouble.result(dear));
+    answers.put("eth_getBlockByNumber", ScriptedProvider.result(dear));
     assertPending();
     ticker.advance(RESUBMIT_AFTER);
 
@@ -356,11 +350,11 @@ class SubmissionTest {
 
   @Test
   void nonceThatAnotherTransactionTookIsFollowedByTheNext() {
-    answers.put("eth_sendRawTransaction", RpcDouble.error(-32000, "nonce too low", ""));
+    answers.put("eth_sendRawTransaction", ScriptedProvider.error(-32000, "nonce too low", ""));
     assertThat(chain.submit(HASH).detail()).contains("another transaction of this wallet");
 
     nonce(8);
-    answers.put("eth_sendRawTransaction", RpcDouble.result("0x00"));
+    answers.put("eth_sendRawTransaction", ScriptedProvider.result("0x00"));
     assertPending();
 
     assertThat(sentNonces()).containsExactly(7L, 8L);

@@ -1,7 +1,7 @@
 package io.novakms.registry;
 
 import static io.novakms.devnet.DevChain.FIRST_VERSION;
-import static io.novakms.registry.OnScriptedRegistry.wallets;
+import static io.novakms.registry.OnMemoryRegistry.wallets;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -13,7 +13,6 @@ import io.novakms.devnet.DevChain.NewInstance;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
 import java.util.stream.IntStream;
@@ -28,13 +27,13 @@ import org.web3j.abi.datatypes.generated.Bytes32;
 @ExtendWith(AnvilExtension.class)
 class Web3ChainAnvilTest {
   private final Anvil anvil;
-  @AutoClose private final RpcDouble node;
+  @AutoClose private final ScriptedProvider node;
   private DevChain contracts;
   @AutoClose private Web3Chain chain;
 
   Web3ChainAnvilTest(Anvil anvil) {
     this.anvil = anvil;
-    this.node = RpcDouble.inFrontOf(anvil.url());
+    this.node = ScriptedProvider.inFrontOf(anvil.url());
     use(DevChain.deploy(anvil.url()));
   }
 

@@ -1,6 +1,6 @@
 package io.novakms.registry;
 
-import static io.novakms.registry.ScriptedRegistry.KMS;
+import static io.novakms.registry.MemoryRegistry.KMS;
 import static io.novakms.registry.Structs.wallet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readings of an older registry, which has no list of active instances. */
-class Web3ChainLegacyTest extends OnScriptedRegistry {
+class Web3ChainLegacyTest extends OnMemoryRegistry {
   /** One version with {@code count} good instances. */
   private void withPeers(int count) {
     registry.withPeers(count);

@@ -1,9 +1,9 @@
 package io.novakms.registry;
 
-import static io.novakms.registry.ScriptedRegistry.KMS;
+import static io.novakms.registry.MemoryRegistry.KMS;
+import static io.novakms.registry.ScriptedProvider.result;
 import static io.novakms.registry.Structs.firstWallets;
 import static io.novakms.registry.Structs.wallet;
-import static io.novakms.registry.rpc.RpcDouble.result;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -16,7 +16,6 @@ import io.novakms.registry.Structs.InstanceFields;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
-import io.novakms.registry.rpc.RpcDouble;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
@@ -39,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readings of a newer registry: how many requests they take, and what spoils what. */
-class Web3ChainReadTest extends OnScriptedRegistry {
+class Web3ChainReadTest extends OnMemoryRegistry {
   /** The blocks that the calls of {@code batch} ask for. */
   private static Set<String> blocks(JsonNode batch) {
     return StreamSupport.stream(batch.spliterator(), false)
@@ -236,7 +235,7 @@ class Web3ChainReadTest extends OnScriptedRegistry {
           List<JsonNode> shuffled = new ArrayList<>();
           answers.forEach(shuffled::add);
           Collections.shuffle(shuffled, new Random(3));
-          return RpcDouble.JSON.createArrayNode().addAll(shuffled);
+          return ScriptedProvider.JSON.createArrayNode().addAll(shuffled);
         });
 
     assertThat(chain.read()).isEqualTo(inOrder);
@@ -245,7 +244,7 @@ class Web3ChainReadTest extends OnScriptedRegistry {
   /** Every way in which the record of wallet 5 can be bad, and what is said of it. */
   static Stream<Named<BadRecord>> contradictions() {
     return Stream.of(
-        bad("a revert", "no instance", ScriptedRegistry::revert),
+        bad("a revert", "no instance", MemoryRegistry::revert),
         bad("id zero", "no instance", changed(fields -> fields.id = BigInteger.ZERO)),
         bad("another app", "another app", changed(fields -> fields.app = BigInteger.TWO)));
   }
@@ -263,7 +262,7 @@ class Web3ChainReadTest extends OnScriptedRegistry {
         bad("empty", "empty", answered(result("0x"))),
         bad("not hex", "hex", answered(result("0xzz"))),
         bad("text", "hex", answered(result("try again later"))),
-        bad("null", "empty", answered(RpcDouble.nullResult())),
+        bad("null", "empty", answered(ScriptedProvider.nullResult())),
         bad("cut off in a word", "early", answered(result(good.substring(0, 300)))),
         bad("cut off between words", "early", answered(result(good.substring(0, 2 + 64 * 5)))),
         bad("an error", "-32000", answered(failure())),
@@ -271,27 +270,26 @@ class Web3ChainReadTest extends OnScriptedRegistry {
   }
 
   private static ObjectNode limited() {
-    return RpcDouble.error(429, "words of the other side", "");
+    return ScriptedProvider.error(429, "words of the other side", "");
   }
 
-  private record BadRecord(String reported, BiConsumer<ScriptedRegistry, ContractRead> spoil) {}
+  private record BadRecord(String reported, BiConsumer<MemoryRegistry, ContractRead> spoil) {}
 
   private static Named<BadRecord> bad(
-      String name, String reported, BiConsumer<ScriptedRegistry, ContractRead> spoil) {
+      String name, String reported, BiConsumer<MemoryRegistry, ContractRead> spoil) {
     return Named.of(name, new BadRecord(reported, spoil));
   }
 
-  private static BiConsumer<ScriptedRegistry, ContractRead> changed(
-      Consumer<InstanceFields> change) {
+  private static BiConsumer<MemoryRegistry, ContractRead> changed(Consumer<InstanceFields> change) {
     return answered(result(Structs.instance(5, wallet(5)).with(change).encoded()));
   }
 
-  private static BiConsumer<ScriptedRegistry, ContractRead> answered(ObjectNode answer) {
+  private static BiConsumer<MemoryRegistry, ContractRead> answered(ObjectNode answer) {
     return (registry, read) -> registry.answer(read, answer);
   }
 
   private static ObjectNode failure() {
-    return RpcDouble.error(-32000, "words of the other side", "");
+    return ScriptedProvider.error(-32000, "words of the other side", "");
   }
 
   @ParameterizedTest
@@ -430,7 +428,7 @@ class Web3ChainReadTest extends OnScriptedRegistry {
   void withoutTheBlockThereIsNoSnapshot(String missing) {
     node.changeEach(
         (call, proper) ->
-            call.at("/params/0").asText().equals(missing) ? RpcDouble.nullResult() : proper);
+            call.at("/params/0").asText().equals(missing) ? ScriptedProvider.nullResult() : proper);
 
     assertReadFails("block");
   }
@@ -441,7 +439,7 @@ class Web3ChainReadTest extends OnScriptedRegistry {
     node.misbehave(
         (exchange, batch) -> {
           registry.fork = Integer.toString(node.requests());
-          RpcDouble.send(exchange, 200, node.properAnswer(batch).toString());
+          ScriptedProvider.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
     assertReadFails("reorganised");
@@ -538,7 +536,7 @@ class Web3ChainReadTest extends OnScriptedRegistry {
   @Test
   void providerThatKnowsNoHashesIsReadByHeight() {
     registry.withPeers(3);
-    ObjectNode refusal = RpcDouble.error(-32602, "invalid type: map", "");
+    ObjectNode refusal = ScriptedProvider.error(-32602, "invalid type: map", "");
     node.changeEach(
         (call, proper) -> call.toString().contains("blockHash") ? refusal.deepCopy() : proper);
     assertThat(wallets(chain.read())).hasSize(3);

@@ -9,13 +9,13 @@ import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
 import io.novakms.registry.VersionStatus;
 import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.Bundles;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.KmsRegistryContract;
-import io.novakms.registry.rpc.RpcDouble;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.SignatureException;
@@ -232,21 +232,22 @@ final class SimulatedChain {
     long head = Math.min(view.head(), view.base());
     JsonNode params = call.path("params");
     return switch (call.path("method").asText()) {
-      case "eth_chainId" -> RpcDouble.result("0x7a69");
-      case "eth_getBlockByNumber" -> RpcDouble.result(block(number(params.path(0), view), view));
+      case "eth_chainId" -> ScriptedProvider.result("0x7a69");
+      case "eth_getBlockByNumber" ->
+          ScriptedProvider.result(block(number(params.path(0), view), view));
       case "eth_call" -> call(params, view);
-      case "eth_estimateGas" -> canSet(head) ? RpcDouble.result("0xc350") : refusal();
+      case "eth_estimateGas" -> canSet(head) ? ScriptedProvider.result("0xc350") : refusal();
       case "eth_getBalance" ->
-          RpcDouble.result(
+          ScriptedProvider.result(
               withoutEther.contains(Wallet.parse(params.path(0).asText()))
                   ? "0x0"
                   : "0xde0b6b3a7640000");
-      case "eth_maxPriorityFeePerGas" -> RpcDouble.result("0x3b9aca00");
+      case "eth_maxPriorityFeePerGas" -> ScriptedProvider.result("0x3b9aca00");
       case "eth_getTransactionCount" ->
           quantity(nonce(Wallet.parse(params.path(0).asText()), params.path(1), head));
       case "eth_getTransactionReceipt" -> receipt(params.path(0).asText(), head);
       case "eth_sendRawTransaction" -> send(params.path(0).asText());
-      default -> RpcDouble.error(-32601, "no such method", "");
+      default -> ScriptedProvider.error(-32601, "no such method", "");
     };
   }
 
@@ -288,11 +289,11 @@ final class SimulatedChain {
   private ObjectNode call(JsonNode params, View view) {
     long head = view.head();
     if (params.path(0).has("from")) {
-      return canSet(Math.min(head, view.base())) ? RpcDouble.result("0x") : refusal();
+      return canSet(Math.min(head, view.base())) ? ScriptedProvider.result("0x") : refusal();
     }
     long block = number(params.path(1), view);
     if (block < 0 || block > head) {
-      return RpcDouble.error(-32000, "header not found", "");
+      return ScriptedProvider.error(-32000, "header not found", "");
     }
     long known = Math.min(block, view.base());
     String data = params.path(0).path("data").asText();
@@ -302,7 +303,7 @@ final class SimulatedChain {
   }
 
   private ObjectNode read(String data, long block) {
-    return at(data, block).map(RpcDouble::result).orElseGet(SimulatedChain::refusal);
+    return at(data, block).map(ScriptedProvider::result).orElseGet(SimulatedChain::refusal);
   }
 
   private boolean canSet(long head) {
@@ -310,11 +311,11 @@ final class SimulatedChain {
   }
 
   private static ObjectNode refusal() {
-    return RpcDouble.error(3, "execution reverted", "0x");
+    return ScriptedProvider.error(3, "execution reverted", "0x");
   }
 
   private static ObjectNode quantity(long number) {
-    return RpcDouble.result("0x" + Long.toHexString(number));
+    return ScriptedProvider.result("0x" + Long.toHexString(number));
   }
 
   private long nonce(Wallet wallet, JsonNode tag, long head) {
@@ -326,11 +327,12 @@ final class SimulatedChain {
   private ObjectNode receipt(String hash, long head) {
     Mined mined = receipts.get(hash);
     if (mined == null || mined.block() > head) {
-      return RpcDouble.result(JsonNodeFactory.instance.nullNode());
+      return ScriptedProvider.result(JsonNodeFactory.instance.nullNode());
     }
     ObjectNode receipt = JsonNodeFactory.instance.objectNode();
     receipt.put("status", mined.succeeded() ? "0x1" : "0x0");
-    return RpcDouble.result(receipt.put("blockNumber", "0x" + Long.toHexString(mined.block())));
+    return ScriptedProvider.result(
+        receipt.put("blockNumber", "0x" + Long.toHexString(mined.block())));
   }
 
   private ObjectNode send(String raw) {
@@ -339,7 +341,7 @@ final class SimulatedChain {
     try {
       from = Wallet.parse(transaction.getFrom());
     } catch (SignatureException e) {
-      return RpcDouble.error(-32000, "invalid sender", "");
+      return ScriptedProvider.error(-32000, "invalid sender", "");
     }
     String hash = "0x" + Hex.encode(Keccak.hash(Hex.decode(raw.substring(2))));
     long block = head() + 1;
@@ -347,7 +349,7 @@ final class SimulatedChain {
       TreeMap<Long, Integer> used = nonces.computeIfAbsent(from, wallet -> new TreeMap<>());
       int next = used.isEmpty() ? 0 : used.lastEntry().getValue();
       if (transaction.getNonce().intValueExact() != next) {
-        return RpcDouble.error(-32000, "nonce too low", "");
+        return ScriptedProvider.error(-32000, "nonce too low", "");
       }
       used.put(block, next + 1);
       boolean succeeds = canSet(block);
@@ -358,7 +360,7 @@ final class SimulatedChain {
       receipts.put(hash, new Mined(block, succeeds));
       timeline.trace("chain: setMasterSecretHash by " + from + ", in block " + block);
     }
-    return RpcDouble.result(hash);
+    return ScriptedProvider.result(hash);
   }
 
   private static long number(JsonNode block, View view) {

@@ -6,8 +6,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Scheduler;
-import io.novakms.registry.ProviderMeter;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.ProviderLimits;
+import io.novakms.registry.ScriptedProvider;
+import io.novakms.registry.ScriptedProvider.Script;
 import io.novakms.registry.rpc.RpcTransport;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -32,7 +33,11 @@ final class SimulatedProvider {
   private final Process world;
   private final Faults faults;
   private final Chance chance;
-  private final ProviderMeter.Dials dials;
+  private final ProviderLimits limits;
+
+  /** What the provider sees of the chain during the current request. */
+  private SimulatedChain.View view;
+
   private long silentUntil;
   private long stuckUntil;
   private long stuckAt;
@@ -48,13 +53,14 @@ final class SimulatedProvider {
     this.faults = faults;
     this.chance = chance;
     Chance measure = chance.of("measure");
-    this.dials =
-        measure.once(0.5) ? ProviderMeter.PROVIDERS.get(0) : measure.oneOf(ProviderMeter.PROVIDERS);
+    this.limits =
+        measure.once(0.5) ? ProviderLimits.TYPICAL.get(0) : measure.oneOf(ProviderLimits.TYPICAL);
   }
 
   /** A connection of the threads of {@code scheduler}. */
   RpcTransport connect(Scheduler scheduler, Duration timeout) {
-    ProviderMeter meter = new ProviderMeter(dials, timeline::now);
+    Script meter =
+        limits.script(timeline::now, () -> view.head(), call -> chain.answer(call, view));
     return new RpcTransport() {
       @Override
       public InputStream post(String json) throws IOException {
@@ -109,7 +115,7 @@ final class SimulatedProvider {
     return Duration.ofNanos((long) (chance.spread(2, 40) * 1_000_000));
   }
 
-  private void arrived(ArrayNode batch, ProviderMeter meter, CompletableFuture<byte[]> answer) {
+  private void arrived(ArrayNode batch, Script meter, CompletableFuture<byte[]> answer) {
     if (timeline.now() < silentUntil && !passes.test(batch.toString())
         || faults.strikes(Faults.Kind.PROVIDER_SILENT)) {
       if (resetsConnections) {
@@ -117,10 +123,10 @@ final class SimulatedProvider {
       }
       return;
     }
-    timeline.after(latency().plus(meter.needed(batch)), world, () -> answer(batch, meter, answer));
+    timeline.after(latency().plus(limits.needed(batch)), world, () -> answer(batch, meter, answer));
   }
 
-  private void answer(ArrayNode batch, ProviderMeter meter, CompletableFuture<byte[]> answer) {
+  private void answer(ArrayNode batch, Script meter, CompletableFuture<byte[]> answer) {
     if (faults.strikes(Faults.Kind.PROVIDER_BUSY)) {
       answer.completeExceptionally(new RpcTransport.RefusedException(BUSY, Duration.ZERO, ""));
       return;
@@ -134,10 +140,10 @@ final class SimulatedProvider {
     }
     long head = timeline.now() < stuckUntil ? stuckAt : chain.head() - blocksBehind;
     long lag = faults.strikes(Faults.Kind.PROVIDER_LAGS) ? chance.between(1, MOST_BEHIND) : 0;
-    SimulatedChain.View view = chain.view(head - lag, faults.strikes(Faults.Kind.PROVIDER_FORKS));
+    view = chain.view(head - lag, faults.strikes(Faults.Kind.PROVIDER_FORKS));
     try {
       ArrayNode answers = JsonNodeFactory.instance.arrayNode();
-      for (JsonNode call : meter.answer(batch, view.head(), one -> chain.answer(one, view))) {
+      for (JsonNode call : meter.reply(batch).received()) {
         if (!faults.strikes(Faults.Kind.PROVIDER_PARTIAL)) {
           answers.add(call);
         } else if (chance.once(0.5)) {
@@ -145,7 +151,7 @@ final class SimulatedProvider {
         }
       }
       answer.complete(answers.toString().getBytes(StandardCharsets.UTF_8));
-    } catch (RpcTransport.RefusedException e) {
+    } catch (IOException e) {
       answer.completeExceptionally(e);
     }
   }
@@ -153,15 +159,15 @@ final class SimulatedProvider {
   /** What stands in the place of a call's answer. */
   private static List<ObjectNode> wrong() {
     return List.of(
-        RpcDouble.result(JsonNodeFactory.instance.nullNode()),
-        RpcDouble.result("0x"),
-        RpcDouble.error(-32000, "header not found", ""),
-        RpcDouble.error(429, "too many requests", ""));
+        ScriptedProvider.result(JsonNodeFactory.instance.nullNode()),
+        ScriptedProvider.result("0x"),
+        ScriptedProvider.error(-32000, "header not found", ""),
+        ScriptedProvider.error(429, "too many requests", ""));
   }
 
   private static ArrayNode parsed(String json) {
     try {
-      return (ArrayNode) RpcDouble.JSON.readTree(json);
+      return (ArrayNode) ScriptedProvider.JSON.readTree(json);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }

@@ -1,9 +1,5 @@
 package io.novakms.testing;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.Disk;
 import io.novakms.journal.FileDisk;
@@ -12,16 +8,15 @@ import io.novakms.model.Ticker;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
+import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.RegisteredApps;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.rpc.RpcTransport;
 import io.novakms.wiring.Substitutes;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ExecutorScheduler;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -80,7 +75,7 @@ public abstract class OfflineWorld implements World, Substitutes {
 
   @Override
   public RpcTransport.Factory chain() {
-    return (url, timeout, maxAnswerBytes) -> new NoChain();
+    return (url, timeout, maxAnswerBytes) -> noChain();
   }
 
   @Override
@@ -100,23 +95,16 @@ public abstract class OfflineWorld implements World, Substitutes {
   }
 
   /** Tells its id, 31337, and nothing else. */
-  private static final class NoChain implements RpcTransport {
-    @Override
-    public InputStream post(String json) throws IOException {
-      ArrayNode answers = JsonNodeFactory.instance.arrayNode();
-      for (JsonNode call : new ObjectMapper().readTree(json)) {
-        if (!call.path("method").asText().equals("eth_chainId")) {
-          throw new IOException("there is no chain in this test");
-        }
-        answers.addObject().put("jsonrpc", "2.0").put("result", "0x7a69").set("id", call.get("id"));
-      }
-      return new ByteArrayInputStream(answers.toString().getBytes(StandardCharsets.UTF_8));
-    }
-
-    @Override
-    public void close() {
-      // Nothing is open.
-    }
+  private static RpcTransport noChain() {
+    ScriptedProvider provider = ScriptedProvider.answering(new MemoryRegistry());
+    provider.follow(
+        batch -> {
+          if (!batch.findValuesAsText("method").stream().allMatch("eth_chainId"::equals)) {
+            throw new IOException("there is no chain in this test");
+          }
+          return provider.proper(batch);
+        });
+    return provider.transport();
   }
 
   private static final class NoNetwork implements PeerHttp {

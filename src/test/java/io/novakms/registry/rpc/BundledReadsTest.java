@@ -6,18 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.crypto.StrictJson;
 import io.novakms.registry.ChainSettings;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.Reply;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.SkippedPauses;
 import io.novakms.testing.ManualTicker;
 import io.novakms.testing.Members;
 import io.novakms.wiring.server.ExecutorScheduler;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -56,7 +54,7 @@ class BundledReadsTest {
         new BundledReads(
             JsonRpc.toAll(
                     ChainSettings.at(URI.create("http://127.0.0.1")).with(TIMEOUT).build(),
-                    (url, timeout, maxBytes) -> new ScriptedTransport(),
+                    (url, timeout, maxBytes) -> transport(),
                     new SkippedPauses(
                         new ExecutorScheduler(ForkJoinPool.commonPool()), ticker::advance),
                     ticker,
@@ -67,7 +65,7 @@ class BundledReadsTest {
   @ParameterizedTest
   @CsvSource({"-32603, Internal error", "-32602, Invalid params", "1, evm error"})
   void providerWithoutBundlesIsAskedInSingleCalls(int code, String message) {
-    error = size -> Optional.of(RpcDouble.error(code, message, "")).filter(any -> size > 1);
+    error = size -> Optional.of(ScriptedProvider.error(code, message, "")).filter(any -> size > 1);
 
     assertThat(read()).isTrue();
     assertThat(read()).isTrue();
@@ -80,7 +78,9 @@ class BundledReadsTest {
   void providerThatStopsAcceptingBundlesIsAskedInSingleCalls() {
     assertThat(read()).isTrue();
     error =
-        size -> Optional.of(RpcDouble.error(-32603, "Internal error", "")).filter(any -> size > 1);
+        size ->
+            Optional.of(ScriptedProvider.error(-32603, "Internal error", ""))
+                .filter(any -> size > 1);
 
     assertThat(read()).isTrue();
   }
@@ -90,7 +90,7 @@ class BundledReadsTest {
   void passingHeliosErrorDoesNotEndBundles(int failingCalls) {
     error =
         size ->
-            Optional.of(RpcDouble.error(1, "out of sync: 61 seconds behind", ""))
+            Optional.of(ScriptedProvider.error(1, "out of sync: 61 seconds behind", ""))
                 .filter(any -> sizes.size() <= failingCalls);
     read();
     error = size -> Optional.empty();
@@ -120,7 +120,7 @@ class BundledReadsTest {
   void bundleShrinksIfTheProviderReportsItsOwnTimeOut() {
     error =
         size ->
-            Optional.of(RpcDouble.error(-32000, "execution aborted (timeout = 5s)", ""))
+            Optional.of(ScriptedProvider.error(-32000, "execution aborted (timeout = 5s)", ""))
                 .filter(any -> size > 6);
 
     assertThat(read()).isTrue();
@@ -153,37 +153,36 @@ class BundledReadsTest {
     return reads.stream().allMatch(answers::isAnswered);
   }
 
-  private final class ScriptedTransport implements RpcTransport {
-    @Override
-    public InputStream post(String json) throws IOException {
-      JsonNode request = StrictJson.value(json);
-      ArrayNode answers = RpcDouble.JSON.createArrayNode();
-      for (JsonNode call : request.isArray() ? request : List.of(request)) {
-        answers.add(answer(call.at("/params/0/data").asText()).set("id", call.path("id")));
-      }
-      return new ByteArrayInputStream(answers.toString().getBytes(StandardCharsets.UTF_8));
-    }
+  private RpcTransport transport() {
+    ScriptedProvider provider = ScriptedProvider.answering(new MemoryRegistry());
+    provider.follow(this::reply);
+    return provider.transport();
+  }
 
-    private ObjectNode answer(String data) throws SocketTimeoutException {
-      AtomicInteger size = new AtomicInteger(Bundles.isOne(data) ? 0 : 1);
-      ObjectNode proper =
-          Bundles.isOne(data)
-              ? Bundles.answer(
-                  data,
-                  read -> {
-                    size.incrementAndGet();
-                    return RpcDouble.result(WORD);
-                  })
-              : RpcDouble.result(WORD);
-      sizes.add(size.get());
-      if (hangs.test(size.get())) {
-        ticker.advance(TIMEOUT);
-        throw new SocketTimeoutException();
-      }
-      return error.apply(size.get()).orElse(proper);
+  private Reply reply(JsonNode batch) throws SocketTimeoutException {
+    ArrayNode answers = ScriptedProvider.JSON.createArrayNode();
+    for (JsonNode call : batch) {
+      answers.add(answer(call.at("/params/0/data").asText()).set("id", call.path("id")));
     }
+    return Reply.ok(answers);
+  }
 
-    @Override
-    public void close() {}
+  private ObjectNode answer(String data) throws SocketTimeoutException {
+    AtomicInteger size = new AtomicInteger(Bundles.isOne(data) ? 0 : 1);
+    ObjectNode proper =
+        Bundles.isOne(data)
+            ? Bundles.answer(
+                data,
+                read -> {
+                  size.incrementAndGet();
+                  return ScriptedProvider.result(WORD);
+                })
+            : ScriptedProvider.result(WORD);
+    sizes.add(size.get());
+    if (hangs.test(size.get())) {
+      ticker.advance(TIMEOUT);
+      throw new SocketTimeoutException();
+    }
+    return error.apply(size.get()).orElse(proper);
   }
 }

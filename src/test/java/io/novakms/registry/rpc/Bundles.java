@@ -3,6 +3,7 @@ package io.novakms.registry.rpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Hex;
+import io.novakms.registry.ScriptedProvider;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
@@ -40,7 +41,7 @@ public final class Bundles {
       answers.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(reported.length).array());
       answers.writeBytes(reported);
     }
-    return RpcDouble.result(Hex.encodePrefixed(answers.toByteArray()));
+    return ScriptedProvider.result(Hex.encodePrefixed(answers.toByteArray()));
   }
 
   private static int outcome(ObjectNode answer) {

@@ -9,8 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.novakms.model.KmsException;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.ChainSnapshot;
-import io.novakms.registry.OnScriptedRegistry;
-import io.novakms.registry.ScriptedRegistry;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.OnMemoryRegistry;
+import io.novakms.registry.ScriptedProvider;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,11 +20,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Readings through a URL behind which nodes lag, hang, or are reset. */
-class HeadGuardTest extends OnScriptedRegistry {
+class HeadGuardTest extends OnMemoryRegistry {
   private static final Duration MAX_AGE = Duration.ofSeconds(90);
   private static final Duration TICK = Duration.ofSeconds(15);
 
-  /** When {@link ScriptedRegistry} makes its block 100. */
+  /** When {@link MemoryRegistry} makes its block 100. */
   private static final Instant BLOCK_100 = Instant.ofEpochSecond(1_767_225_700L);
 
   private ChainSnapshot first;
@@ -138,7 +139,7 @@ class HeadGuardTest extends OnScriptedRegistry {
     node.misbehave(
         (exchange, batch) -> {
           registry.head = asked[0]++ == 0 ? 100 : 102;
-          RpcDouble.send(exchange, 200, node.properAnswer(batch).toString());
+          ScriptedProvider.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
     ChainSnapshot snapshot = chain.read();

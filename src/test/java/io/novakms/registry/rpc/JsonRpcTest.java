@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.devnet.FreePorts;
 import io.novakms.model.Ticker;
 import io.novakms.registry.ChainSettings;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.rpc.JsonRpc.Batch;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
@@ -39,7 +40,7 @@ class JsonRpcTest {
   private static final Executor THREADS = task -> new Thread(task).start();
   private static final Duration SHORT = Duration.ofMillis(300);
 
-  private final RpcDouble node = RpcDouble.answering(call -> echo(call));
+  private final ScriptedProvider node = ScriptedProvider.answering(call -> echo(call));
   private final CompletableFuture<Void> end = new CompletableFuture<>();
   private final ChainSettings settings = ChainSettings.at(node.url());
   private JsonRpc rpc = settings.clients(THREADS, System::nanoTime).get(0);
@@ -61,7 +62,7 @@ class JsonRpcTest {
   }
 
   private static ObjectNode echo(JsonNode call) {
-    return RpcDouble.result("echo " + call.path("params").path(0).asText());
+    return ScriptedProvider.result("echo " + call.path("params").path(0).asText());
   }
 
   private static List<RpcCall> calls(int count) {
@@ -111,7 +112,7 @@ class JsonRpcTest {
           List<JsonNode> shuffled = new ArrayList<>();
           answers.forEach(shuffled::add);
           Collections.reverse(shuffled);
-          return RpcDouble.JSON.createArrayNode().addAll(shuffled);
+          return ScriptedProvider.JSON.createArrayNode().addAll(shuffled);
         });
 
     assertEchoes(rpc.call(calls(50)), 50);
@@ -132,7 +133,9 @@ class JsonRpcTest {
   void errorOfOneCallIsItsAnswerAlone() {
     node.changeEach(
         (call, proper) ->
-            call.path("id").asInt() == 2 ? RpcDouble.error(-32000, FOREIGN, "0xabcd") : proper);
+            call.path("id").asInt() == 2
+                ? ScriptedProvider.error(-32000, FOREIGN, "0xabcd")
+                : proper);
 
     List<RpcResponse> answers = rpc.call(calls(3)).answers();
 
@@ -144,7 +147,7 @@ class JsonRpcTest {
 
   @Test
   void dataOfARevertMayBeWrappedOnceMore() {
-    ObjectNode error = RpcDouble.error(3, "execution reverted", "");
+    ObjectNode error = ScriptedProvider.error(3, "execution reverted", "");
     ((ObjectNode) error.path("error")).putObject("data").put("data", "0x1234");
     node.changeEach((call, proper) -> error);
 
@@ -157,11 +160,11 @@ class JsonRpcTest {
     node.change(
         answers -> {
           answers.remove(0);
-          answers.add(RpcDouble.result("stray").put("id", 77));
-          answers.add(RpcDouble.result("stray").put("id", 0));
+          answers.add(ScriptedProvider.result("stray").put("id", 77));
+          answers.add(ScriptedProvider.result("stray").put("id", 0));
           answers.add("not an object");
-          answers.add(RpcDouble.result("a second answer").put("id", 2));
-          answers.add(RpcDouble.JSON.createObjectNode());
+          answers.add(ScriptedProvider.result("a second answer").put("id", 2));
+          answers.add(ScriptedProvider.JSON.createObjectNode());
           return answers;
         });
 
@@ -189,7 +192,7 @@ class JsonRpcTest {
 
   @Test
   void refusalOfTheWholeBatchNamesTheSetting() {
-    node.reply(200, RpcDouble.error(-32600, FOREIGN, FOREIGN).toString());
+    node.reply(200, ScriptedProvider.error(-32600, FOREIGN, FOREIGN).toString());
 
     assertThat(assertFails())
         .hasMessageContaining("CHAIN_MAX_BATCH_CALLS")
@@ -202,7 +205,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           exchange.getResponseHeaders().add("Location", "/elsewhere");
-          RpcDouble.send(exchange, status, FOREIGN);
+          ScriptedProvider.send(exchange, status, FOREIGN);
         });
 
     assertThat(assertFails()).hasMessageContaining("HTTP status " + status);
@@ -280,7 +283,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
-          RpcDouble.send(exchange, 500, "");
+          ScriptedProvider.send(exchange, 500, "");
         });
 
     ChainException failure = assertFails();
@@ -300,7 +303,7 @@ class JsonRpcTest {
         (exchange, batch) -> {
           // None is answered before all have come.
           all.arriveAndAwaitAdvance();
-          RpcDouble.send(exchange, 200, node.properAnswer(batch).toString());
+          ScriptedProvider.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
     Batch batch = rpc.call(calls(25));
@@ -318,7 +321,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean bad = batch.path(0).path("params").path(0).asText().equals("p" + part);
-          RpcDouble.send(exchange, bad ? 500 : 200, node.properAnswer(batch).toString());
+          ScriptedProvider.send(exchange, bad ? 500 : 200, node.properAnswer(batch).toString());
         });
 
     assertThat(assertFails()).hasMessageContaining("HTTP status 500");
@@ -358,10 +361,10 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean tooLarge = batch.size() > 10;
-          RpcDouble.send(
+          ScriptedProvider.send(
               exchange,
               tooLarge ? status : 200,
-              (tooLarge ? RpcDouble.error(-32600, FOREIGN, "") : node.properAnswer(batch))
+              (tooLarge ? ScriptedProvider.error(-32600, FOREIGN, "") : node.properAnswer(batch))
                   .toString());
         });
 
@@ -391,7 +394,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           exchange.getResponseHeaders().add("Retry-After", "1");
-          RpcDouble.send(exchange, 503, "");
+          ScriptedProvider.send(exchange, 503, "");
           node.behave();
         });
     long start = System.nanoTime();

@@ -9,7 +9,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.novakms.model.KmsException;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.ChainSnapshot;
-import io.novakms.registry.ScriptedRegistry;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.SkippedPauses;
 import io.novakms.registry.Structs;
 import io.novakms.registry.Web3Chain;
@@ -34,10 +35,10 @@ class ProviderQuorumTest {
   private static final String HASH = "0x" + "ab".repeat(32);
   private static final String KEY = "/v3/s3cret-key";
 
-  private final List<ScriptedRegistry> registries =
-      Stream.generate(() -> new ScriptedRegistry().withPeers(3)).limit(3).toList();
-  private final List<RpcDouble> nodes =
-      registries.stream().map(registry -> RpcDouble.answering(registry)).toList();
+  private final List<MemoryRegistry> registries =
+      Stream.generate(() -> new MemoryRegistry().withPeers(3)).limit(3).toList();
+  private final List<ScriptedProvider> nodes =
+      registries.stream().map(registry -> ScriptedProvider.answering(registry)).toList();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CompletableFuture<Void> end = new CompletableFuture<>();
   private Web3Chain chain = chain(3);
@@ -46,7 +47,7 @@ class ProviderQuorumTest {
   void close() {
     end.complete(null);
     chain.close();
-    nodes.forEach(RpcDouble::close);
+    nodes.forEach(ScriptedProvider::close);
     threads.shutdownNow();
   }
 
@@ -64,7 +65,7 @@ class ProviderQuorumTest {
         ChainListener.NONE);
   }
 
-  private static String host(RpcDouble node) {
+  private static String host(ScriptedProvider node) {
     return "127.0.0.1:" + node.url().getPort();
   }
 
@@ -216,7 +217,7 @@ class ProviderQuorumTest {
 
   @Test
   void chainIdIsThatOfAMajority() {
-    for (RpcDouble node : nodes) {
+    for (ScriptedProvider node : nodes) {
       String id = node == nodes.get(0) ? "0x5" : "0x1";
       node.reply(200, "[{\"id\":1,\"result\":\"" + id + "\"}]");
     }

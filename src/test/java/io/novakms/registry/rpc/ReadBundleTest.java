@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.contracts.Solidity;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.Structs;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
@@ -46,9 +47,9 @@ class ReadBundleTest {
             data.substring(data.indexOf('=') + 1, data.indexOf('}')),
             call ->
                 switch (call) {
-                  case "0x01020304" -> RpcDouble.result("0xabcd");
-                  case "0x" -> RpcDouble.error(-32000, "busy", "");
-                  default -> RpcDouble.error(3, "execution reverted", "0x99");
+                  case "0x01020304" -> ScriptedProvider.result("0xabcd");
+                  case "0x" -> ScriptedProvider.error(-32000, "busy", "");
+                  default -> ScriptedProvider.error(3, "execution reverted", "0x99");
                 });
     return new Result(answer.path("result"));
   }
@@ -63,7 +64,9 @@ class ReadBundleTest {
   @ValueSource(
       strings = {"", "0x", "0x00", "0x01", "0x0101", "0x010100000001", "0x0101ffffffff", "text"})
   void whatIsNoAnswerIsNone(String text) {
-    assertThat(ReadBundle.answers(new Result(RpcDouble.JSON.getNodeFactory().textNode(text)), 1))
+    assertThat(
+            ReadBundle.answers(
+                new Result(ScriptedProvider.JSON.getNodeFactory().textNode(text)), 1))
         .isEmpty();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.registry.rpc.RpcDouble;
+import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.rpc.UnreadableException;
 import java.math.BigInteger;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class FeesTest {
   }
 
   private static ObjectNode history(BigInteger nextBaseFee, BigInteger... rewards) {
-    ObjectNode history = RpcDouble.JSON.createObjectNode();
+    ObjectNode history = ScriptedProvider.JSON.createObjectNode();
     history
         .putArray("baseFeePerGas")
         .add(Numeric.encodeQuantity(gwei(9_999)))
@@ -65,9 +65,9 @@ class FeesTest {
   @Test
   void chainWithoutBaseFeeIsRefused() {
     assertThatExceptionOfType(UnreadableException.class)
-        .isThrownBy(() -> Fees.market(RpcDouble.JSON.createObjectNode()))
+        .isThrownBy(() -> Fees.market(ScriptedProvider.JSON.createObjectNode()))
         .withMessageContaining("EIP-1559");
-    ObjectNode nonsense = RpcDouble.JSON.createObjectNode();
+    ObjectNode nonsense = ScriptedProvider.JSON.createObjectNode();
     nonsense.putArray("baseFeePerGas").add("a lot");
     assertThatExceptionOfType(UnreadableException.class).isThrownBy(() -> Fees.market(nonsense));
   }

@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
-import io.novakms.registry.rpc.RpcDouble;
 import io.novakms.testing.ManualTicker;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 
-/** The set-up of tests that read a {@link ScriptedRegistry} through one provider, over HTTP. */
-public abstract class OnScriptedRegistry {
-  protected final ScriptedRegistry registry = new ScriptedRegistry();
-  @AutoClose protected final RpcDouble node = RpcDouble.answering(registry);
+/** The set-up of tests that read a {@link MemoryRegistry} through one provider, over HTTP. */
+public abstract class OnMemoryRegistry {
+  protected final MemoryRegistry registry = new MemoryRegistry();
+  @AutoClose protected final ScriptedProvider node = ScriptedProvider.answering(registry);
   protected final ManualTicker ticker = new ManualTicker();
   @AutoClose protected Web3Chain chain = ChainSettings.at(node.url()).open(ticker);
 

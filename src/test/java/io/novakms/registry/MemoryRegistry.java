@@ -10,7 +10,6 @@ import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.Bundles;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.KmsRegistryContract;
-import io.novakms.registry.rpc.RpcDouble;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +22,10 @@ import java.util.stream.IntStream;
 
 /**
  * Both contracts in memory, at whatever block is asked for: what a test put there, and a revert for
- * everything else. The KMS is app 1, and its version 1 is enrolled.
+ * everything else. The KMS is app 1, and its version 1 is enrolled. Every wallet has one ether, and
+ * transactions are accepted but never mined. A {@link ScriptedProvider} serves it.
  */
-public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
+public final class MemoryRegistry implements Function<JsonNode, ObjectNode> {
   public static final AppId KMS = AppId.of(1);
 
   public final AppRegistryContract apps = new AppRegistryContract(wallet(901));
@@ -34,6 +34,10 @@ public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
   /** By call data, and by the block from which on they hold. */
   private final Map<String, NavigableMap<Long, ObjectNode>> answers = new ConcurrentHashMap<>();
 
+  /** Fixed answers by JSON-RPC method, which take precedence over everything else. */
+  public final Map<String, ObjectNode> methods = new ConcurrentHashMap<>();
+
+  public volatile long chainId = 31_337;
   public volatile long head = 100;
   public volatile String fork = "0";
 
@@ -43,15 +47,21 @@ public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
   /** Whether it says that it makes a block for each transaction, and no others. */
   public volatile boolean minesOnDemand;
 
-  public ScriptedRegistry() {
+  public MemoryRegistry() {
     answer(kms.masterSecretHash(), Structs.word(BigInteger.ZERO));
     answer(apps.getApp(KMS), Structs.newerApp(1, 1, 0, wallet(900)));
     version(1, VersionStatus.ENROLLED);
     list();
+    methods.put("eth_estimateGas", ScriptedProvider.result("0xc350"));
+    methods.put("eth_getTransactionCount", ScriptedProvider.result("0x7"));
+    methods.put("eth_getBalance", ScriptedProvider.result("0xde0b6b3a7640000"));
+    methods.put("eth_maxPriorityFeePerGas", ScriptedProvider.result("0x3b9aca00"));
+    methods.put("eth_getTransactionReceipt", ScriptedProvider.nullResult());
+    methods.put("eth_sendRawTransaction", ScriptedProvider.result("0x00"));
   }
 
   /** Lists {@code count} good instances, with the wallets 1 to {@code count}. */
-  public ScriptedRegistry withPeers(int count) {
+  public MemoryRegistry withPeers(int count) {
     list(Structs.firstWallets(count).toArray(Wallet[]::new));
     IntStream.rangeClosed(1, count).forEach(i -> instance(Structs.instance(i, wallet(i))));
     return this;
@@ -84,14 +94,14 @@ public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
   }
 
   public void answer(ContractRead read, String result) {
-    answer(read, RpcDouble.result(result));
+    answer(read, ScriptedProvider.result(result));
   }
 
   /** From {@code block} on; before it stays what was there. */
   public void since(long block, ContractRead read, String result) {
     answers
         .computeIfAbsent(read.data(), data -> new ConcurrentSkipListMap<>())
-        .put(block, RpcDouble.result(result));
+        .put(block, ScriptedProvider.result(result));
   }
 
   public void answer(ContractRead read, ObjectNode answer) {
@@ -104,18 +114,28 @@ public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
 
   @Override
   public ObjectNode apply(JsonNode call) {
-    if (call.path("method").asText().endsWith("_getAutomine")) {
-      return RpcDouble.JSON.createObjectNode().put("result", minesOnDemand);
+    String method = call.path("method").asText();
+    ObjectNode fixed = methods.get(method);
+    if (fixed != null) {
+      return fixed.deepCopy();
     }
     JsonNode params = call.path("params");
-    if (call.path("method").asText().equals("eth_getBlockByNumber")) {
-      String number = params.path(0).asText();
-      return RpcDouble.result(
-          block(number.equals("latest") ? head : Long.parseLong(number.substring(2), 16)));
-    }
+    return switch (method) {
+      case "anvil_getAutomine", "hardhat_getAutomine" ->
+          ScriptedProvider.JSON.createObjectNode().put("result", minesOnDemand);
+      case "eth_chainId" -> ScriptedProvider.result("0x" + Long.toHexString(chainId));
+      case "eth_blockNumber" -> ScriptedProvider.result("0x" + Long.toHexString(head));
+      case "eth_getBlockByNumber" -> ScriptedProvider.result(block(number(params.path(0))));
+      // A call with a sender simulates a transaction.
+      case "eth_call" -> params.path(0).has("from") ? ScriptedProvider.result("0x") : read(params);
+      default -> ScriptedProvider.error(-32601, "Method not found", "");
+    };
+  }
+
+  private ObjectNode read(JsonNode params) {
     long block = number(params.path(1));
     if (block < 0 || block > head) {
-      return RpcDouble.error(-32000, "header not found", "");
+      return ScriptedProvider.error(-32000, "header not found", "");
     }
     String data = params.path(0).path("data").asText();
     return bundles && Bundles.isOne(data)
@@ -127,7 +147,7 @@ public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
     return Optional.ofNullable(answers.get(data))
         .map(known -> known.floorEntry(block))
         .map(found -> found.getValue().deepCopy())
-        .orElseGet(() -> RpcDouble.error(3, "execution reverted", "0x"));
+        .orElseGet(() -> ScriptedProvider.error(3, "execution reverted", "0x"));
   }
 
   /** The height of a block by its tag, its height or its hash; below 0 where it is not known. */
@@ -146,12 +166,13 @@ public final class ScriptedRegistry implements Function<JsonNode, ObjectNode> {
 
   private JsonNode block(long number) {
     if (number > head) {
-      return RpcDouble.JSON.nullNode();
+      return ScriptedProvider.JSON.nullNode();
     }
-    return RpcDouble.JSON
+    return ScriptedProvider.JSON
         .createObjectNode()
         .put("number", "0x" + Long.toHexString(number))
         .put("hash", hash(number))
+        .put("baseFeePerGas", "0x2540be400")
         .put("timestamp", "0x" + Long.toHexString(1_767_225_600L + number));
   }
 }
