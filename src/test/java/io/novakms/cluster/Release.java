@@ -33,6 +33,9 @@ record Release(String name, Path war, Path files) {
   /** The commit of release 1.2.0. */
   static final String V1_2_0 = "d20d80a5";
 
+  /** The commit of release 1.3.0. */
+  static final String V1_3_0 = "b31d0b70";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -79,12 +82,12 @@ record Release(String name, Path war, Path files) {
   }
 
   private boolean supportsPayara7() {
-    return equals(present()) || name.equals(V1_1_0) || name.equals(V1_2_0);
+    return hasBudgets() || name.equals(V1_1_0);
   }
 
   /** Returns whether its nodes keep budgets. */
   boolean hasBudgets() {
-    return equals(present()) || name.equals(V1_2_0);
+    return equals(present()) || name.equals(V1_2_0) || name.equals(V1_3_0);
   }
 
   private static Path cache() {

@@ -91,7 +91,8 @@ class UpgradeIT {
   static List<String> releases() {
     String only = System.getProperty("kms.release", "");
     return only.isEmpty()
-        ? List.of("f8079c2", "ee606d3", RELEASE_1_0_0, Release.V1_1_0, Release.V1_2_0)
+        ? List.of(
+            "f8079c2", "ee606d3", RELEASE_1_0_0, Release.V1_1_0, Release.V1_2_0, Release.V1_3_0)
         : List.of(only);
   }
 
