@@ -3,7 +3,6 @@ package io.novakms.admin;
 import static io.novakms.admin.Shown.BOOLEAN;
 import static io.novakms.admin.Shown.LONG;
 import static io.novakms.admin.Shown.STRING;
-import static io.novakms.admin.Shown.all;
 
 import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.config.TypedText;
@@ -14,40 +13,20 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.GatePermit;
 import io.novakms.registry.AppStatus;
-import io.novakms.registry.rpc.ChainException;
 import io.novakms.store.AppStorage;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.sync.push.ReplicatedWrites.Write;
 import io.novakms.wiring.NodeGraph;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Shows what each app stores, and deletes the values of an app that the registry shows as revoked.
  * The ledgers of budgets are not among an app's values, so they are never deleted.
  */
 final class AppDataOperations {
-  static final Shown<Listed> APP =
-      new Fields<Listed>()
-          .with("appId", STRING.of(one -> one.storage().app().toString()))
-          .with("status", STRING.of(one -> word(one.status())))
-          .with("values", LONG.of(one -> one.storage().values()))
-          .with("bytes", LONG.of(one -> one.storage().bytes()))
-          .as("AppData");
-
-  static final Shown<Usage> USAGE =
-      new Fields<Usage>()
-          .with("apps", all(APP).of(Usage::largest))
-          .with("omitted", LONG.of(Usage::omitted))
-          .with("quotaBytes", LONG.of(Usage::quotaBytes))
-          .as("AppUsageData");
-
   static final Shown<Deletion> DELETION =
       new Fields<Deletion>()
           .with("appId", STRING.of(done -> done.left().app().toString()))
@@ -57,8 +36,6 @@ final class AppDataOperations {
           .with("complete", BOOLEAN.of(Deletion::isComplete))
           .as("AppDeletionData");
 
-  private static final int MAX_LISTED = 1_000;
-
   /** One call deletes at most this many values, on the strength of one reading of the registry. */
   private static final int MAX_DELETED = 1_000;
 
@@ -66,11 +43,6 @@ final class AppDataOperations {
 
   private final NodeGraph node;
   private final OperationRunner runner;
-
-  /** An app's usage, and its status if the registry told it. */
-  record Listed(AppStorage storage, Optional<AppStatus> status) {}
-
-  record Usage(List<Listed> largest, long omitted, long quotaBytes) {}
 
   /**
    * The result of a deletion or of its dry run.
@@ -84,12 +56,12 @@ final class AppDataOperations {
     this.runner = runner;
   }
 
-  Usage usage() {
+  UsageReport usage() {
     return runner.run(
         AdminOperation.APP_USAGE.event(),
         null,
-        () -> usageOf(withRecords(RecordsUnderSecret::storage)),
-        usage -> usage.largest().size() + usage.omitted() + " apps");
+        () -> UsageReport.of(node, withRecords(RecordsUnderSecret::storage)),
+        usage -> usage.apps().size() + usage.omitted() + " apps");
   }
 
   Deletion checkDeletion(String id) {
@@ -109,30 +81,6 @@ final class AppDataOperations {
         null,
         () -> deleteSome(revoked(id)),
         done -> "app " + done.left().app() + ": " + done.deleted() + " values deleted");
-  }
-
-  private Usage usageOf(List<AppStorage> all) {
-    List<AppStorage> largest =
-        all.stream()
-            .sorted(Comparator.comparingLong(AppStorage::bytes).reversed())
-            .limit(MAX_LISTED)
-            .toList();
-    Map<AppId, AppStatus> known =
-        statusesIfReadable(largest.stream().map(AppStorage::app).collect(Collectors.toSet()));
-    return new Usage(
-        largest.stream()
-            .map(one -> new Listed(one, Optional.ofNullable(known.get(one.app()))))
-            .toList(),
-        all.size() - largest.size(),
-        node.store().limits().maxAppBytes());
-  }
-
-  private Map<AppId, AppStatus> statusesIfReadable(Set<AppId> apps) {
-    try {
-      return apps.isEmpty() ? Map.of() : node.appStatuses().statuses(apps);
-    } catch (ChainException e) {
-      return Map.of();
-    }
   }
 
   /** Returns the app with {@code id} if the registry says now that it is revoked. */
@@ -196,9 +144,5 @@ final class AppDataOperations {
     } catch (IllegalArgumentException e) {
       throw new UnfitArgument("app must be an app's id in the registry, such as 2");
     }
-  }
-
-  private static String word(Optional<AppStatus> status) {
-    return status.map(known -> known.name().toLowerCase(Locale.ROOT)).orElse("unknown");
   }
 }

@@ -273,8 +273,9 @@ final class NodeBean {
   private static void addAppData(OpenBean<?> bean, AppDataOperations apps) {
     bean.operation(
         "appUsage",
-        "Lists the 1,000 apps that store most at this node, with their status in the registry",
-        AppDataOperations.USAGE,
+        "Lists the 1,000 apps that store most at this node and the 100 busiest, with their"
+            + " recent requests, their limits and their status in the registry",
+        UsageReport.SHOWN,
         none -> apps.usage());
     bean.operation(
         "checkAppDeletion",

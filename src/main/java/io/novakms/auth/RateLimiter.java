@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
+import io.novakms.model.AppId;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.time.Duration;
@@ -91,6 +92,11 @@ public final class RateLimiter {
     count(wallet, tokens, total, "too many requests from this wallet");
   }
 
+  /** Like {@link #checkWallet}, for all instances of {@code app} together. */
+  void checkApp(AppId app, int tokens, int total) {
+    count(app, tokens, total, "too many requests from the instances of this app together");
+  }
+
   /** Like {@link #checkWallet}, for the address of {@code client}. */
   void checkAddress(ClientAddress client, int tokens, int total) {
     count(client.network(), tokens, total, "too many requests from this address");
@@ -108,14 +114,13 @@ public final class RateLimiter {
     return isAdmitted;
   }
 
-  /** Returns one token to the address of {@code client}. A bucket never exceeds its capacity. */
-  void refund(ClientAddress client) {
-    if (!client.isShared()) {
-      buckets.get(client.network()).addTokens(1);
-    }
+  /** Returns tokens to the address of {@code client}. A bucket never exceeds its capacity. */
+  void refund(ClientAddress client, int tokens) {
+    buckets.get(client.network()).addTokens(tokens);
   }
 
-  private void count(Object client, int tokens, int total, String why) {
+  /** Like {@link #checkWallet}, for any client. {@code why} is the message of a refusal. */
+  void count(Object client, int tokens, int total, String why) {
     // A request that costs more than the capacity takes a full bucket, or it could never pass.
     int excess = Math.max(0, total - perMinute);
     Bucket bucket = buckets.get(client);

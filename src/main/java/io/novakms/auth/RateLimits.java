@@ -1,9 +1,11 @@
 package io.novakms.auth;
 
+import io.novakms.config.AppLimits;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -16,6 +18,7 @@ import java.util.Optional;
  * @param known the callers that are limited each by itself where they share an address
  * @param wallets the limits that replace {@code requests} for registered wallets; empty if the
  *     operator has set {@code RATE_LIMIT_PER_MINUTE}
+ * @param apps the limits of all instances of an app together
  */
 public record RateLimits(
     RateLimiter requests,
@@ -23,12 +26,17 @@ public record RateLimits(
     RateLimiter looks,
     RateLimiter pace,
     KnownCallers known,
-    Optional<WalletRates> wallets) {
+    Optional<WalletRates> wallets,
+    AppRates apps) {
   /** An address is never slowed down below the default of {@code PUBLIC_RATE_LIMIT_PER_MINUTE}. */
   private static final int MIN_PACE_PER_MINUTE = 600;
 
-  /** Returns the limits of a node with these {@code settings}, with no request counted yet. */
-  public static RateLimits of(KmsConfig.Auth settings, Ticker ticker) {
+  /** The request's own nonce, and one that its process may have fetched just before it ended. */
+  private static final int NONCES_PER_PROOF = 2;
+
+  /** Returns the limits of a node with this {@code config}, with no request counted yet. */
+  public static RateLimits of(KmsConfig config, Ticker ticker) {
+    KmsConfig.Auth settings = config.auth();
     int publicPerMinute = settings.publicRateLimitPerMinute();
     return new RateLimits(
         new RateLimiter(settings.rateLimitPerMinute(), ticker),
@@ -36,14 +44,23 @@ public record RateLimits(
         new RateLimiter(publicPerMinute, ticker),
         new RateLimiter(Math.max(MIN_PACE_PER_MINUTE, publicPerMinute), ticker),
         new KnownCallers(settings.operators(), ticker),
-        settings.limitsPerWallet() ? Optional.of(WalletRates.standard(ticker)) : Optional.empty());
+        settings.limitsPerWallet()
+            ? Optional.of(WalletRates.standard(config, ticker))
+            : Optional.empty(),
+        new AppRates(config.apps(), ticker));
   }
 
   /** Returns limits that no caller reaches. */
   public static RateLimits unlimited(Ticker ticker) {
     RateLimiter none = new RateLimiter(Integer.MAX_VALUE, ticker);
     return new RateLimits(
-        none, none, none, none, new KnownCallers(List.of(), ticker), Optional.empty());
+        none,
+        none,
+        none,
+        none,
+        new KnownCallers(List.of(), ticker),
+        Optional.empty(),
+        new AppRates(new AppLimits(Optional.empty(), Map.of(), Map.of()), ticker));
   }
 
   /**
@@ -51,9 +68,15 @@ public record RateLimits(
    * shared address, which did not count, all unknown wallets count together: a wallet costs nothing
    * to make up, and to look one up costs requests to the chain.
    *
+   * <p>The address may fetch further nonces, whatever the registry says. Nonces are fetched
+   * anonymously, so an unregistered instance could otherwise use up those of its neighbours.
+   *
    * @throws RateLimitedException where it is one too many
    */
   public void checkProven(ClientAddress client, Wallet wallet) {
+    if (wallets.isPresent() && !client.isShared()) {
+      nonces.refund(client, NONCES_PER_PROOF);
+    }
     if (!known.contains(wallet)) {
       requests.checkNewcomer(client);
     } else if (wallets.isPresent()) {
@@ -64,17 +87,34 @@ public record RateLimits(
   }
 
   /**
-   * Moves a request from its address's limit to that of the registered {@code wallet}. If the
-   * request is admitted, the address may also fetch one more nonce. Callers that prove nothing thus
-   * keep their limits, even at the address of a busy app.
+   * Moves a request from its address's limit to that of the registered {@code wallet}. Callers that
+   * prove nothing thus keep their limits, even at the address of a busy app.
    *
    * @throws RateLimitedException if the wallet is over its limit
    */
   public void checkRegistered(ClientAddress client, Wallet wallet) {
     if (wallets.isPresent()) {
-      requests.refund(client);
+      if (!client.isShared()) {
+        requests.refund(client, 1);
+      }
       wallets.get().admitted().checkWallet(wallet, 1, 1);
-      nonces.refund(client);
+    }
+  }
+
+  /**
+   * Counts a request whose proven {@code wallet} the registry has refused. It stays charged to its
+   * address only if it may have caused a call to the chain.
+   *
+   * @throws RateLimitedException if the wallet is over its limit
+   */
+  public void checkUnregistered(ClientAddress client, Wallet wallet) {
+    if (wallets.isPresent()) {
+      RefusedWallets unregistered = wallets.get().unregistered();
+      boolean wasCharged = !client.isShared() || !known.contains(wallet);
+      if (unregistered.isRepeated(wallet) && wasCharged) {
+        requests.refund(client, 1);
+      }
+      unregistered.check(wallet);
     }
   }
 
@@ -93,8 +133,8 @@ public record RateLimits(
     }
   }
 
-  /** Returns how many requests of apps were refused, by address or by wallet. */
+  /** Returns how many requests of apps were refused, by address, wallet or app. */
   public long refusedRequests() {
-    return requests.refused() + wallets.map(WalletRates::refused).orElse(0L);
+    return requests.refused() + wallets.map(WalletRates::refused).orElse(0L) + apps.refused();
   }
 }

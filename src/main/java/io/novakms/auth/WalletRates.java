@@ -1,27 +1,32 @@
 package io.novakms.auth;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.model.Ticker;
 
 /**
- * The rate limits of each proven, registered wallet. They apply unless the operator has set {@code
+ * The rate limits of each proven wallet. They apply unless the operator has set {@code
  * RATE_LIMIT_PER_MINUTE}.
  *
  * @param admitted limits the requests that are executed. Its refusals are sealed
  * @param answered limits the requests that get a sealed response, be it a refusal. Sealing costs
  *     calls to the TEE, so a wallet that ignores its refusals must not cause any number of them
+ * @param unregistered limits the requests that the registry refuses
  */
-public record WalletRates(RateLimiter admitted, RateLimiter answered) {
+public record WalletRates(RateLimiter admitted, RateLimiter answered, RefusedWallets unregistered) {
   /** 100 requests a second. */
   private static final int PER_MINUTE = 6_000;
 
   /** Returns the default limits, with no request counted yet. */
-  public static WalletRates standard(Ticker ticker) {
+  public static WalletRates standard(KmsConfig config, Ticker ticker) {
     return new WalletRates(
-        new RateLimiter(PER_MINUTE, ticker), new RateLimiter(2 * PER_MINUTE, ticker));
+        new RateLimiter(PER_MINUTE, ticker),
+        new RateLimiter(2 * PER_MINUTE, ticker),
+        new RefusedWallets(
+            config.auth().rateLimitPerMinute(), config.chain().registryCacheTtl(), ticker));
   }
 
   /** Returns how many requests were refused. */
   long refused() {
-    return admitted.refused() + answered.refused();
+    return admitted.refused() + answered.refused() + unregistered.refused();
   }
 }

@@ -32,6 +32,7 @@ import java.util.Optional;
  * @param sync replication
  * @param store limits of the key-value store
  * @param auth limits of callers
+ * @param apps limits of whole apps
  * @param http limits of requests
  * @param metrics who may read the metrics
  */
@@ -49,6 +50,7 @@ public record KmsConfig(
     Sync sync,
     Store store,
     Auth auth,
+    AppLimits apps,
     Http http,
     Metrics metrics) {
 
@@ -67,6 +69,7 @@ public record KmsConfig(
         sync,
         store,
         auth,
+        apps,
         http,
         metrics);
     Checks.that(

@@ -4,6 +4,7 @@ import io.novakms.model.AddressBlock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -157,6 +158,10 @@ public final class KmsConfigLoader {
             values.find(Settings.OPERATORS).orElse(List.of()),
             values.get(Settings.AUDIT_REQUIRED),
             values.get(Settings.AUDIT_SIGNATURES)),
+        new AppLimits(
+            values.find(Settings.APP_RATE_LIMIT),
+            values.find(Settings.APP_RATE_EXCEPTIONS).orElse(Map.of()),
+            values.find(Settings.APP_STORAGE_EXCEPTIONS).orElse(Map.of())),
         new KmsConfig.Http(
             values.get(Settings.MAX_BODY),
             values.get(Settings.CONSOLE),

@@ -18,6 +18,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -232,6 +233,9 @@ final class Settings {
   static final Setting<Long> MAX_APP_BYTES =
       Setting.of("MAX_APP_STORAGE_BYTES", bytes(1L, 1024L * 1024 * MIB)).orPackagedDefault();
 
+  static final Setting<Map<AppId, Long>> APP_STORAGE_EXCEPTIONS =
+      Setting.of("KMS_APP_STORAGE_EXCEPTIONS", ValuesByApp.of(MAX_APP_BYTES.type())).orNothing();
+
   static final Setting<Long> MAX_STORE_BYTES =
       Setting.of("KMS_MAX_STORE_BYTES", bytes(1L, 1024L * 1024 * MIB))
           .derived(values -> Optional.of(Long.toString(HeapShares.ofThisProcess().ofStore())));
@@ -255,6 +259,12 @@ final class Settings {
 
   static final Setting<Integer> RATE_LIMIT =
       Setting.of("RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orElse("120");
+
+  static final Setting<Integer> APP_RATE_LIMIT =
+      Setting.of("KMS_APP_RATE_LIMIT_PER_MINUTE", RATE_LIMIT.type()).orNothing();
+
+  static final Setting<Map<AppId, Integer>> APP_RATE_EXCEPTIONS =
+      Setting.of("KMS_APP_RATE_EXCEPTIONS", ValuesByApp.of(RATE_LIMIT.type())).orNothing();
 
   static final Setting<Integer> NONCE_RATE_LIMIT =
       Setting.of("NONCE_RATE_LIMIT_PER_MINUTE", number(1, 10_000_000)).orPackagedDefault();

@@ -67,10 +67,12 @@ public final class NodeMetrics implements AutoCloseable {
   private final BatchMeters batches = new BatchMeters(meters);
   private final SecretMeters secrets = new SecretMeters(meters);
   private final RequestMeters requests;
+  private final AppLoads appLoads;
 
   /** Watches no part of the node yet. */
   public NodeMetrics(CryptoProviders crypto, Ticker ticker) {
     this.requests = new RequestMeters(meters, ticker);
+    this.appLoads = new AppLoads(ticker);
     registry.getPrometheusRegistry().register(new InfoCollector(crypto));
     String name = "crypto.native";
     String help =
@@ -144,6 +146,11 @@ public final class NodeMetrics implements AutoCloseable {
   /** To be notified of requests to this node. */
   public RequestMeters requests() {
     return requests;
+  }
+
+  /** Returns each app's latest requests, which no scrape includes. */
+  public AppLoads appLoads() {
+    return appLoads;
   }
 
   /** To be notified of signatures that were made for apps. */

@@ -5,20 +5,17 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Counts the requests of apps in a sliding window, which moves in steps of five seconds. Takes no
- * lock.
- */
+/** Counts the requests of apps in a sliding window, which moves in steps. Takes no lock. */
 public final class RecentRequests {
   /** The time that the counts cover. */
   public static final Duration WINDOW = Duration.ofMinutes(5);
 
-  private static final int SLOTS = 60;
-  private static final long SLOT_NANOS = WINDOW.toNanos() / SLOTS;
+  /** Steps of five seconds. */
+  private static final int FINE_STEPS = 60;
 
   private final Ticker ticker;
   private final long origin;
-  private final AtomicReferenceArray<Slot> slots = new AtomicReferenceArray<>(SLOTS);
+  private final AtomicReferenceArray<Slot> slots;
 
   /**
    * The counts of one window.
@@ -32,6 +29,12 @@ public final class RecentRequests {
   private record Slot(long number, LongAdder answered, LongAdder refused, LongAdder failed) {}
 
   RecentRequests(Ticker ticker) {
+    this(ticker, FINE_STEPS);
+  }
+
+  /** Divides the window into {@code steps}. Fewer steps take less memory. */
+  RecentRequests(Ticker ticker, int steps) {
+    this.slots = new AtomicReferenceArray<>(steps);
     this.ticker = ticker;
     this.origin = ticker.nanos();
   }
@@ -50,11 +53,11 @@ public final class RecentRequests {
 
   /** Returns the counts of the last {@link #WINDOW}. */
   public Totals totals() {
-    long oldest = number() - SLOTS + 1;
+    long oldest = number() - slots.length() + 1;
     long answered = 0;
     long refused = 0;
     long failed = 0;
-    for (int i = 0; i < SLOTS; i++) {
+    for (int i = 0; i < slots.length(); i++) {
       Slot slot = slots.get(i);
       if (slot != null && slot.number() >= oldest) {
         answered += slot.answered().sum();
@@ -67,7 +70,7 @@ public final class RecentRequests {
 
   private Slot current() {
     long number = number();
-    int index = Math.floorMod(number, SLOTS);
+    int index = Math.floorMod(number, slots.length());
     Slot seen = slots.get(index);
     if (seen == null || seen.number() < number) {
       Slot fresh = new Slot(number, new LongAdder(), new LongAdder(), new LongAdder());
@@ -77,6 +80,6 @@ public final class RecentRequests {
   }
 
   private long number() {
-    return (ticker.nanos() - origin) / SLOT_NANOS;
+    return (ticker.nanos() - origin) / (WINDOW.toNanos() / slots.length());
   }
 }

@@ -71,7 +71,7 @@ public final class RequestMeters {
         .computeIfAbsent(new Kind(known, route, status), this::timer)
         .record(ticker.nanos() - start, TimeUnit.NANOSECONDS);
     if (route.startsWith(APP_ROUTES)) {
-      recent.answered(status >= FIRST_OF_CLIENT && status < FIRST_OF_SERVER && status != NOT_FOUND);
+      recent.answered(isRefusal(status));
       countIfFailed(status);
     }
   }
@@ -83,11 +83,20 @@ public final class RequestMeters {
 
   /** Counts a request of an app as failed if {@code status} is 500 or above. */
   public void countIfFailed(int status) {
-    if (status >= FIRST_OF_SERVER) {
+    if (isFailure(status)) {
       String word = Integer.toString(status);
       failures.add(FAILURES.contains(word) ? word : OTHER);
       recent.failed();
     }
+  }
+
+  /** Returns whether {@code status} is a client error other than 404, a read's usual answer. */
+  static boolean isRefusal(int status) {
+    return status >= FIRST_OF_CLIENT && status < FIRST_OF_SERVER && status != NOT_FOUND;
+  }
+
+  static boolean isFailure(int status) {
+    return status >= FIRST_OF_SERVER;
   }
 
   private Timer timer(Kind kind) {

@@ -18,6 +18,7 @@ final class AppUsage {
   private final boolean isExempt;
 
   private final long maxBytes;
+  private final String quotaSetting;
   private final long maxReplicatedBytes;
   private final StoreBudget budget;
   private final StoreTotals totals;
@@ -33,8 +34,12 @@ final class AppUsage {
   AppUsage(AppId app, StoreLimits limits, StoreBudget budget, StoreTotals totals) {
     this.app = app;
     this.isExempt = LedgerKeys.isNamespace(app);
-    this.maxBytes = limits.maxAppBytes();
-    this.maxReplicatedBytes = limits.maxReplicatedAppBytes();
+    this.maxBytes = limits.quotaOf(app);
+    this.quotaSetting =
+        limits.exceptions().containsKey(app)
+            ? "KMS_APP_STORAGE_EXCEPTIONS"
+            : "MAX_APP_STORAGE_BYTES";
+    this.maxReplicatedBytes = limits.maxReplicatedBytesOf(app);
     this.budget = budget;
     this.totals = totals;
   }
@@ -103,9 +108,10 @@ final class AppUsage {
       isOverReported = true;
       LOG.log(
           System.Logger.Level.WARNING,
-          "app {0} exceeds MAX_APP_STORAGE_BYTES, {1}, with records from other nodes or "
+          "app {0} exceeds {1}, {2}, with records from other nodes or "
               + "the journal: it can replace and delete values, but not add any",
           app,
+          quotaSetting,
           Long.toString(maxBytes));
     }
     Fullness now = Fullness.of(bytes, maxBytes);

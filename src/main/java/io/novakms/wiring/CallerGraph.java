@@ -32,7 +32,7 @@ final class CallerGraph {
             new ProofOfPossession(tee::wallet, signatures, nonces, clock, auth.popTimeout()),
             auth.devIdentity());
     this.signer = new ResponseSigner(tee);
-    this.limits = RateLimits.of(auth, ticker);
+    this.limits = RateLimits.of(config, ticker);
     this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
     this.audit = new AuditLog(auth, world.auditOutput(), clock, ticker);
   }

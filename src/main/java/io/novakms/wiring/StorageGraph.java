@@ -46,7 +46,12 @@ final class StorageGraph {
     this.log = disk.isPresent() ? DurableLog.closed(scheduler) : DurableLog.none(scheduler);
     this.store =
         new DataStore(
-            tee::wallet, StoreLimits.of(config.store()), agreed, forgetting, world.random(), log);
+            tee::wallet,
+            StoreLimits.of(config.store()).except(config.apps().storageExceptions()),
+            agreed,
+            forgetting,
+            world.random(),
+            log);
     this.incarnations =
         new KnownIncarnations(
             tee::wallet,

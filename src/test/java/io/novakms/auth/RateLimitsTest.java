@@ -24,7 +24,8 @@ class RateLimitsTest {
           new RateLimiter(5, ticker),
           new RateLimiter(5, ticker),
           new KnownCallers(List.of(), ticker),
-          Optional.empty());
+          Optional.empty(),
+          RateLimits.unlimited(ticker).apps());
 
   @Test
   void addressThatIsSharedHasNoLimitOfItsOwn() {

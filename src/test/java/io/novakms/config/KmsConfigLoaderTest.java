@@ -182,6 +182,9 @@ class KmsConfigLoaderTest {
             "POP_TIMEOUT_SECONDS", "16",
             "MAX_NONCES", "17",
             "RATE_LIMIT_PER_MINUTE", "18",
+            "KMS_APP_RATE_LIMIT_PER_MINUTE", "600",
+            "KMS_APP_RATE_EXCEPTIONS", "7=60",
+            "KMS_APP_STORAGE_EXCEPTIONS", "8=5000",
             "NONCE_RATE_LIMIT_PER_MINUTE", "19",
             "PUBLIC_RATE_LIMIT_PER_MINUTE", "20",
             "KMS_OPERATORS", "0x" + "ab".repeat(20),
@@ -269,6 +272,8 @@ class KmsConfigLoaderTest {
                     List.of(Wallet.parse("ab".repeat(20))),
                     false,
                     false),
+                new AppLimits(
+                    Optional.of(600), Map.of(AppId.of(7), 60), Map.of(AppId.of(8), 5_000L)),
                 new KmsConfig.Http(
                     2000,
                     false,

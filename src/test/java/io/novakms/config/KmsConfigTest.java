@@ -103,6 +103,7 @@ class KmsConfigTest {
                     outside.sync(),
                     outside.store(),
                     outside.auth(),
+                    outside.apps(),
                     outside.http(),
                     outside.metrics()));
   }

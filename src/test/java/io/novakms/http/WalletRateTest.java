@@ -66,13 +66,14 @@ class WalletRateTest extends ServedApp {
   }
 
   @Test
-  void unregisteredWalletEarnsNoNonces() {
+  void unregisteredWalletCannotSaveUpNonces() {
     TestApp unregistered = stranger();
     for (int i = 0; i < 30; i++) {
       assertRefused(unregistered.get(DATA), 403, "forbidden");
     }
 
-    assertRefused(http.send("GET", "/nonce"), 429, "rate_limited");
+    assertThat(IntStream.range(0, 35).filter(i -> http.send("GET", "/nonce").status() == 200))
+        .hasSize(30);
   }
 
   @Test

@@ -62,6 +62,7 @@ public final class TestSettings {
         sync,
         store,
         config.auth(),
+        config.apps(),
         config.http(),
         config.metrics());
   }

@@ -1,40 +1,102 @@
 package io.novakms.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code nova-kms node apps}. */
 @Command(
     name = "apps",
-    description = "List what each app stores at this node, largest first, and its status.",
-    footer = "  nova-kms node apps --dir node-1")
+    description = {
+      "List each app's status, storage, recent requests and limits at this node.",
+      "REQUESTS counts a batch as the rate limits do. ERRORS are responses with a status of 500 or"
+          + " above, including batches with such an operation. REFUSALS are those from 400 to 499,"
+          + " except 404. A wallet that the registry refuses counts for no app."
+    },
+    footer = {
+      "  nova-kms node apps --dir node-1",
+      "  nova-kms node apps --sort requests --dir node-1"
+    })
 final class AppsCommand extends NodeSubcommand {
+  private enum Column {
+    BYTES,
+    REQUESTS,
+    ERRORS,
+    REFUSALS
+  }
+
+  @Option(
+      names = "--sort",
+      paramLabel = "COLUMN",
+      description = "bytes, requests, errors or refusals, highest first. Default: bytes.")
+  private Column sort = Column.BYTES;
+
   @Override
   ExitCode run(NodeAccess node) {
     JsonNode usage = node.call(AdminOperation.APP_USAGE, Output.object());
+    if (usage.path("apps") instanceof ArrayNode apps) {
+      String field = sort.name().toLowerCase(Locale.ROOT);
+      List<JsonNode> sorted = new ArrayList<>();
+      apps.forEach(sorted::add);
+      sorted.sort(Comparator.<JsonNode>comparingLong(app -> app.path(field).asLong()).reversed());
+      apps.removeAll().addAll(sorted);
+    }
     output().result(usage, () -> print(usage));
     return ExitCode.OK;
   }
 
   private void print(JsonNode usage) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("APP", "STATUS", "VALUES", "BYTES"));
+    rows.add(
+        List.of(
+            "APP",
+            "STATUS",
+            "VALUES",
+            "BYTES",
+            "QUOTA",
+            "REQUESTS",
+            "ERRORS",
+            "REFUSALS",
+            "LIMIT/MIN"));
     for (JsonNode app : usage.path("apps")) {
       rows.add(
-          Stream.of("app_id", "status", "values", "bytes")
-              .map(field -> app.path(field).asText())
+          Stream.of(
+                  "app_id",
+                  "status",
+                  "values",
+                  "bytes",
+                  "quota_bytes",
+                  "requests",
+                  "errors",
+                  "refusals",
+                  "rate_limit_per_minute")
+              .map(field -> app.hasNonNull(field) ? app.get(field).asText() : "-")
               .toList());
     }
     output().table(rows);
     if (usage.path("omitted").asLong() > 0) {
       output().line(usage.path("omitted") + " smaller apps are not shown.");
     }
-    output().line("Each app may store " + usage.path("quota_bytes") + " bytes.");
+    output()
+        .line(
+            "Each app may store "
+                + usage.path("quota_bytes")
+                + " bytes, unless it has an exception.");
+    long minutes = Duration.ofSeconds(usage.path("window_seconds").asLong()).toMinutes();
+    output()
+        .line(
+            minutes > 0
+                ? "Requests are those of the last " + minutes + " minutes."
+                : "This node is older than release 1.4.0, and does not count requests by app.");
   }
 }

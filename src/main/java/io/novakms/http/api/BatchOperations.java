@@ -84,6 +84,7 @@ final class BatchOperations {
     }
     metrics.batches().countBatch();
     metrics.requests().countIfFailed(worst);
+    metrics.appLoads().addBatch(request.caller().appId(), batch.cost(), worst);
     return response;
   }
 

@@ -78,7 +78,7 @@ public class CallerPolicies {
         new CallerPolicy<>(
             CallerKind.PEER,
             hasGrace ? Gate::enterAsLastKnownPeer : Gate::enterAsPeer,
-            CallerRates.UNLIMITED,
+            CallerRates.unlimited(),
             noting((permit, wallet) -> member(peers, permit, wallet), limits.known()),
             Peer::publicKey,
             BodyLimit.ofPeers(config),

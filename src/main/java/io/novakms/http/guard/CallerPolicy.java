@@ -33,7 +33,7 @@ import java.util.function.Function;
 record CallerPolicy<C>(
     CallerKind kind,
     Function<Gate, GatePermit> enter,
-    CallerRates rates,
+    CallerRates<C> rates,
     BiFunction<GatePermit, Wallet, C> registered,
     Function<C, TeePublicKey> key,
     BodyLimit bodyLimit,

@@ -3,14 +3,19 @@ package io.novakms.http.guard;
 import io.novakms.auth.RateLimitedException;
 import io.novakms.auth.RateLimits;
 import io.novakms.model.Wallet;
+import io.novakms.registry.AppCaller;
 
 /**
  * Counts a request against the rate limits, each time the guard has learned more about it. Every
  * method throws {@link RateLimitedException} if the request is over a limit.
+ *
+ * @param <C> what the registry knows of the caller
  */
-interface CallerRates {
+interface CallerRates<C> {
   /** Other members may call at any rate. */
-  CallerRates UNLIMITED = new CallerRates() {};
+  static <C> CallerRates<C> unlimited() {
+    return new CallerRates<>() {};
+  }
 
   /** Counts a request that has proven nothing yet. */
   default void received(InboundRequest request) {}
@@ -18,14 +23,17 @@ interface CallerRates {
   /** Counts a request whose caller has proven {@code wallet}. */
   default void proven(InboundRequest request, Wallet wallet) {}
 
-  /** Counts a request whose {@code wallet} the registry knows. */
-  default void registered(InboundRequest request, Wallet wallet) {}
+  /** Counts a request whose {@code wallet} the registry has refused. */
+  default void unregistered(InboundRequest request, Wallet wallet) {}
+
+  /** Counts a request whose {@code wallet} the registry knows as {@code caller}. */
+  default void registered(InboundRequest request, Wallet wallet, C caller) {}
 
   /** Counts an admitted request as {@code cost} requests in total. */
-  default void weighed(InboundRequest request, Wallet wallet, int cost) {}
+  default void weighed(InboundRequest request, Wallet wallet, C caller, int cost) {}
 
-  /** The limits of apps. */
-  record OfApps(RateLimits limits) implements CallerRates {
+  /** The limits of apps. A wallet that is over its own limit takes nothing from its app's. */
+  record OfApps(RateLimits limits) implements CallerRates<AppCaller> {
     @Override
     public void received(InboundRequest request) {
       limits.requests().check(request.client());
@@ -37,13 +45,20 @@ interface CallerRates {
     }
 
     @Override
-    public void registered(InboundRequest request, Wallet wallet) {
-      limits.checkRegistered(request.client(), wallet);
+    public void unregistered(InboundRequest request, Wallet wallet) {
+      limits.checkUnregistered(request.client(), wallet);
     }
 
     @Override
-    public void weighed(InboundRequest request, Wallet wallet, int cost) {
+    public void registered(InboundRequest request, Wallet wallet, AppCaller caller) {
+      limits.checkRegistered(request.client(), wallet);
+      limits.apps().check(caller.appId(), 1, 1);
+    }
+
+    @Override
+    public void weighed(InboundRequest request, Wallet wallet, AppCaller caller, int cost) {
       limits.checkCost(request.client(), wallet, cost);
+      limits.apps().check(caller.appId(), cost - 1, cost);
     }
   }
 }

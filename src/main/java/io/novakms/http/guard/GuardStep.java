@@ -38,6 +38,7 @@ enum GuardStep {
           case REGISTRY ->
               switch (error.kind()) {
                 case UNAUTHORIZED, FORBIDDEN -> Refusal.NOT_REGISTERED;
+                case RATE_LIMITED -> Refusal.RATE_LIMITED;
                 default -> Refusal.REGISTRY_UNAVAILABLE;
               };
           case BODY ->

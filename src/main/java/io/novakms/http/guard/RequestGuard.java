@@ -13,10 +13,13 @@ import io.novakms.auth.Proof;
 import io.novakms.auth.ResponseSigner;
 import io.novakms.auth.ResponseSigner.ProvenIdentity;
 import io.novakms.http.message.Errors;
+import io.novakms.metrics.AppLoads;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RefusalMeters;
+import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
+import io.novakms.model.Wallet;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.peer.Peer;
@@ -56,6 +59,7 @@ public class RequestGuard {
   private final NonceStore nonces;
   private final AuditLog log;
   private final RefusalMeters refusals;
+  private final AppLoads loads;
 
   /** The guard of this node. */
   @Inject
@@ -78,6 +82,7 @@ public class RequestGuard {
     this.nonces = nonces;
     this.log = log;
     this.refusals = metrics.refusals();
+    this.loads = metrics.appLoads();
   }
 
   /** Proves to anyone who this node is; see {@link ResponseSigner#identity}. */
@@ -146,6 +151,7 @@ public class RequestGuard {
       boolean hasBody,
       Handler<C> handler) {
     GuardStep step = GuardStep.GATE;
+    Optional<AppId> app = Optional.empty();
     try (GatePermit permit = policy.enter().apply(gate)) {
       if (hasBody) {
         request.requireJsonType();
@@ -163,9 +169,10 @@ public class RequestGuard {
       policy.rates().proven(request, proof.wallet());
 
       step = GuardStep.REGISTRY;
-      C caller = policy.registered().apply(permit, proof.wallet());
+      C caller = registered(policy, permit, request, proof.wallet());
       TeePublicKey key = policy.key().apply(caller);
-      audit.known(policy.app().apply(caller));
+      app = policy.app().apply(caller);
+      audit.known(app);
 
       // From here on every answer is sealed and signed, that of an error, too. The signature covers
       // the request's alone, so the TEE makes it while the request is handled.
@@ -176,7 +183,7 @@ public class RequestGuard {
       ResponseBuilder answer;
       step = GuardStep.RATE_LIMIT;
       try {
-        policy.rates().registered(request, proof.wallet());
+        policy.rates().registered(request, proof.wallet(), caller);
 
         step = GuardStep.BODY;
         policy.share().accept(caller, request.memory());
@@ -192,7 +199,8 @@ public class RequestGuard {
           // Replication goes on without the audit log, since most of it causes no events.
           audit.requireWritable();
         }
-        IntConsumer cost = requests -> policy.rates().weighed(request, proof.wallet(), requests);
+        IntConsumer cost =
+            requests -> policy.rates().weighed(request, proof.wallet(), caller, requests);
         JsonNode plain =
             handler.answer(
                 new AuthenticatedRequest<>(
@@ -220,12 +228,29 @@ public class RequestGuard {
 
       step = GuardStep.ANSWER;
       request.memory().coverAnswer();
-      return answer
-          .header(policy.kind().responseHeader(), signature.get())
-          .header(NEXT_NONCE, nonces.issueNext(proof))
-          .build();
+      Response response =
+          answer
+              .header(policy.kind().responseHeader(), signature.get())
+              .header(NEXT_NONCE, nonces.issueNext(proof))
+              .build();
+      app.ifPresent(id -> loads.record(id, response.getStatus()));
+      return response;
     } catch (KmsException e) {
       count(policy.kind(), step, e);
+      app.ifPresent(id -> loads.record(id, Errors.answer(e).getStatus()));
+      throw e;
+    }
+  }
+
+  /** Returns what the registry knows of {@code wallet}, and counts a refusal against its rate. */
+  private static <C> C registered(
+      CallerPolicy<C> policy, GatePermit permit, InboundRequest request, Wallet wallet) {
+    try {
+      return policy.registered().apply(permit, wallet);
+    } catch (KmsException e) {
+      if (e.kind() == KmsException.Kind.UNAUTHORIZED || e.kind() == KmsException.Kind.FORBIDDEN) {
+        policy.rates().unregistered(request, wallet);
+      }
       throw e;
     }
   }

@@ -116,6 +116,25 @@ class AppDataCommandsTest {
   }
 
   @Test
+  void appsShowsTheLoadAndTheLimitsAlsoOfAnAppThatStoresNothing() throws IOException {
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.put("KMS_APP_RATE_EXCEPTIONS", "2=600");
+    settings.put("KMS_APP_STORAGE_EXCEPTIONS", "2=5000");
+    node.start(settings).awaitGate("open");
+    AppId idle = chain.registerApp("idle", Optional.empty(), Optional.empty());
+    cluster.shell().piping("x").run("secret", "set", "token", "--app", idle).ok();
+    call("/kms/derive", Output.object().put("path", "p"));
+    assertThatThrownBy(() -> node.app().call("POST", "/kms/derive", Optional.of(Output.object())))
+        .isInstanceOf(AppCallException.class);
+
+    assertThat(run(node, "apps").ok().out().replaceAll(" +", " "))
+        .containsSubsequence("3 active 1 ", " 10485760 0 0 0 -", "2 active 0 0 5000 2 0 1 600")
+        .contains("last 5 minutes");
+    assertThat(run(node, "apps", "--sort=requests", "--json").json().findValuesAsText("app_id"))
+        .containsExactly("2", "3");
+  }
+
+  @Test
   void statusCountsOnlyIfItIsConfirmedAndStillCurrent() throws IOException {
     chain.mine(5);
     Map<String, String> settings = new HashMap<>(SETTINGS);
@@ -164,7 +183,7 @@ class AppDataCommandsTest {
         .out()
         .lines()
         .filter(line -> line.matches("\\d+ .*"))
-        .map(line -> line.strip().replaceAll(" +", " ").replaceFirst(" \\d+$", ""));
+        .map(line -> line.replaceFirst("(\\S+) +(\\S+) +(\\S+) .*", "$1 $2 $3"));
   }
 
   private JsonNode call(String route, JsonNode body) {

@@ -1,0 +1,113 @@
+package io.novakms.admin;
+
+import static io.novakms.admin.Shown.INTEGER;
+import static io.novakms.admin.Shown.LONG;
+import static io.novakms.admin.Shown.STRING;
+import static io.novakms.admin.Shown.all;
+
+import io.novakms.metrics.RecentRequests;
+import io.novakms.metrics.RecentRequests.Totals;
+import io.novakms.model.AppId;
+import io.novakms.registry.AppStatus;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.store.AppStorage;
+import io.novakms.store.StoreLimits;
+import io.novakms.wiring.NodeGraph;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+
+/**
+ * The storage and the recent load of the largest and the busiest apps at one node.
+ *
+ * @param apps the largest first, followed by the busiest of the others
+ * @param omitted the number of further apps with values or requests
+ * @param quotaBytes the quota of an app without an exception
+ */
+record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
+  private static final Shown<Row> ROW =
+      new Fields<Row>()
+          .with("appId", STRING.of(row -> row.storage().app().toString()))
+          .with("status", STRING.of(Row::statusWord))
+          .with("values", LONG.of(row -> row.storage().values()))
+          .with("bytes", LONG.of(row -> row.storage().bytes()))
+          .with("quotaBytes", LONG.of(Row::quotaBytes))
+          .with("requests", LONG.of(row -> row.load().answered()))
+          .with("errors", LONG.of(row -> row.load().failed()))
+          .with("refusals", LONG.of(row -> row.load().refused()))
+          .with("rateLimitPerMinute", INTEGER.maybe(Row::rateLimit))
+          .as("AppData");
+
+  static final Shown<UsageReport> SHOWN =
+      new Fields<UsageReport>()
+          .with("apps", all(ROW).of(UsageReport::apps))
+          .with("omitted", LONG.of(UsageReport::omitted))
+          .with("quotaBytes", LONG.of(UsageReport::quotaBytes))
+          .with("windowSeconds", LONG.of(report -> RecentRequests.WINDOW.toSeconds()))
+          .as("AppUsageData");
+
+  private static final int MAX_LARGEST = 1_000;
+  private static final int MAX_BUSIEST = 100;
+  private static final Totals IDLE = new Totals(0, 0, 0);
+
+  /** One app. Its status is empty if the registry did not tell it. */
+  record Row(
+      AppStorage storage,
+      long quotaBytes,
+      Totals load,
+      Optional<Integer> rateLimit,
+      Optional<AppStatus> status) {
+    String statusWord() {
+      return status.map(known -> known.name().toLowerCase(Locale.ROOT)).orElse("unknown");
+    }
+  }
+
+  /** Combines {@code stored}, which is what each app stores, with the node's recent requests. */
+  static UsageReport of(NodeGraph node, List<AppStorage> stored) {
+    Map<AppId, Totals> loads = node.metrics().appLoads().totals();
+    Map<AppId, AppStorage> storage = new HashMap<>();
+    stored.forEach(one -> storage.put(one.app(), one));
+    Set<AppId> listed = new LinkedHashSet<>(top(storage, AppStorage::bytes, MAX_LARGEST));
+    listed.addAll(top(loads, Totals::answered, MAX_BUSIEST));
+    loads.keySet().forEach(app -> storage.putIfAbsent(app, new AppStorage(app, 0, 0)));
+
+    Map<AppId, AppStatus> statuses = statusesIfReadable(node, listed);
+    StoreLimits limits = node.store().limits();
+    List<Row> rows =
+        listed.stream()
+            .map(
+                app ->
+                    new Row(
+                        storage.get(app),
+                        limits.quotaOf(app),
+                        loads.getOrDefault(app, IDLE),
+                        node.config().apps().rateOf(app),
+                        Optional.ofNullable(statuses.get(app))))
+            .toList();
+    return new UsageReport(rows, storage.size() - rows.size(), limits.maxAppBytes());
+  }
+
+  private static <T> List<AppId> top(Map<AppId, T> apps, ToLongFunction<T> size, int max) {
+    return apps.keySet().stream()
+        .sorted(
+            Comparator.<AppId>comparingLong(app -> size.applyAsLong(apps.get(app)))
+                .reversed()
+                .thenComparing(AppId::value))
+        .limit(max)
+        .toList();
+  }
+
+  private static Map<AppId, AppStatus> statusesIfReadable(NodeGraph node, Set<AppId> apps) {
+    try {
+      return apps.isEmpty() ? Map.of() : node.appStatuses().statuses(apps);
+    } catch (ChainException e) {
+      return Map.of();
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.novakms.config;
+
+import static io.novakms.config.InvalidValueException.require;
+
+import io.novakms.model.AppId;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Reads a setting that gives some apps a value of their own, such as {@code 7=100MB,9=1MB}. */
+final class ValuesByApp {
+  private ValuesByApp() {}
+
+  /** Returns the type of a list of {@code APP=VALUE} whose values have the type {@code each}. */
+  static <T> ValueType<Map<AppId, T>> of(ValueType<T> each) {
+    return new ValueType<>(
+        "APP=LIMIT, separated by commas; APP: an app's id; LIMIT: " + each.allowed(),
+        text -> parse(text, each),
+        TypedText::unquoted);
+  }
+
+  private static <T> Map<AppId, T> parse(String text, ValueType<T> each) {
+    Map<AppId, T> values = new HashMap<>();
+    for (Map.Entry<AppId, T> entry : TypedText.entries(text, one -> entry(one, each))) {
+      require(
+          values.put(entry.getKey(), entry.getValue()) == null,
+          "app " + entry.getKey() + " is listed twice");
+    }
+    return values;
+  }
+
+  private static <T> Map.Entry<AppId, T> entry(String text, ValueType<T> each) {
+    String[] parts = text.split("[=:]", -1);
+    require(parts.length == 2, "'" + text + "' does not have the form APP=LIMIT");
+    AppId app = part(ValueType.SERVED_APP, parts[0], "an app's id");
+    return Map.entry(app, part(each, parts[1], "an allowed limit"));
+  }
+
+  private static <T> T part(ValueType<T> type, String text, String expected) {
+    String cleaned = type.cleaned(text);
+    try {
+      return type.parse(cleaned);
+    } catch (IllegalArgumentException e) {
+      throw new InvalidValueException("'" + cleaned + "' is not " + expected);
+    }
+  }
+}
