@@ -88,11 +88,13 @@ final class HeldTokens {
         : path.get(path.size() - 1).listed();
   }
 
-  private static Stream<String> listed(Action action, Set<String> names) {
+  /** Returns the values that the slots with these names list. */
+  static Stream<String> listed(Action action, Set<String> names) {
     return action.named(names).stream().flatMap(slot -> slot.listed().stream());
   }
 
-  private static List<String> contracts(Rule rule) {
+  /** Returns the contracts that {@code rule} names. */
+  static List<String> contracts(Rule rule) {
     if (rule instanceof TransactionRule transaction) {
       return transaction.to().stream().map(Wallet::address).toList();
     }

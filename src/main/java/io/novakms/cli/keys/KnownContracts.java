@@ -98,6 +98,7 @@ final class KnownContracts {
           entry(
               "exactInput((bytes,address,uint256,uint256,uint256))",
               "path recipient deadline amountIn amountOutMinimum"),
+          entry("multicall(uint256,bytes[])", "deadline calls"),
           entry("withdrawDepositTo(address,uint256)", "to amount"),
           entry("execute(address,uint256,bytes)", "to value data"),
           entry("executeUserOp" + MODULE_CALL, MODULE_NAMES),
@@ -165,6 +166,11 @@ final class KnownContracts {
         ? isListed
         : action.named("value").filter(Slot::isZero).isPresent()
             && data.get().call().filter(KnownContracts::paysOnlyListed).isPresent();
+  }
+
+  /** Returns whether the action is a swap whose least output is known. */
+  static boolean isSwap(Action action) {
+    return !action.named(SWAP_OUTPUTS).isEmpty();
   }
 
   /** Returns whether the action is an approval, whose amount of 0 revokes an earlier one. */

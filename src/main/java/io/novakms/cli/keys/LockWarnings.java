@@ -18,10 +18,6 @@ final class LockWarnings {
   /** The cheapest transaction, 21,000 gas, at 0.01 gwei. A smaller amount of wei is dust. */
   private static final BigInteger LOWEST_FEE = BigInteger.valueOf(21_000 * 10_000_000L);
 
-  /** The same transaction at 1 gwei, because gas costs more on Ethereum than on rollups. */
-  private static final BigInteger LOWEST_FEE_ON_ETHEREUM =
-      BigInteger.valueOf(21_000 * 1_000_000_000L);
-
   private final Policy policy;
   private final List<String> warnings = new ArrayList<>();
 
@@ -50,16 +46,14 @@ final class LockWarnings {
   /** Returns why {@code rule} can never do its job. */
   private Optional<String> defect(Rule rule) {
     if (rule instanceof TransactionRule transaction) {
-      boolean isEthereum = transaction.chainId().equals(BigInteger.ONE);
-      // A token transfer takes about twice the gas of a plain payment.
-      BigInteger lowest =
-          (isEthereum ? LOWEST_FEE_ON_ETHEREUM : LOWEST_FEE)
-              .shiftLeft(transaction.call().isPresent() ? 1 : 0);
+      BigInteger price = GasNeeds.lowestPrice(transaction.chainId());
+      BigInteger gas = GasNeeds.of(transaction);
+      BigInteger lowest = gas.multiply(price);
       if (transaction.maxFee().compareTo(lowest) < 0) {
         return Optional.of(
-            "has a 'max_fee' that is too small for any transaction at "
-                + (isEthereum ? "1" : "0.01")
-                + " gwei per gas. It is the gas limit times the price per gas, in wei.");
+            ("has a 'max_fee' that is too small for any transaction at %s per gas. It is the gas"
+                    + " limit, here about %s, times the price per gas, in wei.")
+                .formatted(GasNeeds.gwei(price), gas));
       }
       if (exceedsBudget(lowest, transaction.charge())) {
         return Optional.of("charges its fee, in wei, to a budget that is too small for any fee.");
@@ -75,7 +69,7 @@ final class LockWarnings {
     Stream<String> zero =
         action.named(KnownContracts.AMOUNTS).stream()
             .filter(Slot::isZero)
-            .filter(any -> KnownContracts.movesTokens(action) || isSwap(action))
+            .filter(any -> KnownContracts.movesTokens(action) || KnownContracts.isSwap(action))
             .filter(slot -> !KnownContracts.isApproval(action) && !slot.name().equals("feeAmount"))
             .map(slot -> "has a maximum of 0 in " + slot.subject() + ", so it can move nothing.");
     Stream<String> overBudget =
@@ -174,10 +168,6 @@ final class LockWarnings {
         ? amounts.isEmpty() || hasAmount
         // The transaction of a smart account.
         : action.named("data").filter(data -> hasAmount || data.isFree()).isPresent();
-  }
-
-  private static boolean isSwap(Action action) {
-    return !action.named(KnownContracts.SWAP_OUTPUTS).isEmpty();
   }
 
   static boolean sendsValue(TransactionRule rule) {

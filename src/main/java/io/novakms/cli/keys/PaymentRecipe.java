@@ -11,7 +11,7 @@ abstract class PaymentRecipe extends Recipe {
   @Option(
       names = "--per-payment",
       paramLabel = "TOKENS",
-      description = "The most that one payment sends. Default: the daily budget.")
+      description = "The most that one payment sends. Default: the whole budget.")
   private String perPayment;
 
   @Option(
@@ -27,6 +27,7 @@ abstract class PaymentRecipe extends Recipe {
 
   /** Returns the constraint on the recipient of a payment. */
   final ObjectNode payee() {
+    payees.forEach(payee -> use("--payee", payee));
     return payees.isEmpty() ? PolicyDraft.any() : PolicyDraft.oneOf(payees.toArray());
   }
 }

@@ -11,11 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A policy for one chain with daily budgets, which a {@link Recipe} fills with rules. */
+/** A policy for one chain with budgets, which a {@link Recipe} fills with rules. */
 final class PolicyDraft {
   static final String TRANSFER = "transfer(address,uint256)";
 
-  private static final String BUDGET = "daily";
   private static final String ANY_VALUE = "0x" + "f".repeat(64);
   private static final String ANY = "any";
 
@@ -30,18 +29,18 @@ final class PolicyDraft {
   private final ObjectNode budgets = Output.object();
   private final List<ObjectNode> rules = new ArrayList<>();
 
-  PolicyDraft(BigInteger chain, BigInteger maxFee, BigInteger perDay) {
+  PolicyDraft(BigInteger chain, BigInteger maxFee) {
     this.chain = chain;
     this.maxFee = maxFee;
-    budget(BUDGET, perDay);
   }
 
   /** Adds a budget for any 24 hours. */
   void budget(String name, BigInteger perDay) {
-    budgets
-        .putObject(name)
-        .put("max", perDay.toString())
-        .put("seconds", Duration.ofDays(1).toSeconds());
+    budget(name, perDay, Duration.ofDays(1));
+  }
+
+  void budget(String name, BigInteger max, Duration window) {
+    budgets.putObject(name).put("max", max.toString()).put("seconds", window.toSeconds());
   }
 
   static ObjectNode any() {
@@ -59,18 +58,13 @@ final class PolicyDraft {
     return constraint;
   }
 
-  /** Returns the constraint on an amount that is charged to the daily budget. */
-  static ObjectNode charged(BigInteger max) {
-    return charged(max, BUDGET);
-  }
-
   static ObjectNode atMost(BigInteger max) {
     return Output.object().put("max", max.toString());
   }
 
-  static ObjectNode charged(BigInteger max, String budget) {
+  static ObjectNode charged(BigInteger max, String... budgets) {
     ObjectNode constraint = atMost(max);
-    constraint.putArray("charge").add(budget);
+    List.of(budgets).forEach(constraint.putArray("charge")::add);
     return constraint;
   }
 

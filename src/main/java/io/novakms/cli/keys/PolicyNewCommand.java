@@ -5,7 +5,8 @@ import picocli.CommandLine.Command;
 /** The group {@code nova-kms policy new}. */
 @Command(
     name = "new",
-    description = "Write a policy with a daily budget and a way out for tokens and ether.",
+    description =
+        "Write a policy with a daily or weekly budget and a way out for tokens and ether.",
     synopsisSubcommandLabel = "RECIPE",
     subcommands = {
       PayerRecipe.class,

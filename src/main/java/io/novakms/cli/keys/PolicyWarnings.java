@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds hazards in a policy. It can't know what a contract really does, so a policy without
@@ -43,6 +44,14 @@ final class PolicyWarnings {
             .ifPresent(clause -> warnings.add(rule.path() + " has a 'since' " + clause));
       }
     }
+    policy.rules().stream()
+        .flatMap(
+            rule ->
+                Stream.of(
+                    AddressWarnings.of(rule), SwapWarnings.of(rule), OperationWarnings.of(rule)))
+        .flatMap(List::stream)
+        .distinct()
+        .forEach(warnings::add);
     policy.budgets().stream()
         .filter(budget -> mixesTokens(policy, budget.name()))
         .forEach(

@@ -11,7 +11,12 @@ import io.novakms.tool.ToolException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options and the output that all recipes of {@code policy new} share. */
@@ -36,12 +41,7 @@ abstract class Recipe extends Subcommand {
       description = "The token's decimals(), such as 6 for USDC on Base.")
   private int decimals;
 
-  @Option(
-      names = "--per-day",
-      required = true,
-      paramLabel = "TOKENS",
-      description = "The most that it spends within 24 hours, such as 20 or 0.5.")
-  private String perDay;
+  @Mixin private final BudgetOptions budgets = new BudgetOptions();
 
   @Option(
       names = "--recovery",
@@ -55,11 +55,16 @@ abstract class Recipe extends Subcommand {
       names = "--max-fee",
       paramLabel = "ETHER",
       description =
-          "The most that one transaction pays for gas. Default: 0.02 on Ethereum, and 0.001 on"
-              + " other chains that use ether.")
+          "The most that one transaction or user operation of the job pays for gas. Default: 0.02"
+              + " on Ethereum, and 0.001 on other chains that use ether. It does not protect the"
+              + " key's own ether, which any number of transactions can burn, and the way out may"
+              + " pay 1 ether.")
   private String maxFee;
 
   private TokenUnits tokens = TokenUnits.WELL_KNOWN;
+
+  /** The options that name each address, of those that must differ. */
+  private final Map<Wallet, Set<String>> uses = new LinkedHashMap<>();
 
   /** Adds the rules of the recipe. The way out of the key's own address is added afterwards. */
   abstract void addRules(PolicyDraft draft);
@@ -75,7 +80,9 @@ abstract class Recipe extends Subcommand {
     require(
         !recovery.equals(Wallet.NOBODY) && !recovery.equals(token),
         "--recovery must be an address that you control, not the token or the zero address");
-    PolicyDraft draft = new PolicyDraft(chain, fee(), units("--per-day", perDay, decimals));
+    PolicyDraft draft = new PolicyDraft(chain, fee());
+    budgets.addTo(draft, decimals);
+    use("--token", token);
     addRules(draft);
     if (successor().isPresent()) {
       draft.tokenExit(token, recovery);
@@ -94,6 +101,13 @@ abstract class Recipe extends Subcommand {
     output.result(json, () -> output.bytes(draft.text().getBytes(StandardCharsets.UTF_8)));
     WorstCases.of(policy, tokens).forEach(output::progress);
     PolicyWarnings.of(policy).forEach(warning -> output.progress("Warning: " + warning));
+    uses.values().stream()
+        .filter(options -> options.size() > 1)
+        .forEach(
+            options ->
+                output.progress(
+                    "Warning: %s name the same address, so the key can't do its job."
+                        .formatted(String.join(" and ", options))));
     if (recovery.address().matches("0x(.)\\1+")) {
       output.progress("Warning: --recovery looks like a placeholder. Do not fund this key.");
     }
@@ -113,6 +127,14 @@ abstract class Recipe extends Subcommand {
     tokens = tokens.with(address, given);
   }
 
+  /**
+   * Records an address that no other option should name. A clash only causes a warning, because the
+   * policy of a funded key must stay reproducible.
+   */
+  final void use(String option, Wallet address) {
+    uses.computeIfAbsent(address, unused -> new LinkedHashSet<>()).add(option);
+  }
+
   final int decimals() {
     return decimals;
   }
@@ -127,10 +149,7 @@ abstract class Recipe extends Subcommand {
 
   /** Returns the constraint on the amount of one request, which {@code option} limits. */
   final ObjectNode chargedAmount(String option, String tokens) {
-    BigInteger daily = units("--per-day", perDay, decimals);
-    BigInteger max = tokens == null ? daily : units(option, tokens, decimals);
-    require(max.compareTo(daily) <= 0, option + " must not exceed --per-day");
-    return PolicyDraft.charged(max);
+    return budgets.charged(option, tokens, decimals);
   }
 
   /** Converts a number as people write it, such as 0.5, into the token's smallest unit. */

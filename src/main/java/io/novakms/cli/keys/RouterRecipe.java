@@ -55,6 +55,13 @@ abstract class RouterRecipe extends Recipe {
     require(
         !recovery().equals(buy) && !recovery().equals(router),
         "--recovery must be an address that you control, not a token or the router");
+    use("--buy", buy);
+    use("--router", router);
+  }
+
+  /** Returns whether a swap may also be sent without the multicall that gives it a deadline. */
+  boolean allowsPlainSwap() {
+    return true;
   }
 
   /** Allows {@code order} with the output going to the key, and the approval that it needs. */
@@ -70,7 +77,9 @@ abstract class RouterRecipe extends Recipe {
             order.output(),
             any());
     ObjectNode swap = calling(SWAP, parameters);
-    draft.transaction(router, swap);
+    if (allowsPlainSwap()) {
+      draft.transaction(router, swap);
+    }
     // Uniswap's SDK wraps a swap in this call, which adds a deadline.
     draft.transaction(
         router,

@@ -29,6 +29,7 @@ abstract class SafeTxRecipe extends PaymentRecipe {
   final void addPayments(PolicyDraft draft, ObjectNode recoverable) {
     require(
         !recovery().equals(safe), "--recovery must not be the Safe that the funds should leave");
+    use("--safe", safe);
     allow(draft, oneOf(token()), zero(), nested("call", calling(TRANSFER, payee(), payment())));
     allow(draft, recoverable, zero(), nested("call", transferTo(recovery())));
     allow(draft, oneOf(recovery()), any(), oneOf("0x"));

@@ -89,7 +89,8 @@ final class SmartAccountRecipe extends PaymentRecipe {
   @Option(
       names = "--entry-point",
       paramLabel = "ADDRESS",
-      description = "The EntryPoint. Default: the usual address of version 0.8.")
+      description =
+          "The EntryPoint, of version 0.8 or newer. Default: the usual address of version 0.8.")
   private Wallet entryPoint = Wallet.parse("0x4337084D9E255Ff0702461CF8895CE9E3b5Ff108");
 
   @Override
@@ -97,6 +98,7 @@ final class SmartAccountRecipe extends PaymentRecipe {
     require(
         !recovery().equals(entryPoint),
         "--recovery must be an address that you control, not the EntryPoint");
+    use("--entry-point", entryPoint);
     ObjectNode gas = limitGas(draft);
     ObjectNode pay = nested("call", calling(TRANSFER, payee(), payment()));
     ObjectNode batch = nested("each", listOf("items", oneOf(token()), zero(), pay));

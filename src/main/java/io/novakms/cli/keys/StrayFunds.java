@@ -11,9 +11,8 @@ import java.util.TreeSet;
 
 /** Finds the funds that anyone can send to a key's address, but that its policy can't send on. */
 final class StrayFunds {
-  /** A transfer of a common token needs a gas limit of about 65,000. */
   private static final BigInteger TRANSFER_FEE_AT_ONE_GWEI =
-      BigInteger.valueOf(65_000_000_000_000L);
+      GasNeeds.TRANSFER.multiply(BigInteger.TEN.pow(9));
 
   private static final BigInteger HIGH_PRICE_GWEI = BigInteger.valueOf(1000);
 

@@ -19,10 +19,10 @@ final class TokenUnits {
   private static final Token WETH = new Token("WETH", 18);
   private static final Map<String, Token> BY_CHAIN =
       Map.of(
-          "1 0xa0b86991c6218b36c1d19d4a2e9eb0ce3606eb48", USDC,
-          "1 0xc02aaa39b223fe8d0a0e5c4f27ead9083c756cc2", WETH,
-          "8453 0x833589fcd6edb6e08f4c7c32d4f71b54bda02913", USDC,
-          "8453 0x4200000000000000000000000000000000000006", WETH);
+          "1 " + WellKnownAddresses.USDC_ON_ETHEREUM, USDC,
+          "1 " + WellKnownAddresses.WETH_ON_ETHEREUM, WETH,
+          "8453 " + WellKnownAddresses.USDC_ON_BASE, USDC,
+          "8453 " + WellKnownAddresses.WETH_ON_BASE, WETH);
 
   private final Map<String, Token> declared;
 
@@ -48,6 +48,11 @@ final class TokenUnits {
 
   Optional<Integer> decimals(BigInteger chain, String token) {
     return find(chain, token).map(Token::decimals);
+  }
+
+  /** Returns "USDC" or "WETH"; empty for every other token. */
+  Optional<String> symbol(BigInteger chain, String token) {
+    return Optional.ofNullable(BY_CHAIN.get(chain + " " + token)).map(Token::name);
   }
 
   /** Returns the number of smallest units in a whole token; 1 if that is unknown. */

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
       "  nova-kms policy new trader --chain 8453 --router $ROUTER --pool-fee 500 \\",
       "    --token $USDC --decimals 6 --buy $WETH --buy-decimals 18 \\",
       "    --max-price 3300 --per-day 500 --min-price 2700 --sell-per-day 0.15 \\",
-      "    --recovery $MULTISIG > trader.json"
+      "    --require-deadline --recovery $MULTISIG > trader.json"
     })
 final class TraderRecipe extends RouterRecipe {
   private static final String SELLING = "daily_sales";
@@ -47,13 +47,20 @@ final class TraderRecipe extends RouterRecipe {
   @Option(
       names = "--per-swap",
       paramLabel = "TOKENS",
-      description = "The most that one purchase spends. Default: the daily budget.")
+      description = "The most that one purchase spends. Default: the whole budget.")
   private String perSwap;
 
   @ArgGroup(exclusive = false)
   private Selling selling;
 
   @Mixin private final ValidityOption validity = new ValidityOption();
+
+  @Option(
+      names = "--require-deadline",
+      description =
+          "Allow swaps only in a multicall with a deadline. Without this, a plain swap never"
+              + " expires, whatever --valid-for says. Use it for every new key.")
+  private boolean requiresDeadline;
 
   /** The options that allow the opposite direction. */
   private static final class Selling {
@@ -99,6 +106,11 @@ final class TraderRecipe extends RouterRecipe {
           new Order(buy(), token(), fees, sold, output(lowest.paid(), lowest.bought())),
           validity.deadline());
     }
+  }
+
+  @Override
+  boolean allowsPlainSwap() {
+    return !requiresDeadline;
   }
 
   private Price price(String option, String text) {

@@ -8,6 +8,9 @@ import java.util.stream.Stream;
 
 /** Judges the gas of ERC-4337 user operations, which the account pays to any bundler. */
 final class UserOperations {
+  /** The name of the struct that EntryPoint 0.8 has its accounts sign. */
+  static final String TYPE = "PackedUserOperation";
+
   /** The members that hold two gas values each. */
   static final Set<String> PACKED = Set.of("accountGasLimits", "gasFees");
 

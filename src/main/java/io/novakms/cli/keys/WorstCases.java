@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** States the most that a compromised app can lose through swaps and user operations. */
+/** States the most that a compromised app can lose through payments, swaps and gas. */
 final class WorstCases {
   private static final BigDecimal PERCENT = BigDecimal.valueOf(100);
 
@@ -34,6 +34,7 @@ final class WorstCases {
                         .flatMap(action -> SwapTerms.of(HeldTokens.chain(rule), action)))
             .toList();
     return Stream.of(
+            policy.budgets().stream().flatMap(budget -> cases.payments(budget).stream()),
             swaps.stream().map(swap -> cases.price(swap) + " " + cases.loss(swap)),
             swaps.stream()
                 .flatMap(
@@ -41,10 +42,35 @@ final class WorstCases {
                         swaps.stream()
                             .filter(swap::reverses)
                             .flatMap(back -> roundTrip(swap, back))),
-            policy.rules().stream().flatMap(rule -> cases.gas(rule).stream()))
+            policy.rules().stream().flatMap(rule -> cases.gas(rule).stream()),
+            policy.rules().stream().flatMap(rule -> cases.gasPrice(rule).stream()),
+            GasCosts.of(policy))
         .flatMap(sentences -> sentences)
         .distinct()
         .toList();
+  }
+
+  /** States a budget in whole tokens, if only payments in one token of one chain charge it. */
+  private Optional<String> payments(Budget budget) {
+    List<Rule> charging =
+        policy.rules().stream().filter(rule -> rule.budgets().contains(budget.name())).toList();
+    List<String> charged =
+        charging.stream()
+            .flatMap(rule -> HeldTokens.chargedBy(rule, budget.name()).stream())
+            .distinct()
+            .toList();
+    List<BigInteger> chains = charging.stream().map(HeldTokens::chain).distinct().toList();
+    boolean swaps =
+        charging.stream().flatMap(r -> Action.allOf(r).stream()).anyMatch(KnownContracts::isSwap);
+    if (swaps || charged.size() != 1 || chains.size() != 1) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Within %s, the payments that '%s' counts send at most %s."
+            .formatted(
+                window(budget),
+                budget.name(),
+                tokens.amount(chains.get(0), charged.get(0), new BigDecimal(budget.max()))));
   }
 
   /** Quotes the price for one of the more valuable token, as people do. */
@@ -101,6 +127,24 @@ final class WorstCases {
     return Optional.of(
         "Within %s, its user operations pay at most %s for gas.%s"
             .formatted(window(prices.get()), fees, count));
+  }
+
+  private Optional<String> gasPrice(Rule rule) {
+    Optional<Slot> slot =
+        Action.of(rule).filter(UserOperations::isOne).flatMap(one -> one.named("maxFeePerGas"));
+    return slot.flatMap(Slot::highest)
+        .filter(price -> price.signum() > 0 && !Slot.isHuge(price))
+        .map(
+            price ->
+                "It signs no user operation while the bundler asks for more than %s per gas.%s"
+                    .formatted(
+                        GasNeeds.gwei(price),
+                        slot.flatMap(this::tightest)
+                            .map(
+                                budget ->
+                                    " At that price, it signs %s within %s."
+                                        .formatted(budget.max().divide(price), window(budget)))
+                            .orElse("")));
   }
 
   /** Returns the budget of {@code slot} that allows the least per second. */

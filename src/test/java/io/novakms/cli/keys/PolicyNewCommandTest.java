@@ -2,6 +2,7 @@ package io.novakms.cli.keys;
 
 import static io.novakms.policy.PolicyVectors.AGENTS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.esaulpaugh.headlong.abi.Address;
 import com.esaulpaugh.headlong.abi.Function;
@@ -60,7 +61,7 @@ class PolicyNewCommandTest {
           "smart-account",
           "--per-payment=1 --gas-per-day=0.005",
           "trader",
-          "--max-price=3000 --pool-fee=500 --buy-decimals=18 --buy=%s --router=%s"
+          "--require-deadline --max-price=3000 --pool-fee=500 --buy-decimals=18 --buy=%s --router=%s"
               .formatted(BOUGHT, ROUTER),
           "safe",
           "--per-payment=1 --safe=" + SAFE,
@@ -99,9 +100,128 @@ class PolicyNewCommandTest {
     Policy policy = policy("trader", "--max-price=0.0000005");
     BigInteger twoMillion = BigInteger.TEN.pow(24).shiftLeft(1);
 
-    assertThat(outcome(policy, call(ROUTER, swap(SELF, twoMillion)))).isEqualTo(CHARGED);
-    assertThat(outcome(policy, call(ROUTER, swap(SELF, twoMillion.subtract(BigInteger.ONE)))))
+    assertThat(outcome(policy, expiring(swap(SELF, twoMillion)))).isEqualTo(CHARGED);
+    assertThat(outcome(policy, expiring(swap(SELF, twoMillion.subtract(BigInteger.ONE)))))
         .isEqualTo(DENIED);
+  }
+
+  @Test
+  void traderAllowsASwapWithoutADeadlineOnlyWithAWarning() {
+    Signable plain = call(ROUTER, swap(SELF, EVERYTHING));
+    String dropped = "!--require-deadline";
+
+    assertThat(outcome(policy("trader"), plain)).isEqualTo(DENIED);
+    assertThat(outcome(policy("trader", dropped), plain)).isEqualTo(CHARGED);
+    assertThat(PolicyWarnings.of(policy("trader", dropped)))
+        .singleElement(STRING)
+        .contains("allow[0]", "without a limit on its deadline", "--require-deadline");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pay", "swap", "safe", "payer", "trader", "safe-owner", "smart-account"})
+  void everyRecipeSaysThatTheKeysEtherCanBeBurned(String recipe) {
+    Result written = run(recipe).ok();
+    Result checked = new TestShell().piping(written.out()).run("policy", "check", "-").ok();
+
+    assertThat(List.of(written.err(), checked.out()))
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains("can burn all the ether at the key's address", "Keep only as much"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          payer | --chain=8453 | up to 1 ether (or other native currency) in each transaction
+          payer | --chain=8453 | covers a token call of 65000 gas up to a price of 15.3 gwei
+          payer | --token=0x833589fcd6edb6e08f4c7c32d4f71b54bda02913 | send at most 20.5 USDC
+          trader | --chain=1 | covers a swap of 200000 gas up to a price of 100 gwei
+          smart-account | --chain=8453 | more than 1 gwei per gas. At that price, it signs 5 within
+          smart-account | --max-fee=1 | more than 5 gwei per gas. At that price, it signs 1 within
+          """)
+  void summaryStatesTheResultingLimits(String recipe, String option, String sentence) {
+    assertThat(run(recipe, option).ok().err()).contains(sentence);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"payer", "trader", "safe-owner", "smart-account"})
+  void weeklyBudgetJoinsOrReplacesTheDailyOne(String recipe) {
+    Policy both = policy(recipe, "--per-week=50");
+    Policy weekly = policy(recipe, "--per-week=50", "!--per-day");
+
+    assertThat(List.of(both, weekly))
+        .allSatisfy(
+            policy -> {
+              assertThat(policy.json().at("/budgets/weekly"))
+                  .hasToString("{\"max\":\"50000000\",\"seconds\":\"604800\"}");
+              assertThat(PolicyWarnings.of(policy)).isEmpty();
+            });
+    assertThat(both.rules())
+        .anyMatch(rule -> rule.budgets().contains("weekly"))
+        .allMatch(rule -> rule.budgets().contains("weekly") == rule.budgets().contains("daily"));
+    assertThat(weekly.json().get("budgets").has("daily")).isFalse();
+  }
+
+  /** A funded key's policy must stay reproducible, so these options are not refused. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          smart-account | --max-verification-gas=150000 | too low to deploy the account
+          smart-account | --max-call-gas=30000 | too low to transfer a token
+          smart-account | --max-pre-verification-gas=21000 | may not cover a bundler's cost
+          smart-account | --gas-per-day=0.000001 | 0.001 gwei is below the usual 0.01 gwei
+          smart-account | --chain=137 --max-fee=0.01 | 5 gwei is below the usual 25 gwei
+          smart-account | --entry-point=0x0000000071727De22E5E9d8BAf0edAc6f37da032 | is EntryPoint 0.7
+          smart-account | --token=0xeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee | is a placeholder
+          smart-account | --recovery=0x4200000000000000000000000000000000000006 | as a recipient
+          safe-owner | --safe=0x0000000000000000000000000000000000000000 | as a Safe
+          safe-owner | --payee=0x0000000000000000000000000000000000000000 | as a recipient
+          payer | --chain=84532 --token=USDC | is USDC on Base, but
+          payer | --max-fee=0.0000005 | too small for any transaction at 0.01 gwei
+          payer | --chain=137 --max-fee=0.001 | too small for any transaction at 25 gwei
+          trader | --max-fee=0.000001 | here about 200000
+          trader | --router=0xE592427A0AEce92De3Edee1F18E0157C05861564 | first SwapRouter
+          trader | --router=0x68b3465833fb72A70ecDF485E0e4C7bD8665Fc45 | SwapRouter02 on Ethereum
+          trader | --pool-fee=5 | no pools with the fee 5.
+          trader | --per-swap=0.000001 | rounding can make it fail
+          trader | --min-price=2700 --sell-per-day=0.000000000001 | rounding can make it fail
+          trader | --token=USDC --buy=WETH --max-price=0.0004 | 1 USDC fails unless it yields 2500 WETH
+          trader | --token=USDC --buy=WETH --min-price=0.0004 --sell-per-day=1 | as little as 0.0004 USDC
+          trader | --token=WETH --decimals=18 --buy=USDC --buy-decimals=6 | looks inverted
+          """)
+  void optionThatStopsTheJobCausesAWarningThatFailsTheStrictCheck(
+      String recipe, String options, String warning) {
+    String[] words =
+        options
+            .replace("USDC", WellKnownAddresses.USDC_ON_BASE)
+            .replace("WETH", WellKnownAddresses.WETH_ON_BASE)
+            .split(" ");
+
+    Result written = run(recipe, words).ok();
+    Result checked = new TestShell().piping(written.out()).run("policy", "check", "-", "--strict");
+
+    assertThat(written.err()).contains(warning);
+    assertThat(checked.out()).contains(warning);
+    assertThat(checked.status()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "payer, --payee",
+    "trader, --router",
+    "safe-owner, --safe",
+    "smart-account, --entry-point"
+  })
+  void optionThatRepeatsTheTokenCausesAWarning(String recipe, String option) {
+    assertThat(run(recipe, option + "=" + TOKEN).ok().err())
+        .contains("Warning: --token and " + option + " name the same address");
   }
 
   @Test
@@ -216,6 +336,8 @@ class PolicyNewCommandTest {
           pay  | --token=0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02914 | checksum is wrong
           swap | --buy=0x88912cde5285b95c27a521f89373dc9448f7c4e7 | must differ from --token
           safe | --recovery=0xd3d95676654eeca8273031461dec42f662853151 | must not be the Safe
+          payer | !--per-day | Pass --per-day, --per-week or both
+          payer | --per-week=20 | --per-day must not exceed --per-week
           payer | --valid-for=60 | --valid-for must be from 300
           payer | --recovery=0x000000000000000000000000000000000000dEaD | a burn address
           trader | --buy=0x833589fCD6eDb6E08f4c7C32D4f71b54bdA02913 | --buy-decimals must be 6
@@ -289,6 +411,10 @@ class PolicyNewCommandTest {
         Tuple.from(at(TOKEN), at(BOUGHT), 500, at(recipient), ONE_TOKEN, least, BigInteger.ZERO));
   }
 
+  private static Signable expiring(byte[] swap) {
+    return call(ROUTER, encode("multicall(uint256,bytes[])", BigInteger.ONE, new byte[][] {swap}));
+  }
+
   private static byte[] transfer(String to, BigInteger amount) {
     return encode("transfer(address,uint256)", at(to), amount);
   }
@@ -336,7 +462,7 @@ class PolicyNewCommandTest {
     return Policy.parse(json);
   }
 
-  /** Runs a recipe with valid options, of which {@code changed} replaces some. */
+  /** Runs a recipe with valid options. {@code changed} replaces some, or drops them after a "!". */
   private static Result run(String recipe, String... changed) {
     String usual =
         "policy new %s --chain=8453 --token=%s --decimals=6 --per-day=20.5 --recovery=%s %s";
@@ -345,6 +471,9 @@ class PolicyNewCommandTest {
             Stream.of(usual.formatted(recipe, TOKEN, RECOVERY, OPTIONS.get(recipe)).split(" ")),
             Stream.of(changed))
         .forEach(word -> words.put(word.split("=")[0], word));
+    Stream.of(changed)
+        .filter(word -> word.startsWith("!"))
+        .forEach(word -> words.keySet().removeAll(List.of(word, word.substring(1))));
     return new TestShell().run(words.values().toArray());
   }
 }

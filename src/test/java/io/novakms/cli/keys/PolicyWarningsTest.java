@@ -77,7 +77,10 @@ class PolicyWarningsTest {
           executeUserOp(address,uint256,bytes,uint8) | FIXED, {}, {'one_of': ['0x']}, {'max': 0} |
           """)
   void judgesTheArgumentsOfACall(String function, String arguments, String warning) {
-    assertOnly(warning, call(function, arguments), ETHER_EXIT);
+    boolean isSwap = function.startsWith("swapExact");
+
+    assertOnly(
+        warning, isSwap ? expiring(function, arguments) : call(function, arguments), ETHER_EXIT);
   }
 
   @ParameterizedTest
@@ -102,7 +105,25 @@ class PolicyWarningsTest {
   void judgesASwap(String items, String warning) {
     String swap = "exactInputSingle((address,address,uint24,address,uint256,uint256,uint160))";
 
-    assertOnly(warning, call(swap, "{'items': [" + items + "]}"), ETHER_EXIT);
+    assertOnly(warning, expiring(swap, "{'items': [" + items + "]}"), ETHER_EXIT);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {} | without a limit on its deadline
+          {'max': HUGE} | without a limit on its deadline
+          {'max': 1800000000} |
+          {'max_seconds_ahead': 600} |
+          """)
+  void judgesTheDeadlineOfASwap(String deadline, String warning) {
+    String swap = "swapExactTokensForTokens(uint256,uint256,address[],address,uint256)";
+    String arguments = "{'max': 9}, {'min': 5000}, {'each': FIXED}, FIXED, " + deadline;
+
+    assertOnly(warning, call(swap, arguments), ETHER_EXIT);
   }
 
   @ParameterizedTest
@@ -245,13 +266,14 @@ class PolicyWarningsTest {
           {'function': 'f()', 'max_fee': 1000000} | too small for any transaction
           {'function': 'f()', 'max_fee': 300000000000} | any transaction at 1 gwei
           {'function': 'swapExactETHForTokens(uint256,address[],address,uint256)', 'max_value': HUGE, \
-          'arguments': [{'min': 5000}, {'each': FIXED}, FIXED, {}]} | without a meaningful minimum
+          'arguments': [{'min': 5000}, {'each': FIXED}, FIXED, {'max_seconds_ahead': 600}]} | \
+          without a meaningful minimum
           {'function': 'transfer(address,uint256)', 'arguments': [FIXED, {}], \
           'nonce_limit': {'base': 0}} | no way out for the token 0x1111
           {'function': 'transfer(address,uint256)', 'arguments': [{}, CHARGED], \
           'to': [ONE, TWO]} | adds up amounts of different tokens
           {'function': 'f()', 'charge': ['b']} | a budget that is too small for any fee
-          {'function': 'f()', 'chain_id': 137} | On chain 137, there is no way out for native currency
+          {'function': 'f()', 'chain_id': 56} | On chain 56, there is no way out for native currency
           {'function': 'f()', 'nonce_limit': {'base': 0, 'since': 0, 'every_seconds': 60}} | no effect
           {'function': 'f()', 'nonce_limit': {'base': 0, 'since': 1767225600000, \
           'every_seconds': 60}} | milliseconds
@@ -293,7 +315,7 @@ class PolicyWarningsTest {
   @Test
   void boughtTokenWithoutAWayOutIsNamedEvenIfEveryWayOutHasANonceLimit() {
     String swap =
-        call(
+        expiring(
             "swapExactTokensForTokens(uint256,uint256,address[],address)",
             "{'max': 9}, {'min': 5000}, {'items': [FIXED, OTHER]}, {'one_of': ['self']}");
     String exit = transaction("{'max_value': 1000000000000000, 'nonce_limit': {'base': 5}}");
@@ -361,6 +383,14 @@ class PolicyWarningsTest {
 
   private static String call(String function, String arguments) {
     return transaction("{'function': '%s', 'arguments': [%s]}".formatted(function, arguments));
+  }
+
+  /** Returns a rule for the call inside a multicall whose deadline is limited. */
+  private static String expiring(String function, String arguments) {
+    return call(
+        "multicall(uint256,bytes[])",
+        "{'max_seconds_ahead': 600}, {'each': {'call': {'function': '%s', 'arguments': [%s]}}}"
+            .formatted(function, arguments));
   }
 
   private static String transaction(String members) {

@@ -19,7 +19,7 @@ class ReleasedRecipesTest {
   void everyCommandPrintsWhatItsReleasePrinted() throws IOException {
     List<JsonNode> recorded = Files.readAllLines(FILE).stream().map(StrictJson::value).toList();
 
-    assertThat(recorded).hasSizeGreaterThanOrEqualTo(32);
+    assertThat(recorded).hasSizeGreaterThanOrEqualTo(40);
     for (JsonNode line : recorded) {
       String command = line.get("command").textValue();
 

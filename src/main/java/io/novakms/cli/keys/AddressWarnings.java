@@ -1,0 +1,69 @@
+package io.novakms.cli.keys;
+
+import io.novakms.cli.keys.WellKnownAddresses.Role;
+import io.novakms.policy.Rule;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Finds well-known addresses that can't do what a rule expects of them. */
+final class AddressWarnings {
+  private final BigInteger chain;
+  private final List<String> warnings = new ArrayList<>();
+
+  private AddressWarnings(BigInteger chain) {
+    this.chain = chain;
+  }
+
+  /** Returns sentences that name no rule, because several rules usually share an address. */
+  static List<String> of(Rule rule) {
+    AddressWarnings found = new AddressWarnings(HeldTokens.chain(rule));
+    Action.of(rule).ifPresent(action -> found.visit(action, HeldTokens.contracts(rule)));
+    return found.warnings;
+  }
+
+  private void visit(Action action, List<String> contracts) {
+    check(HeldTokens.listed(action, Set.of("token", "tokenIn", "tokenOut")).toList(), Role.TOKEN);
+    List<String> to = HeldTokens.listed(action, Set.of("to")).toList();
+    if (KnownContracts.transfersTokens(action) && action.named("token").isEmpty()) {
+      check(contracts, Role.TOKEN);
+      check(to, Role.RECIPIENT);
+    } else if (action.named("tokenIn").isPresent() && action.named("deadline").isEmpty()) {
+      check(contracts, Role.ROUTER);
+    } else if (action.name().equals(UserOperations.TYPE)) {
+      check(contracts, Role.ENTRY_POINT);
+    } else if (action.name().equals("SafeTx")) {
+      check(contracts, Role.SAFE);
+    }
+    // A smart account sends its nested call to the contract in 'to'.
+    List<String> next = action.named("to").isPresent() ? to : contracts;
+    action.all().flatMap(slot -> slot.call().stream()).forEach(nested -> visit(nested, next));
+  }
+
+  private void check(List<String> addresses, Role role) {
+    addresses.stream()
+        .flatMap(address -> WellKnownAddresses.find(address).stream())
+        .filter(known -> !known.fits(role, chain))
+        .forEach(
+            known ->
+                warnings.add(
+                    "%s is %s, but the policy uses it as %s"
+                        .formatted(known.address(), known.name(), useAndRemedy(role))));
+  }
+
+  private String useAndRemedy(Role role) {
+    String where = chain.signum() == 0 ? "" : " on chain " + chain;
+    return switch (role) {
+      case TOKEN -> "an ERC-20 token" + where + ". Use the token's address on that chain.";
+      case ROUTER -> "SwapRouter02" + where + ", so no swap can succeed. Use that chain's router.";
+      case ENTRY_POINT ->
+          "an EntryPoint of version 0.8 or newer. The account can never be deployed or used, and"
+              + " funds that reach it are locked forever.";
+      case SAFE -> "a Safe, so its signatures are useless. Use your Safe's address.";
+      case RECIPIENT, NONE ->
+          "a recipient. Funds that go there are refused or lost. Use an address that somebody"
+              + " controls.";
+    };
+  }
+}
