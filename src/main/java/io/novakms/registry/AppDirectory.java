@@ -26,4 +26,22 @@ public interface AppDirectory {
   default List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
     return wallets.stream().map(wallet -> Attempt.of(() -> find(wallet))).toList();
   }
+
+  /**
+   * The results of a renewal.
+   *
+   * @param readAt when the reading began on which they rest, in nanoseconds of the ticker
+   */
+  record Renewed(List<Attempt<AppCaller>> callers, long readAt) {}
+
+  /**
+   * As {@link #findAll}, for wallets that are read again after a tick. The results may be those of
+   * the tick's block, which takes fewer calls.
+   *
+   * @param now the present time, in nanoseconds of the ticker
+   * @throws ChainException if the chain can't be asked at all
+   */
+  default Renewed renew(List<Wallet> wallets, long now) {
+    return new Renewed(findAll(wallets), now);
+  }
 }

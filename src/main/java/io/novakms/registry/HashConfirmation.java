@@ -23,11 +23,16 @@ import java.util.Optional;
  *       between two blocks of any other.
  * </ul>
  *
+ * <p>If the blocks take less than a second, the hash must also be {@link #MIN_AGE} old.
+ *
  * <p>One that counts goes on counting until another, or none, is seen.
  */
 final class HashConfirmation {
   /** How long no block has to come for a chain to count as one without blocks to wait for. */
   static final Duration STANDSTILL = Duration.ofMinutes(2);
+
+  /** The minimum time for which a hash must have been on the chain. */
+  static final Duration MIN_AGE = Duration.ofSeconds(2);
 
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
 
@@ -37,7 +42,7 @@ final class HashConfirmation {
   private First first;
 
   /** Where a hash that does not count yet was seen first, and when the head moved last. */
-  private record First(SecretHash hash, long number, long head, long headSince) {}
+  private record First(SecretHash hash, ChainBlock block, long since, long head, long headSince) {}
 
   /** Of readings that many blocks behind the newest. */
   HashConfirmation(int confirmations, Ticker ticker) {
@@ -63,20 +68,20 @@ final class HashConfirmation {
    * Judges a hash that does not count yet.
    *
    * @param head the newest block
-   * @param earlier the hash that stood in the state {@link PinnedReads#DEPTH} blocks ago; empty
-   *     where none did, or that is unknown
+   * @param earlier the block {@link PinnedReads#DEPTH} below it, if that is known to have the hash
    * @return what is waited for, in words for an operator; empty where the hash counts now
    */
   synchronized Optional<String> awaited(
-      SecretHash hash, ChainBlock head, Optional<SecretHash> earlier) {
+      SecretHash hash, ChainBlock head, Optional<ChainBlock> earlier) {
     long now = ticker.nanos();
     if (first == null || !first.hash.equals(hash)) {
-      first = new First(hash, head.number(), head.number(), now);
+      first = new First(hash, head, now, head.number(), now);
     } else if (first.head != head.number()) {
-      first = new First(hash, first.number, head.number(), now);
+      first = new First(hash, first.block, first.since, head.number(), now);
     }
-    if (earlier.filter(hash::equals).isPresent()
-        || head.number() - first.number >= PinnedReads.DEPTH
+    if (earlier.filter(block -> isOldEnough(block, head, now)).isPresent()
+        || head.number() - first.block.number() >= PinnedReads.DEPTH
+            && isOldEnough(first.block, head, now)
         || standsStill(now)) {
       confirm(hash);
       return Optional.empty();
@@ -92,6 +97,12 @@ final class HashConfirmation {
   synchronized void confirm(SecretHash hash) {
     confirmed = hash;
     first = null;
+  }
+
+  /** Returns whether a hash that {@code block} had is at least {@link #MIN_AGE} old. */
+  private boolean isOldEnough(ChainBlock block, ChainBlock head, long now) {
+    return !block.timestamp().plus(MIN_AGE).isAfter(head.timestamp())
+        || now - first.since >= MIN_AGE.toNanos();
   }
 
   private boolean standsStill(long now) {

@@ -164,11 +164,12 @@ public final class RecentCallers {
     List<Permissions.Use> recent = permissions.recent(MAX_IDLE, MAX);
     boolean isDue = recent.stream().anyMatch(use -> use.expiresAt() - start < time.toNanos());
     List<Wallet> due = isDue ? recent.stream().map(Permissions.Use::wallet).toList() : List.of();
-    List<Attempt<AppCaller>> found = findAll(due);
+    AppDirectory.Renewed found =
+        due.isEmpty() ? new AppDirectory.Renewed(List.of(), start) : directory.renew(due, start);
     answeredAt = OptionalLong.of(start);
     boolean isComplete = true;
     for (int i = 0; i < due.size(); i++) {
-      isComplete &= renew(due.get(i), found.get(i), start);
+      isComplete &= renew(due.get(i), found.callers().get(i), found.readAt());
     }
     if (isComplete) {
       synchronized (this) {

@@ -11,6 +11,8 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.AppRegistryContract;
+import io.novakms.registry.rpc.CallResults;
+import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainListener;
 import io.novakms.registry.rpc.ChainSource;
@@ -41,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The chain over JSON-RPC. Safe for use by many threads. Every HTTP request is bounded in time by
@@ -58,6 +61,7 @@ public final class Web3Chain
   private final List<Provider> providers;
   private final ChainSource source;
   private final PinnedReads reads;
+  private final CallerRenewal renewal;
   private final AppRegistryContract apps;
   private final MembershipPlan membership;
   private final SnapshotAssembler assembler;
@@ -107,6 +111,7 @@ public final class Web3Chain
             config.confirmations(),
             config.timeout(),
             ticker);
+    this.renewal = new CallerRenewal(reads);
     this.apps = new AppRegistryContract(config.appRegistry());
     this.membership = new MembershipPlan(kms, apps, config.kmsAppId());
     this.assembler = new SnapshotAssembler(membership, config.kmsAppId());
@@ -135,7 +140,7 @@ public final class Web3Chain
             ? before.snapshot.seenAgain(reading.block(), reading.requests())
             : assembler.assemble(reading, now, start);
     ChainSnapshot judged = withConfirmation(snapshot, reading);
-    known = new Known(reading, now, judged);
+    known = new Known(reading, now, judged, start);
     return judged;
   }
 
@@ -155,11 +160,9 @@ public final class Web3Chain
       deep = reads.deep(membership, reading.head());
       more++;
     }
-    Optional<String> awaited =
-        confirmation.awaited(
-            hash.get(),
-            reading.head(),
-            deep.flatMap(round -> assembler.hashIfKnown(round.answers())));
+    Optional<ChainBlock> earlier =
+        deep.filter(round -> assembler.hashIfKnown(round.answers()).equals(hash)).map(Round::block);
+    Optional<String> awaited = confirmation.awaited(hash.get(), reading.head(), earlier);
     if (awaited.isPresent()) {
       more++;
       if (minesOnDemand()) {
@@ -270,14 +273,41 @@ public final class Web3Chain
   /** Reads all of them at one block, in as many requests as a single one takes. */
   @Override
   public List<Attempt<AppCaller>> findAll(List<Wallet> wallets) {
-    List<CallerPlan> plans = wallets.stream().map(wallet -> new CallerPlan(apps, wallet)).toList();
+    return judgeAll(wallets, readAll(wallets));
+  }
+
+  @Override
+  public Renewed renew(List<Wallet> wallets, long now) {
+    Known tick = known;
+    Optional<CallResults> same =
+        tick == null || tick.reading.doubt().isPresent()
+            ? Optional.empty()
+            : renewal.unchangedAt(tick.snapshot.block(), wallets);
+    if (same.isPresent()) {
+      return new Renewed(
+          plans(wallets).map(plan -> Attempt.of(() -> plan.judge(same.get()))).toList(),
+          tick.readAt);
+    }
+    Reading reading = readAll(wallets);
+    renewal.remember(wallets, reading.answers());
+    return new Renewed(judgeAll(wallets, reading), now);
+  }
+
+  private Stream<CallerPlan> plans(List<Wallet> wallets) {
+    return wallets.stream().map(wallet -> new CallerPlan(apps, wallet));
+  }
+
+  private Reading readAll(List<Wallet> wallets) {
     ReadPlan all =
-        known ->
-            plans.stream()
-                .flatMap(plan -> plan.needed(known).stream())
+        answers ->
+            plans(wallets)
+                .flatMap(plan -> plan.needed(answers).stream())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-    Reading reading = reads.read(all, Optional.empty(), LastKnown.NONE);
-    return plans.stream().map(plan -> Attempt.of(() -> judge(plan, reading))).toList();
+    return reads.read(all, Optional.empty(), LastKnown.NONE);
+  }
+
+  private List<Attempt<AppCaller>> judgeAll(List<Wallet> wallets, Reading reading) {
+    return plans(wallets).map(plan -> Attempt.of(() -> judge(plan, reading))).toList();
   }
 
   private static AppCaller judge(CallerPlan plan, Reading reading) {
@@ -337,5 +367,5 @@ public final class Web3Chain
     rpcs.forEach(JsonRpc::close);
   }
 
-  private record Known(Reading reading, LastKnown former, ChainSnapshot snapshot) {}
+  private record Known(Reading reading, LastKnown former, ChainSnapshot snapshot, long readAt) {}
 }

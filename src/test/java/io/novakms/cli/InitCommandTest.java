@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.config.Pem;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.KeystoreFile;
 import io.novakms.tool.SettingsFile;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The directories that {@code nova-kms init} writes. {@code CommandIT} runs a node from one. */
 class InitCommandTest {
-  private static final String PROVIDERS = "https://a.example/?key=1&x=2,https://b.example";
+  private static final String PROVIDERS = "https://127.0.0.1:1/?key=1&x=2,https://127.0.0.1:2";
 
   private final TestShell shell = new TestShell();
   @TempDir private Path directory;
@@ -81,9 +81,9 @@ class InitCommandTest {
   @CsvSource({"false, , 120", "true, , ", "false, 0, 0", "true, 30, 30"})
   void blocksGetAMaximumAgeUnlessTheChainMinesOnDemandOrTheUserChoosesOne(
       boolean minesOnDemand, String chosen, String written) {
-    try (ScriptedProvider chain =
-        ScriptedProvider.answering(
-            call -> ScriptedProvider.result(BooleanNode.valueOf(minesOnDemand)))) {
+    MemoryRegistry registry = new MemoryRegistry();
+    registry.minesOnDemand = minesOnDemand;
+    try (ScriptedProvider chain = ScriptedProvider.answering(registry)) {
       String setting = chosen == null ? "KMS_CONSOLE=true" : "CHAIN_MAX_AGE_SECONDS=" + chosen;
 
       shell.with("NODE_URL", chain.url()).run("init", node, "--dev-ca", ca, "--set", setting).ok();

@@ -124,7 +124,7 @@ class ReleasedDirectoriesTest {
     String authority = Files.readString(directory.resolve("ca/ca.pem"));
     TestShell shell =
         new TestShell()
-            .with("NODE_URL", "https://rpc.example")
+            .with("NODE_URL", "https://127.0.0.1:1")
             .with("NOVA_APP_REGISTRY_ADDRESS", "0x" + "11".repeat(20))
             .with("KMS_REGISTRY_ADDRESS", "0x" + "22".repeat(20))
             .with("KMS_APP_ID", 1);

@@ -39,6 +39,7 @@ public final class MemoryRegistry implements Function<JsonNode, ObjectNode> {
 
   public volatile long chainId = 31_337;
   public volatile long head = 100;
+  public volatile long blockMillis = 1_000;
   public volatile String fork = "0";
 
   /** Whether it runs code that is sent without a recipient. */
@@ -173,6 +174,6 @@ public final class MemoryRegistry implements Function<JsonNode, ObjectNode> {
         .put("number", "0x" + Long.toHexString(number))
         .put("hash", hash(number))
         .put("baseFeePerGas", "0x2540be400")
-        .put("timestamp", "0x" + Long.toHexString(1_767_225_600L + number));
+        .put("timestamp", "0x" + Long.toHexString(1_767_225_600L + number * blockMillis / 1_000));
   }
 }

@@ -104,9 +104,14 @@ final class QuietNodes implements AutoCloseable {
 
   /** A further registered instance of the one app that there is. */
   AppClient app() {
+    return app(APP);
+  }
+
+  /** Registers and returns a further instance of the app {@code id}. */
+  AppClient app(AppId id) {
     int number = apps.size() + 1;
     AppClient app = new AppClient(number, timeline, network, chance.of("app " + number));
-    chain.app(APP, app.tee().wallet(), app.tee().publicKey());
+    chain.app(id, app.tee().wallet(), app.tee().publicKey());
     apps.add(app);
     return app;
   }

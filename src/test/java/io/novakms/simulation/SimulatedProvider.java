@@ -38,6 +38,7 @@ final class SimulatedProvider {
   /** What the provider sees of the chain during the current request. */
   private SimulatedChain.View view;
 
+  private long calls;
   private long silentUntil;
   private long stuckUntil;
   private long stuckAt;
@@ -85,6 +86,11 @@ final class SimulatedProvider {
     };
   }
 
+  /** Returns the number of JSON-RPC calls that have arrived. */
+  long calls() {
+    return calls;
+  }
+
   /** Answers nothing until {@code nanos} of the timeline. */
   void silence(long nanos) {
     silentUntil = nanos;
@@ -116,6 +122,7 @@ final class SimulatedProvider {
   }
 
   private void arrived(ArrayNode batch, Script meter, CompletableFuture<byte[]> answer) {
+    calls += batch.size();
     if (timeline.now() < silentUntil && !passes.test(batch.toString())
         || faults.strikes(Faults.Kind.PROVIDER_SILENT)) {
       if (resetsConnections) {

@@ -6,6 +6,7 @@ import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
+import io.novakms.config.KmsConfig;
 import io.novakms.config.TypedText;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -31,8 +32,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Create a node's directory, with its settings, keys and TLS key store.",
       "Several directories get consecutive ports, for a cluster on one machine.",
-      "Unless the chain mines only on demand, nodes treat two minutes without a new block as an"
-          + " outage (CHAIN_MAX_AGE_SECONDS)."
+      "It measures the time between the chain's blocks, and chooses the tick, the confirmations and"
+          + " the maximum age of a block from it. --set overrides each choice."
     },
     footer = {
       "  nova-kms init node-1 node-2 node-3 --settings cluster.env --dev-ca ca",
@@ -115,7 +116,10 @@ public final class InitCommand extends Subcommand {
         cluster
             .authorities()
             .map(file -> TypedText.of(ToolFiles.read(file, MAX_CA_BYTES, "certificates")));
-    List<NodeDirectory> nodes = plan(trusted.isPresent());
+    // The first plan checks the user's settings before the chain is asked.
+    KmsConfig own = plan(trusted.isPresent(), Map.of()).get(0).config();
+    ChainSurvey chain = ChainSurvey.of(own.chain().urls(), cluster.authorities());
+    List<NodeDirectory> nodes = plan(trusted.isPresent(), chain.settings(own, hasOwnPace()));
     Optional<TlsIdentity> existing =
         Optional.ofNullable(tls.existing).map(files -> TlsIdentity.read(files.chain, files.key));
     Optional<DevelopmentCa> ca = Optional.ofNullable(tls.developmentCa).map(DevelopmentCa::in);
@@ -139,15 +143,22 @@ public final class InitCommand extends Subcommand {
               identity.url().orElseThrow().toString(),
               identity.wallet().address()));
     }
+    result.set("chain", chain.json(nodes.get(0).config()));
     output().result(result, () -> output().table(rows));
+    chain.report(nodes.get(0).config()).forEach(output()::progress);
     nodes.get(0).warnings().forEach(output()::progress);
     output().progress("Keep a copy of keys.p12 and node.env: they are the node's identity.");
     output().progress("Next: nova-kms registry register --identity DIR, then nova-kms server DIR");
     return ExitCode.OK;
   }
 
+  /** Returns whether the user has chosen the tick, or a lease that a longer tick could exceed. */
+  private boolean hasOwnPace() {
+    return Stream.of(ChainTiming.TICK, "KMS_GATE_LEASE_SECONDS").anyMatch(chosen::containsKey);
+  }
+
   /** Checks all directories before the first is written. */
-  private List<NodeDirectory> plan(boolean trustsOwnAuthorities) {
+  private List<NodeDirectory> plan(boolean trustsOwnAuthorities, Map<String, String> timing) {
     int count = directories.size();
     if (directories.stream().map(dir -> dir.toAbsolutePath().normalize()).distinct().count()
         < count) {
@@ -165,10 +176,7 @@ public final class InitCommand extends Subcommand {
     if (tls.developmentCa != null) {
       settings.put("KMS_ALLOW_PRIVATE_PEERS", "true");
     }
-    if (!chosen.containsKey(BlockAgeLimit.SETTING)
-        && BlockAgeLimit.suits(cluster.settings().rpc())) {
-      settings.put(BlockAgeLimit.SETTING, BlockAgeLimit.SECONDS);
-    }
+    settings.putAll(timing);
     settings.putAll(chosen);
     List<NodeDirectory> nodes = new ArrayList<>();
     for (int i = 0; i < count; i++) {

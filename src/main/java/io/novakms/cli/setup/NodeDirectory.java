@@ -1,5 +1,7 @@
 package io.novakms.cli.setup;
 
+import io.novakms.config.KmsConfig;
+import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.NodeSettings;
 import io.novakms.model.Hex;
@@ -38,6 +40,7 @@ final class NodeDirectory {
   private final URI url;
   private final Map<String, String> settings = new LinkedHashMap<>();
   private final String settingsText;
+  private final KmsConfig config;
   private final List<String> warnings;
 
   /**
@@ -74,14 +77,21 @@ final class NodeDirectory {
     Map<String, String> checked = new LinkedHashMap<>(settings);
     // The loader would look for this file, which is not written yet.
     checked.remove("KMS_CA_FILE", DevelopmentCa.CERTIFICATE);
+    LoadedConfig loaded = NodeSettings.load(checked);
+    this.config = loaded.config();
     this.warnings =
-        NodeSettings.load(checked).warnings().stream()
+        loaded.warnings().stream()
             .filter(warning -> chosen.keySet().stream().anyMatch(warning::contains))
             .toList();
   }
 
   Path path() {
     return path;
+  }
+
+  /** Returns the configuration that the node will have. */
+  KmsConfig config() {
+    return config;
   }
 
   /** Returns the node's warnings about its settings, such as unknown names. */

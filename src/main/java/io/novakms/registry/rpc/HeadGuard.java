@@ -27,6 +27,9 @@ public final class HeadGuard {
    */
   static final int MAX_REORG_BLOCKS = 8;
 
+  /** The same limit as a time, for chains that make several blocks a second. */
+  static final Duration MAX_LAG = Duration.ofSeconds(8);
+
   /** How long doubtful heads only have to come until they are believed. */
   static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -57,7 +60,8 @@ public final class HeadGuard {
    * Judges a head that a node has just given.
    *
    * @return what is doubtful about it, in words for an operator: it is {@link #MAX_REORG_BLOCKS}
-   *     blocks behind at most, or another block of the same height; empty where nothing is
+   *     blocks or {@link #MAX_LAG} behind at most, or another block of the same height; empty where
+   *     nothing is
    * @throws ChainException where it is further behind, or too old
    */
   synchronized Optional<String> doubt(ChainBlock head) {
@@ -78,10 +82,17 @@ public final class HeadGuard {
       doubtingSince = OptionalLong.empty();
       return Optional.empty();
     }
-    if (highest.number() - head.number() > MAX_REORG_BLOCKS) {
+    if (isFarBehind(head)) {
       throw new ChainException(doubt.get(), null);
     }
     return doubt;
+  }
+
+  /** A lower block with a later timestamp belongs to a chain that was reset. */
+  private boolean isFarBehind(ChainBlock head) {
+    Duration lag = Duration.between(head.timestamp(), highest.timestamp());
+    return highest.number() - head.number() > MAX_REORG_BLOCKS
+        && (lag.isNegative() || lag.compareTo(MAX_LAG) > 0);
   }
 
   private Optional<String> compared(ChainBlock head) {

@@ -122,6 +122,20 @@ public final class PinnedReads {
     return source.at(head, Set.of(), deepBelow(head, plan), RetryDeadline.of(ticker, time)).deep();
   }
 
+  /**
+   * Returns whether the contracts give all of {@code answers} again at {@code block}, which an
+   * earlier reading has verified.
+   *
+   * @throws ChainException if no provider can be read, or the block is missing or replaced
+   */
+  public boolean stillHold(CallResults answers, ChainBlock block) {
+    return answers.areComplete()
+        && source
+            .at(block, answers.reads(), DeeperRead.NONE, RetryDeadline.of(ticker, time))
+            .answers()
+            .equals(answers);
+  }
+
   private record Look(Round newest, Optional<String> doubt) {
     boolean shows(Optional<Reading> previous) {
       return previous.map(Reading::answers).filter(CallResults::areComplete).isPresent()

@@ -48,12 +48,36 @@ public final class ProviderQuorum implements ChainSource {
     ChainException failure = disagreement("the newest block", replies);
     for (ChainBlock head : candidates(replies)) {
       try {
-        return at(head, reads, DeeperRead.NONE, patience).after(requests);
+        return agreeOn(head, replies, reads, patience).after(requests);
       } catch (ChainException e) {
         failure = e;
       }
     }
     throw failure;
+  }
+
+  /**
+   * Asks the providers for {@code head}, because their newest blocks differ. If a majority has
+   * already given the same answers at that block or later, the contracts are not called again.
+   */
+  private Round agreeOn(
+      ChainBlock head,
+      List<Reply<Round>> replies,
+      Set<ContractRead> reads,
+      RetryDeadline patience) {
+    CallResults known =
+        answers(
+            replies.stream()
+                .filter(
+                    reply ->
+                        reply.value().filter(r -> r.block().number() >= head.number()).isPresent())
+                .toList(),
+            reads);
+    if (!known.areComplete()) {
+      return at(head, reads, DeeperRead.NONE, patience);
+    }
+    Round confirmed = at(head, Set.of(), DeeperRead.NONE, patience);
+    return new Round(confirmed.block(), known, Optional.empty(), confirmed.requests());
   }
 
   @Override

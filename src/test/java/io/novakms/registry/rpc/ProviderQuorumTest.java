@@ -88,6 +88,28 @@ class ProviderQuorumTest {
   }
 
   @Test
+  void providersAtDifferentBlocksAreNotAskedForTheSameAnswersTwice() {
+    chain.read();
+    for (int i = 0; i < registries.size(); i++) {
+      registries.get(i).head = 101 + i;
+    }
+    nodes.get(1).forget();
+
+    assertThat(chain.read().block().number()).isEqualTo(102);
+    assertThat(nodes.get(1).calls("eth_call")).hasSize(1);
+  }
+
+  @Test
+  void laggingProviderDoesNotCountForTheAnswersOfALaterBlock() {
+    chain.read();
+    registries.get(1).head = 101;
+    registries.get(2).head = 102;
+    registries.get(2).list(wallet(1), wallet(2));
+
+    assertThat(failure()).contains("no 2 of 3 providers agree");
+  }
+
+  @Test
   void newHashCountsWithoutFurtherBlocksWhereTwoSayThatThereAreNone() {
     registries.forEach(registry -> registry.since(100, registry.kms.masterSecretHash(), HASH));
     registries.get(0).minesOnDemand = true;

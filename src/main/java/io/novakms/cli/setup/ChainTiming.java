@@ -1,0 +1,120 @@
+package io.novakms.cli.setup;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.registry.rpc.ChainPace;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The settings that {@code init} derives from the time between a chain's blocks, and the calls to a
+ * provider that follow from a node's settings. {@code docs/design/chain.md} gives the reasons.
+ */
+public final class ChainTiming {
+  /** The maximum number of calls that an idle node makes to each provider in a day. */
+  public static final int IDLE_CALLS_A_DAY = 12_000;
+
+  static final String TICK = "KMS_NODE_TICK_SECONDS";
+  static final String CONFIRMATIONS = "CHAIN_CONFIRMATIONS";
+  static final String MAX_AGE = "CHAIN_MAX_AGE_SECONDS";
+  static final String CACHE_TTL = "REGISTRY_CACHE_TTL_SECONDS";
+
+  /** Ethereum's interval, which stands in for one that could not be measured. */
+  static final Duration ASSUMED_INTERVAL = Duration.ofSeconds(12);
+
+  /** The ids of anvil and Hardhat, and of geth's development mode. */
+  private static final Set<BigInteger> DEVELOPMENT_IDS =
+      Set.of(BigInteger.valueOf(31_337), BigInteger.valueOf(1_337));
+
+  private static final String DEVELOPMENT_MAX_AGE_SECONDS = "120";
+  private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
+
+  /** Each tick reads the newest block, the chain's id and one bundle of contract calls. */
+  private static final int CALLS_A_TICK = 3;
+
+  /** The calls a day that are left for starts, rotations and changes of the registry. */
+  private static final int RESERVED_CALLS = 400;
+
+  /** Ticks are a multiple of this many seconds, which also leaves a margin. */
+  private static final int TICK_STEP_SECONDS = 6;
+
+  private static final long MAX_TICK_SECONDS = 300;
+
+  private static final Duration CONFIRMATION_TIME = Duration.ofSeconds(12);
+  private static final int MIN_CONFIRMATIONS = 2;
+
+  /** Providers keep the state of about 128 blocks, and the chain moves on during a reading. */
+  private static final int MAX_CONFIRMATIONS = 64;
+
+  private static final int MAX_AGE_BLOCKS = 10;
+  private static final long MIN_MAX_AGE_SECONDS = 60;
+
+  /**
+   * A node renews permissions four ticks before they expire, a lease and one tick. With this
+   * lifetime it does so at every fifth tick.
+   */
+  private static final double TTL_TICKS = 8.5;
+
+  private static final long MAX_TTL_SECONDS = 3_600;
+
+  private ChainTiming() {}
+
+  /** Returns whether the chain has an id that development chains use by default. */
+  static boolean hasDevelopmentId(ChainPace pace) {
+    return DEVELOPMENT_IDS.contains(pace.id());
+  }
+
+  /** Returns the settings for a development chain that makes blocks at intervals. */
+  static Map<String, String> forDevelopmentChain() {
+    return Map.of(MAX_AGE, DEVELOPMENT_MAX_AGE_SECONDS);
+  }
+
+  /**
+   * Returns the settings for a public chain, whose providers count calls.
+   *
+   * @param interval the mean time between blocks, at least a millisecond
+   * @param providers the number of URLs in {@code NODE_URL}
+   */
+  public static Map<String, String> forPublicChain(Duration interval, int providers) {
+    long affordable =
+        divideUp(DAY_SECONDS * callsATick(providers), IDLE_CALLS_A_DAY - RESERVED_CALLS);
+    // A tick that is shorter than a block would read the same block twice.
+    long needed = Math.max(affordable, Math.min(interval.toSeconds(), MAX_TICK_SECONDS));
+    long tick = divideUp(needed, TICK_STEP_SECONDS) * TICK_STEP_SECONDS;
+    long blocks = Math.round((double) CONFIRMATION_TIME.toMillis() / interval.toMillis());
+    long maxAge = interval.multipliedBy(MAX_AGE_BLOCKS).toSeconds();
+    Map<String, String> settings = new LinkedHashMap<>();
+    settings.put(TICK, Long.toString(tick));
+    settings.put(CONFIRMATIONS, clamped(blocks, MIN_CONFIRMATIONS, MAX_CONFIRMATIONS));
+    settings.put(MAX_AGE, clamped(maxAge, MIN_MAX_AGE_SECONDS, DAY_SECONDS));
+    settings.put(CACHE_TTL, cacheTtl(Duration.ofSeconds(tick)));
+    return settings;
+  }
+
+  /** Returns the lifetime of permissions that suits {@code tick}, in seconds. */
+  static String cacheTtl(Duration tick) {
+    return clamped(Math.round(tick.toSeconds() * TTL_TICKS), 1, MAX_TTL_SECONDS);
+  }
+
+  /** Returns the calls that an idle node of a small cluster makes to each provider in a day. */
+  public static long idleCallsADay(KmsConfig config) {
+    return DAY_SECONDS
+        * callsATick(config.chain().urls().size())
+        / config.tick().interval().toSeconds();
+  }
+
+  /** Providers whose newest blocks differ need one more call to agree on a block. */
+  private static int callsATick(int providers) {
+    return providers == 1 ? CALLS_A_TICK : CALLS_A_TICK + 1;
+  }
+
+  private static long divideUp(long dividend, long divisor) {
+    return (dividend + divisor - 1) / divisor;
+  }
+
+  private static String clamped(long value, long min, long max) {
+    return Long.toString(Math.max(min, Math.min(max, value)));
+  }
+}

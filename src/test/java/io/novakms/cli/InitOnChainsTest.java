@@ -1,0 +1,114 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.devnet.FreePorts;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.ScriptedProvider;
+import io.novakms.tool.SettingsFile;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The settings that {@code nova-kms init} chooses from the time between a chain's blocks. */
+class InitOnChainsTest {
+  private static final String TICK = "KMS_NODE_TICK_SECONDS";
+  private static final String CONFIRMATIONS = "CHAIN_CONFIRMATIONS";
+  private static final String MAX_AGE = "CHAIN_MAX_AGE_SECONDS";
+  private static final String TTL = "REGISTRY_CACHE_TTL_SECONDS";
+
+  private final MemoryRegistry chain = new MemoryRegistry();
+  @AutoClose private final ScriptedProvider provider = ScriptedProvider.answering(chain);
+  private final TestShell shell = new TestShell();
+  @TempDir private Path directory;
+
+  @BeforeEach
+  void describeAClusterOnBase() {
+    chain.chainId = 8453;
+    chain.head = 5_000;
+    chain.blockMillis = 2_000;
+    shell
+        .with("NODE_URL", provider.url())
+        .with("NOVA_APP_REGISTRY_ADDRESS", "0x" + "11".repeat(20))
+        .with("KMS_REGISTRY_ADDRESS", "0x" + "22".repeat(20))
+        .with("KMS_APP_ID", 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"250, 0.25, 48, 60", "1000, 1, 12, 60", "2000, 2, 6, 60", "12000, 12, 2, 120"})
+  void settingsFollowTheTimeBetweenBlocks(
+      long blockMillis, String seconds, String confirmations, String maxAge) {
+    chain.blockMillis = blockMillis;
+
+    String printed = init("--json").ok().err();
+
+    assertThat(written())
+        .containsEntry(TICK, "24")
+        .containsEntry(CONFIRMATIONS, confirmations)
+        .containsEntry(MAX_AGE, maxAge)
+        .containsEntry(TTL, "204");
+    assertThat(printed)
+        .contains("Chain 8453 makes a block every " + seconds + " s.")
+        .contains(CONFIRMATIONS + "=" + confirmations)
+        .contains("up to 10,800 calls a day");
+  }
+
+  @Test
+  void secondProviderIsMeasuredIfTheFirstIsDownAndLengthensTheTick() {
+    shell.with("NODE_URL", "http://127.0.0.1:" + FreePorts.next() + "," + provider.url());
+
+    JsonNode found = init("--json").json().get("chain");
+
+    assertThat(found.get("block_interval_ms").asInt()).isEqualTo(2_000);
+    assertThat(found.get("idle_calls_a_day").asInt()).isEqualTo(11_520);
+    assertThat(written()).containsEntry(TICK, "30").containsEntry(CONFIRMATIONS, "6");
+  }
+
+  @Test
+  void ownTickIsKeptAndDecidesTheCallsAndTheLifetimeOfPermissions() {
+    String printed = init("--set=" + TICK + "=10").ok().err();
+
+    assertThat(written()).containsEntry(TICK, "10").containsEntry(TTL, "85");
+    assertThat(printed).contains("25,920 calls a day", "takes up to 97 seconds");
+  }
+
+  @Test
+  void ownLeaseKeepsTheTickThatFitsIt() {
+    init("--set=KMS_GATE_LEASE_SECONDS=20").ok();
+
+    assertThat(written()).doesNotContainKey(TICK).containsEntry(CONFIRMATIONS, "6");
+  }
+
+  @Test
+  void developmentChainKeepsTheShortTick() {
+    chain.chainId = 31_337;
+
+    assertThat(init("--json").ok().err()).contains("The development chain 31337", TICK + "=5 ");
+    assertThat(written()).doesNotContainKeys(TICK, CONFIRMATIONS, TTL);
+  }
+
+  @Test
+  void hostedProviderThatCannotBeReachedGetsEthereumsSettingsAndAWarning() {
+    shell.with("NODE_URL", "https://127.0.0.1:" + FreePorts.next() + "/v3/s3cret");
+
+    assertThat(init("--json").ok().err())
+        .contains("could not be measured", "assume a block every 12 seconds")
+        .doesNotContain("s3cret");
+    assertThat(written()).containsEntry(TICK, "24").containsEntry(CONFIRMATIONS, "2");
+  }
+
+  private TestShell.Result init(String option) {
+    return shell.run(
+        "init", directory.resolve("node"), "--dev-ca", directory.resolve("ca"), option);
+  }
+
+  private Map<String, String> written() {
+    return SettingsFile.read(directory.resolve("node/node.env"));
+  }
+}
