@@ -5,13 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.devnet.FreePorts;
 import io.novakms.testing.ClientJars;
+import io.novakms.testing.LocalServer;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -71,7 +69,7 @@ interface ClientOnServerContract {
       assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
           .contains("Nova KMS can't give nova-kms/db.password now");
 
-      HttpServer cluster = cluster(runtime, stored);
+      LocalServer cluster = cluster(runtime, stored);
       try {
         await()
             .atMost(SingleNode.SOON)
@@ -80,7 +78,7 @@ interface ClientOnServerContract {
         assertThat(page(port, "secret")).isEqualTo("sk-${1");
         values.forEach((key, value) -> assertThat(page(port, "values/" + key)).isEqualTo(value));
       } finally {
-        cluster.stop(0);
+        cluster.close();
       }
     } finally {
       server.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -129,25 +127,22 @@ interface ClientOnServerContract {
   }
 
   /** What the app gets of the cluster: the Capsule runtime's answer. */
-  private static HttpServer cluster(int port, Map<String, String> stored) throws IOException {
-    HttpServer runtime =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-    runtime.createContext(
-        "/v1/kms/kv/get",
-        exchange -> {
-          try (exchange) {
-            String key =
-                new ObjectMapper().readTree(exchange.getRequestBody()).path("key").asText();
-            byte[] value = stored.get(key).getBytes(StandardCharsets.UTF_8);
-            byte[] answer =
-                ("{\"found\":true,\"value\":\"" + Base64.getEncoder().encodeToString(value) + "\"}")
-                    .getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
-          }
-        });
-    runtime.start();
-    return runtime;
+  private static LocalServer cluster(int port, Map<String, String> stored) {
+    return LocalServer.http(port)
+        .route(
+            "/v1/kms/kv/get",
+            exchange -> {
+              String key =
+                  new ObjectMapper().readTree(exchange.getRequestBody()).path("key").asText();
+              byte[] value = stored.get(key).getBytes(StandardCharsets.UTF_8);
+              LocalServer.send(
+                  exchange,
+                  200,
+                  "{\"found\":true,\"value\":\""
+                      + Base64.getEncoder().encodeToString(value)
+                      + "\"}");
+            })
+        .start();
   }
 
   /** Empty while the server does not answer. */

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell.Result;
-import io.novakms.registry.ScriptedProvider;
+import io.novakms.testing.LocalServer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +49,7 @@ class ImperfectProviderTest extends OnAnvil {
             ((ObjectNode) answers.get(0)).put("result", previousBlock());
           }
           isBehind.set(is(RECEIPT, batch.get(0)) && answers.get(0).path("result").isObject());
-          ScriptedProvider.send(exchange, 200, answers.toString());
+          LocalServer.send(exchange, 200, answers.toString());
         });
 
     deploy().ok();
@@ -84,7 +84,7 @@ class ImperfectProviderTest extends OnAnvil {
           if (is(RECEIPT, call) && answers.get(0).path("result").isObject()) {
             isBehind.set(true);
           }
-          ScriptedProvider.send(exchange, 200, answers.toString());
+          LocalServer.send(exchange, 200, answers.toString());
         });
     long before = transactions();
 
@@ -102,7 +102,7 @@ class ImperfectProviderTest extends OnAnvil {
           if (isClosed.getAndSet(false)) {
             exchange.close();
           } else {
-            ScriptedProvider.send(exchange, 200, provider.properAnswer(batch).toString());
+            LocalServer.send(exchange, 200, provider.properAnswer(batch).toString());
           }
         });
     shell.prompting(() -> isClosed.set(true), "yes");
@@ -121,7 +121,7 @@ class ImperfectProviderTest extends OnAnvil {
           if (is(SEND, batch.get(0)) && isFirst.getAndSet(false)) {
             exchange.close();
           } else {
-            ScriptedProvider.send(exchange, 200, answers.toString());
+            LocalServer.send(exchange, 200, answers.toString());
           }
         });
 
@@ -153,7 +153,7 @@ class ImperfectProviderTest extends OnAnvil {
             provider.properAnswer(batch);
           }
           boolean isDown = sent.get() >= 2;
-          ScriptedProvider.send(
+          LocalServer.send(
               exchange, isDown ? 502 : 200, isDown ? "" : provider.properAnswer(batch).toString());
         });
 

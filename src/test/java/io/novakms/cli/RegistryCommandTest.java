@@ -3,17 +3,15 @@ package io.novakms.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.TestShell.Result;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.devnet.CertificateAuthority;
-import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.TeeKeys;
+import io.novakms.testing.LocalServer;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +33,6 @@ class RegistryCommandTest extends OnAnvil {
   private static final String PCR0 = "a0".repeat(48);
   private static final String PCR1 = "b1".repeat(48);
   private static final String PCR2 = "c2".repeat(48);
-  private static final InetSocketAddress ANY_PORT = new InetSocketAddress("127.0.0.1", 0);
 
   @BeforeEach
   void deployTheContracts() {
@@ -175,15 +172,12 @@ class RegistryCommandTest extends OnAnvil {
         String.format(
             "{\"node\":{\"tee_wallet\":\"%s\",\"tee_pubkey\":\"%s\"%s}}",
             keys.walletKey().wallet().address(), keys.envelopeKeys().publicKey().hex(), more);
-    HttpServer node = HttpServer.create(ANY_PORT, 0);
-    node.createContext("/status", exchange -> ScriptedProvider.send(exchange, 200, status));
-    node.createContext(
-        "/identity", exchange -> ScriptedProvider.send(exchange, identityStatus, "{}"));
-    node.start();
-    try {
-      return change("register", "--node", "http://127.0.0.1:" + node.getAddress().getPort());
-    } finally {
-      node.stop(0);
+    try (LocalServer node =
+        LocalServer.http()
+            .route("/status", 200, status)
+            .route("/identity", identityStatus, "{}")
+            .start()) {
+      return change("register", "--node", node.url().toString());
     }
   }
 }

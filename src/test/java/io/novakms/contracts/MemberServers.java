@@ -1,10 +1,7 @@
 package io.novakms.contracts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.crypto.StrictJson;
 import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.dev.capsule.CapsuleAttestation;
@@ -12,10 +9,8 @@ import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.tee.TeeIdentity;
+import io.novakms.testing.LocalServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -29,27 +24,19 @@ import java.util.List;
 final class MemberServers implements AutoCloseable {
   static final AttestationAuthority AUTHORITY = AttestationAuthority.create();
 
-  private final List<HttpServer> servers = new ArrayList<>();
+  private final List<LocalServer> servers = new ArrayList<>();
 
   /** Starts a member's server, and returns its URL. */
   String serve(JsonNode member) {
     JsonNode said = ProofCases.endorsementOf(member);
     int status = said.isMissingNode() ? 503 : 200;
-    try {
-      HttpServer server =
-          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-      server.createContext(
-          "/.well-known/cluster-key",
-          exchange -> respond(exchange, status, said.toString().getBytes(UTF_8)));
-      if (member.has("image")) {
-        server.createContext("/.well-known/attestation", exchange -> attest(exchange, member));
-      }
-      server.start();
-      servers.add(server);
-      return "http://127.0.0.1:" + server.getAddress().getPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    LocalServer server =
+        LocalServer.http().route("/.well-known/cluster-key", status, said.toString());
+    if (member.has("image")) {
+      server.route("/.well-known/attestation", exchange -> attest(exchange, member));
     }
+    servers.add(server.start());
+    return server.url().toString();
   }
 
   private static void attest(HttpExchange exchange, JsonNode member) throws IOException {
@@ -62,18 +49,11 @@ final class MemberServers implements AutoCloseable {
             EnclaveImage.named(member.get("image").asText()),
             new TeeIdentity(Wallet.parse(ProofCases.FILE.get("wallets").get(node).asText()), key),
             Clock.systemUTC());
-    respond(exchange, 200, enclave.document(Base64.getDecoder().decode(nonce), key));
-  }
-
-  private static void respond(HttpExchange exchange, int status, byte[] body) throws IOException {
-    try (exchange) {
-      exchange.sendResponseHeaders(status, body.length);
-      exchange.getResponseBody().write(body);
-    }
+    LocalServer.send(exchange, 200, enclave.document(Base64.getDecoder().decode(nonce), key));
   }
 
   @Override
   public void close() {
-    servers.forEach(server -> server.stop(0));
+    servers.forEach(LocalServer::close);
   }
 }

@@ -2,14 +2,11 @@ package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.devnet.CertificateAuthority;
+import io.novakms.devnet.FreePorts;
 import io.novakms.testing.Jvm;
+import io.novakms.testing.LocalServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,22 +20,17 @@ import org.junit.jupiter.api.io.TempDir;
 class HealthProbeTest {
   @Test
   void serverThatIsWellIsHealthyWhateverItsCertificate(@TempDir Path directory) throws Exception {
-    HttpsServer server = HttpsServer.create(loopback(), 0);
-    server.setHttpsConfigurator(new HttpsConfigurator(certified(directory)));
-
-    assertThat(askedWith(server, "https", 200).status()).isZero();
+    assertThat(askedWith(LocalServer.https(certified(directory)), 200).status()).isZero();
   }
 
   @Test
   void serverThatIsNotWellIsUnhealthy() throws Exception {
-    assertThat(askedWith(HttpServer.create(loopback(), 0), "http", 503).status()).isEqualTo(1);
+    assertThat(askedWith(LocalServer.http(), 503).status()).isEqualTo(1);
   }
 
   @Test
   void noAnswerIsUnhealthy() throws Exception {
-    HttpServer server = HttpServer.create(loopback(), 0);
-    int port = server.getAddress().getPort();
-    server.stop(0);
+    int port = FreePorts.next();
 
     assertThat(probe("http://127.0.0.1:" + port + "/health/live").status()).isEqualTo(1);
   }
@@ -52,19 +44,10 @@ class HealthProbeTest {
     assertThat(outcome.printed()).contains("not an address of this machine");
   }
 
-  private static Tool.Outcome askedWith(HttpServer server, String scheme, int status)
+  private static Tool.Outcome askedWith(LocalServer server, int status)
       throws IOException, InterruptedException {
-    server.createContext(
-        "/health/live",
-        exchange -> {
-          exchange.sendResponseHeaders(status, -1);
-          exchange.close();
-        });
-    server.start();
-    try {
-      return probe(scheme + "://127.0.0.1:" + server.getAddress().getPort() + "/health/live");
-    } finally {
-      server.stop(0);
+    try (server) {
+      return probe(server.route("/health/live", status, "").start().url() + "/health/live");
     }
   }
 
@@ -74,10 +57,6 @@ class HealthProbeTest {
         "-XX:TieredStopAtLevel=1",
         ServerConfig.ROOT.resolve("tools/HealthProbe.java").toString(),
         url);
-  }
-
-  private static InetSocketAddress loopback() {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
   }
 
   private static SSLContext certified(Path directory) {

@@ -4,17 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.devnet.CertificateAuthority;
 import io.novakms.hostile.Attack;
 import io.novakms.hostile.HostileClient;
+import io.novakms.testing.LocalServer;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.RawHttp.Answer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,8 +19,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,8 +47,8 @@ class NginxTest {
   private static final Duration SOON = Duration.ofSeconds(60);
 
   private static CertificateAuthority authority;
-  private static HttpsServer server;
-  private static ExecutorService threads;
+  private static LocalServer server;
+
   private static Nginx nginx;
 
   private RawHttp http;
@@ -64,15 +58,13 @@ class NginxTest {
   static void start() throws Exception {
     authority = CertificateAuthority.create(directory.resolve("ca.pem"));
     // Two threads, which any client that it waited for would hold.
-    threads = Executors.newFixedThreadPool(2);
-    server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.setHttpsConfigurator(
-        new HttpsConfigurator(
-            authority.servingContext(NODE_NAME, Instant.now().plus(Duration.ofDays(1)))));
-    server.setExecutor(threads);
-    server.createContext("/", NginxTest::answer);
-    server.start();
-    nginx = Nginx.start(directory, authority, server.getAddress().getPort(), NODE_NAME);
+    server =
+        LocalServer.https(
+                authority.servingContext(NODE_NAME, Instant.now().plus(Duration.ofDays(1))))
+            .withThreads(2)
+            .route("/", NginxTest::answer)
+            .start();
+    nginx = Nginx.start(directory, authority, server.port(), NODE_NAME);
   }
 
   @AfterAll
@@ -80,8 +72,7 @@ class NginxTest {
     if (nginx != null) {
       nginx.close();
     }
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 
   @BeforeEach
@@ -108,10 +99,7 @@ class NginxTest {
             exchange.getRequestURI().toString(),
             from == null ? Collections.emptyList() : from,
             length));
-    byte[] body = "x".repeat(200_000).getBytes(StandardCharsets.US_ASCII);
-    exchange.sendResponseHeaders(200, body.length);
-    exchange.getResponseBody().write(body);
-    exchange.close();
+    LocalServer.send(exchange, 200, "x".repeat(200_000));
   }
 
   @Test

@@ -3,17 +3,14 @@ package io.novakms.dev;
 import static io.novakms.dev.DevHttp.post;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.CapsuleIdentity;
 import io.novakms.model.KmsException;
-import io.novakms.registry.ScriptedProvider;
 import io.novakms.tee.TeeIdentity;
+import io.novakms.testing.LocalServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -57,12 +54,8 @@ class CapsuleKmsTest {
 
   @Test
   void notFoundFromOneFrontOutweighsTheErrorsOfOtherNodes() throws IOException {
-    HttpServer front =
-        HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-    front.createContext("/busy", exchange -> ScriptedProvider.send(exchange, 503, "{}"));
-    front.start();
-    try {
-      String base = "http://127.0.0.1:" + front.getAddress().getPort();
+    try (LocalServer front = LocalServer.http().route("/busy", 503, "{}").start()) {
+      URI base = front.url();
       NodeAddress busy = node(base + "/busy");
       NodeAddress gone = node(base + "/gone");
       capsule.useKms(() -> List.of(busy), transport);
@@ -72,8 +65,6 @@ class CapsuleKmsTest {
 
       assertThat(post(capsule.url(), PUT, VALUE).body()).startsWith("KMS HTTP 404: ");
       assertThat(post(capsule.url(), "/v1/kms/kv/get", "{'key':'k'}").statusCode()).isEqualTo(404);
-    } finally {
-      front.stop(0);
     }
   }
 

@@ -3,12 +3,9 @@ package io.novakms.devnet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
+import io.novakms.testing.LocalServer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -29,21 +26,19 @@ import org.junit.jupiter.api.io.TempDir;
 class CertificateAuthorityTest {
   @TempDir private Path directory;
   private CertificateAuthority authority;
-  private HttpsServer server;
+  private LocalServer server;
 
   @BeforeEach
   void serveWithAnIssuedKey() throws Exception {
     authority = CertificateAuthority.create(directory.resolve("ca.pem"));
     authority.issue(directory.resolve("tls.p12"));
-    server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.setHttpsConfigurator(new HttpsConfigurator(serverContext(directory.resolve("tls.p12"))));
-    server.createContext("/", exchange -> exchange.sendResponseHeaders(204, -1));
-    server.start();
+    server =
+        LocalServer.https(serverContext(directory.resolve("tls.p12"))).route("/", 204, "").start();
   }
 
   @AfterEach
   void stop() {
-    server.stop(0);
+    server.close();
   }
 
   @Test
@@ -72,7 +67,7 @@ class CertificateAuthorityTest {
 
   private int statusOf(String host, CertificateAuthority trusted)
       throws IOException, InterruptedException {
-    URI url = URI.create("https://" + host + ":" + server.getAddress().getPort() + "/");
+    URI url = server.url(host);
     return HttpClient.newBuilder()
         .sslContext(trusted.trustingContext())
         .build()

@@ -3,7 +3,7 @@ package io.novakms.devnet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.novakms.testing.LocalServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,30 +25,26 @@ class TlsFrontTest {
   @TempDir private Path directory;
 
   private final Set<Integer> connections = new CopyOnWriteArraySet<>();
-  private HttpServer node;
+  private LocalServer node;
   private TlsFront front;
   private HttpClient client;
   private int port;
 
   @BeforeEach
   void start() throws IOException {
-    node = HttpServer.create(Relay.port(0), 0);
-    node.createContext("/", this::sayWhatCame);
-    node.start();
+    node = LocalServer.http().route("/", this::sayWhatCame).start();
     CertificateAuthority authority = CertificateAuthority.create(directory.resolve("ca.pem"));
     port = FreePorts.next();
     front =
         TlsFront.start(
-            port,
-            authority.servingContext(List.of("node.test", "localhost")),
-            node.getAddress().getPort());
+            port, authority.servingContext(List.of("node.test", "localhost")), node.port());
     client = HttpClient.newBuilder().sslContext(authority.trustingContext()).build();
   }
 
   @AfterEach
   void stop() {
     front.close();
-    node.stop(0);
+    node.close();
   }
 
   @Test
@@ -84,7 +80,7 @@ class TlsFrontTest {
 
   @Test
   void nodeThatDoesNotAnswerIsABadGateway() throws Exception {
-    node.stop(0);
+    node.close();
 
     assertThat(send(request("/").GET()).statusCode()).isEqualTo(502);
   }
@@ -108,9 +104,6 @@ class TlsFrontTest {
             + body
             + exchange.getRequestHeaders().entrySet();
     exchange.getResponseHeaders().set("X-Answer", "yes");
-    byte[] answer = reported.getBytes(StandardCharsets.UTF_8);
-    exchange.sendResponseHeaders(409, answer.length);
-    exchange.getResponseBody().write(answer);
-    exchange.close();
+    LocalServer.send(exchange, 409, reported);
   }
 }

@@ -3,17 +3,15 @@ package io.novakms.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.api.Facts;
 import io.novakms.http.console.ConsoleFiles;
 import io.novakms.http.console.ConsoleResource;
 import io.novakms.http.message.Json;
+import io.novakms.testing.LocalServer;
 import io.novakms.testing.Members;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -67,8 +63,7 @@ final class ScriptedConsole implements AutoCloseable {
               wallet(502),
               wallet(503));
 
-  private final HttpServer server;
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final LocalServer server;
   private final AtomicInteger asked = new AtomicInteger();
 
   volatile boolean open = true;
@@ -87,15 +82,12 @@ final class ScriptedConsole implements AutoCloseable {
   volatile boolean showsTraffic = true;
   volatile Duration certificateLeft = Duration.ofDays(61).plusHours(1);
 
-  ScriptedConsole() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/console/", this::answer);
-    server.setExecutor(threads);
-    server.start();
+  ScriptedConsole() {
+    server = LocalServer.http().route("/console/", this::answer).start();
   }
 
   URI page() {
-    return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/console/");
+    return server.url().resolve("/console/");
   }
 
   /** How often the state was asked for. */
@@ -105,8 +97,7 @@ final class ScriptedConsole implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 
   private void answer(HttpExchange exchange) throws IOException {
@@ -122,8 +113,7 @@ final class ScriptedConsole implements AutoCloseable {
       exchange
           .getResponseHeaders()
           .set("Content-Type", isState ? "application/json" : ConsoleFiles.TYPES.get(file));
-      exchange.sendResponseHeaders(isState ? status : 200, body.length);
-      exchange.getResponseBody().write(body);
+      LocalServer.send(exchange, isState ? status : 200, body);
     }
   }
 

@@ -6,9 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
@@ -21,12 +18,10 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.HonestPeer.Asked;
 import io.novakms.registry.Member;
 import io.novakms.tee.Tee;
+import io.novakms.testing.LocalServer;
 import io.novakms.testing.Members;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -37,8 +32,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,9 +61,8 @@ public final class PeerServer implements AutoCloseable {
 
   private final HonestPeer peer;
   private final HonestPeer stranger = new HonestPeer(Optional.empty());
-  private final HttpServer http;
-  private final String scheme;
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final LocalServer http;
+
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Map<String, Function<ObjectNode, ObjectNode>> answers = new ConcurrentHashMap<>();
   private final Set<String> nextNonces = ConcurrentHashMap.newKeySet();
@@ -84,20 +76,8 @@ public final class PeerServer implements AutoCloseable {
 
   private PeerServer(Optional<MasterSecret> secret, Optional<SSLContext> tls) {
     this.peer = new HonestPeer(secret);
-    this.scheme = tls.isPresent() ? "https" : "http";
-    try {
-      InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-      if (tls.isPresent()) {
-        HttpsServer https = HttpsServer.create(address, 0);
-        https.setHttpsConfigurator(new HttpsConfigurator(tls.get()));
-        this.http = https;
-      } else {
-        this.http = HttpServer.create(address, 0);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    http.setExecutor(threads);
+
+    this.http = tls.map(LocalServer::https).orElseGet(LocalServer::http);
     route("/nonce", this::nonce);
     route("/status", this::status);
     route("/sync", this::sync);
@@ -162,7 +142,7 @@ public final class PeerServer implements AutoCloseable {
 
   /** Where it listens. */
   public URI url() {
-    return URI.create(scheme + "://127.0.0.1:" + http.getAddress().getPort());
+    return http.url();
   }
 
   /** What the registry has of it. */
@@ -194,12 +174,11 @@ public final class PeerServer implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
-    http.stop(0);
-    threads.shutdownNow();
+    http.close();
   }
 
   private void route(String path, HttpHandler handler) {
-    http.createContext(
+    http.route(
         path,
         exchange -> {
           try (exchange) {
@@ -386,8 +365,7 @@ public final class PeerServer implements AutoCloseable {
 
   private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
     exchange.getResponseHeaders().set("content-type", "application/json");
-    exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-    exchange.getResponseBody().write(body);
+    LocalServer.send(exchange, status, body);
   }
 
   private static byte[] bytes(JsonNode json) {

@@ -10,6 +10,7 @@ import io.novakms.crypto.WalletKey;
 import io.novakms.registry.rpc.JsonRpc;
 import io.novakms.registry.tx.Account;
 import io.novakms.registry.tx.PatientRpc;
+import io.novakms.testing.LocalServer;
 import io.novakms.testing.Members;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -97,7 +98,7 @@ class AccountTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean isReceipt = batch.toString().contains(RECEIPT);
-          ScriptedProvider.send(
+          LocalServer.send(
               exchange,
               isReceipt ? 500 : 200,
               isReceipt ? "" : node.properAnswer(batch).toString());

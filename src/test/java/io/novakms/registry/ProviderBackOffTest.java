@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
+import io.novakms.testing.LocalServer;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -110,7 +111,7 @@ class ProviderBackOffTest extends OnMemoryRegistry {
         (exchange, batch) -> {
           headers.forEach(exchange.getResponseHeaders()::add);
           node.behave();
-          ScriptedProvider.send(exchange, status, body);
+          LocalServer.send(exchange, status, body);
         });
   }
 

@@ -7,16 +7,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.registry.rpc.RpcTransport;
+import io.novakms.testing.LocalServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,8 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -41,13 +35,9 @@ import javax.net.ssl.SSLContext;
 public final class ScriptedProvider implements AutoCloseable {
   public static final ObjectMapper JSON = new ObjectMapper();
 
-  private static final InetSocketAddress ANY_PORT =
-      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-
   private final UnaryOperator<JsonNode> chain;
   private final Queue<JsonNode> batches = new ConcurrentLinkedQueue<>();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<HttpServer> servers = new ArrayList<>();
+  private final List<LocalServer> servers = new ArrayList<>();
   private URI url;
   private volatile Script script;
   private volatile Misbehaviour misbehaviour;
@@ -105,20 +95,14 @@ public final class ScriptedProvider implements AutoCloseable {
   /** Returns its HTTP address. The first call starts the listener. */
   public synchronized URI url() {
     if (url == null) {
-      try {
-        url = URI.create("http://127.0.0.1:" + listen(HttpServer.create(ANY_PORT, 0)));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      url = listen(LocalServer.http()).url();
     }
     return url;
   }
 
   /** Starts a listener with the certificate of {@code tls} on localhost; returns its address. */
-  public synchronized URI httpsUrl(SSLContext tls) throws IOException {
-    HttpsServer server = HttpsServer.create(ANY_PORT, 0);
-    server.setHttpsConfigurator(new HttpsConfigurator(tls));
-    return URI.create("https://localhost:" + listen(server));
+  public synchronized URI httpsUrl(SSLContext tls) {
+    return listen(LocalServer.https(tls)).url("localhost");
   }
 
   /** Returns a connection without sockets or threads. It ignores a {@link Misbehaviour}. */
@@ -216,26 +200,14 @@ public final class ScriptedProvider implements AutoCloseable {
     return Reply.ok(answers);
   }
 
-  /** Completes {@code exchange}. */
-  public static void send(HttpExchange exchange, int status, String body) throws IOException {
-    byte[] bytes = body.getBytes(UTF_8);
-    exchange.sendResponseHeaders(status, bytes.length);
-    exchange.getResponseBody().write(bytes);
-    exchange.close();
-  }
-
   @Override
   public synchronized void close() {
-    servers.forEach(server -> server.stop(0));
-    threads.shutdownNow();
+    servers.forEach(LocalServer::close);
   }
 
-  private int listen(HttpServer server) {
-    server.setExecutor(threads);
-    server.createContext("/", this::serve);
-    server.start();
+  private LocalServer listen(LocalServer server) {
     servers.add(server);
-    return server.getAddress().getPort();
+    return server.route("/", this::serve).start();
   }
 
   private void serve(HttpExchange exchange) throws IOException {
@@ -248,7 +220,7 @@ public final class ScriptedProvider implements AutoCloseable {
     }
     Reply reply = script.reply(request);
     reply.headers().forEach(exchange.getResponseHeaders()::add);
-    send(exchange, reply.status(), reply.body().toString());
+    LocalServer.send(exchange, reply.status(), reply.body().toString());
   }
 
   /** Answers a call, or each call of a batch, under its id. */

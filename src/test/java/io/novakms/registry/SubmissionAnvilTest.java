@@ -27,6 +27,7 @@ import io.novakms.registry.tx.Submission.State;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
+import io.novakms.testing.LocalServer;
 import io.novakms.testing.ManualTicker;
 import java.math.BigInteger;
 import java.time.Clock;
@@ -107,7 +108,7 @@ class SubmissionAnvilTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean sending = batch.toString().contains("eth_sendRawTransaction");
-          ScriptedProvider.send(exchange, 200, sending ? lie : node.properAnswer(batch).toString());
+          LocalServer.send(exchange, 200, sending ? lie : node.properAnswer(batch).toString());
         });
   }
 
@@ -403,7 +404,7 @@ class SubmissionAnvilTest {
           if (batch.toString().contains("eth_sendRawTransaction")) {
             exchange.close();
           } else {
-            ScriptedProvider.send(exchange, 200, answer.toString());
+            LocalServer.send(exchange, 200, answer.toString());
           }
         });
     assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.submit(HASH));

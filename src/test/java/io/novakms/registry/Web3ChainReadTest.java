@@ -16,6 +16,7 @@ import io.novakms.registry.Structs.InstanceFields;
 import io.novakms.registry.rpc.ChainBlock;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
+import io.novakms.testing.LocalServer;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
@@ -439,7 +440,7 @@ class Web3ChainReadTest extends OnMemoryRegistry {
     node.misbehave(
         (exchange, batch) -> {
           registry.fork = Integer.toString(node.requests());
-          ScriptedProvider.send(exchange, 200, node.properAnswer(batch).toString());
+          LocalServer.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
     assertReadFails("reorganised");

@@ -2,30 +2,22 @@ package io.novakms.tee;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.novakms.testing.LocalServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A Capsule API that answers each call as a test tells it to, true or not. */
 final class FakeCapsule implements AutoCloseable {
   private final Map<String, Answer> answers = new ConcurrentHashMap<>();
   private final Map<String, AtomicInteger> calls = new ConcurrentHashMap<>();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final HttpServer server;
+  private final LocalServer server;
 
-  FakeCapsule() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::handle);
-    server.setExecutor(threads);
-    server.start();
+  FakeCapsule() {
+    server = LocalServer.http().route("/", this::handle).start();
   }
 
   /** Does with one exchange whatever it wants. */
@@ -42,12 +34,7 @@ final class FakeCapsule implements AutoCloseable {
   /** Answers {@code path} with {@code status} and {@code body}. */
   void answer(String path, int status, String body) {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    answer(
-        path,
-        exchange -> {
-          exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
-          exchange.getResponseBody().write(bytes);
-        });
+    answer(path, exchange -> LocalServer.send(exchange, status, bytes));
   }
 
   void answer(String path, Answer answer) {
@@ -60,13 +47,12 @@ final class FakeCapsule implements AutoCloseable {
   }
 
   URI url() {
-    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    return server.url();
   }
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 
   private void handle(HttpExchange exchange) throws IOException {

@@ -1,11 +1,8 @@
 package io.novakms.testing;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.devnet.CertificateAuthority;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,8 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -30,8 +25,7 @@ public final class HttpsFront implements AutoCloseable {
   private static final OkHttpClient HTTP =
       new OkHttpClient.Builder().readTimeout(Duration.ofMinutes(1)).build();
 
-  private final HttpsServer server;
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final LocalServer server;
 
   /** A request, whose header names are in lower case. */
   @SuppressWarnings("ArrayRecordComponent")
@@ -59,23 +53,21 @@ public final class HttpsFront implements AutoCloseable {
   /** Starts serving with a certificate of {@code authority}. */
   public HttpsFront(CertificateAuthority authority, Function<Call, Reply> handler)
       throws IOException {
-    server = HttpsServer.create(new InetSocketAddress(HOST, 0), 0);
     Instant end = Instant.now().plus(Duration.ofDays(1));
-    server.setHttpsConfigurator(new HttpsConfigurator(authority.servingContext(HOST, end)));
-    server.setExecutor(threads);
-    server.createContext("/", exchange -> serve(exchange, handler));
-    server.start();
+    server =
+        LocalServer.https(authority.servingContext(HOST, end))
+            .route("/", exchange -> serve(exchange, handler))
+            .start();
   }
 
   /** Returns its URL. */
   public URI url() {
-    return URI.create("https://" + HOST + ":" + server.getAddress().getPort());
+    return server.url(HOST);
   }
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 
   private static void serve(HttpExchange exchange, Function<Call, Reply> handler)
@@ -89,9 +81,7 @@ public final class HttpsFront implements AutoCloseable {
                   passedOn(exchange.getRequestHeaders()),
                   exchange.getRequestBody().readAllBytes()));
       reply.headers().forEach(exchange.getResponseHeaders()::set);
-      exchange.sendResponseHeaders(
-          reply.status(), reply.body().length == 0 ? -1 : reply.body().length);
-      exchange.getResponseBody().write(reply.body());
+      LocalServer.send(exchange, reply.status(), reply.body());
     }
   }
 

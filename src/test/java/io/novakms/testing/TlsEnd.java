@@ -1,23 +1,17 @@
 package io.novakms.testing;
 
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * A machine that ends the TLS connection in front of a node: it sees every request and every answer
@@ -28,8 +22,7 @@ public final class TlsEnd implements AutoCloseable {
       Set.of("host", "connection", "content-length", "transfer-encoding", "upgrade", "date");
 
   private final Node node;
-  private final HttpServer server;
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final LocalServer server;
   private volatile Mischief mischief = Node::ask;
   private volatile Told kept;
 
@@ -72,19 +65,12 @@ public final class TlsEnd implements AutoCloseable {
   /** An honest end in front of {@code node}. */
   public TlsEnd(Node node) {
     this.node = node;
-    try {
-      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    server.setExecutor(threads);
-    server.createContext("/", this::relay);
-    server.start();
+    this.server = LocalServer.http().route("/", this::relay).start();
   }
 
   /** Where it listens. */
   public URI url() {
-    return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    return server.url();
   }
 
   /** From now on, it does this. */
@@ -141,8 +127,7 @@ public final class TlsEnd implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    server.close();
   }
 
   private void relay(HttpExchange exchange) throws IOException {
@@ -159,9 +144,7 @@ public final class TlsEnd implements AutoCloseable {
                   exchange.getRequestBody().readAllBytes()));
       if (given != null) {
         given.headers().forEach(exchange.getResponseHeaders()::set);
-        byte[] body = given.body().getBytes(StandardCharsets.UTF_8);
-        exchange.sendResponseHeaders(given.status(), body.length == 0 ? -1 : body.length);
-        exchange.getResponseBody().write(body);
+        LocalServer.send(exchange, given.status(), given.body());
       }
     }
   }

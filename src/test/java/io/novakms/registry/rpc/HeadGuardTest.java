@@ -11,7 +11,7 @@ import io.novakms.registry.ChainSettings;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.OnMemoryRegistry;
-import io.novakms.registry.ScriptedProvider;
+import io.novakms.testing.LocalServer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,7 +139,7 @@ class HeadGuardTest extends OnMemoryRegistry {
     node.misbehave(
         (exchange, batch) -> {
           registry.head = asked[0]++ == 0 ? 100 : 102;
-          ScriptedProvider.send(exchange, 200, node.properAnswer(batch).toString());
+          LocalServer.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
     ChainSnapshot snapshot = chain.read();

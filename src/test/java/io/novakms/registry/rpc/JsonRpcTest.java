@@ -13,6 +13,7 @@ import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.rpc.JsonRpc.Batch;
 import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
+import io.novakms.testing.LocalServer;
 import io.novakms.testing.ManualTicker;
 import java.io.OutputStream;
 import java.net.URI;
@@ -205,7 +206,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           exchange.getResponseHeaders().add("Location", "/elsewhere");
-          ScriptedProvider.send(exchange, status, FOREIGN);
+          LocalServer.send(exchange, status, FOREIGN);
         });
 
     assertThat(assertFails()).hasMessageContaining("HTTP status " + status);
@@ -283,7 +284,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
-          ScriptedProvider.send(exchange, 500, "");
+          LocalServer.send(exchange, 500, "");
         });
 
     ChainException failure = assertFails();
@@ -303,7 +304,7 @@ class JsonRpcTest {
         (exchange, batch) -> {
           // None is answered before all have come.
           all.arriveAndAwaitAdvance();
-          ScriptedProvider.send(exchange, 200, node.properAnswer(batch).toString());
+          LocalServer.send(exchange, 200, node.properAnswer(batch).toString());
         });
 
     Batch batch = rpc.call(calls(25));
@@ -321,7 +322,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean bad = batch.path(0).path("params").path(0).asText().equals("p" + part);
-          ScriptedProvider.send(exchange, bad ? 500 : 200, node.properAnswer(batch).toString());
+          LocalServer.send(exchange, bad ? 500 : 200, node.properAnswer(batch).toString());
         });
 
     assertThat(assertFails()).hasMessageContaining("HTTP status 500");
@@ -361,7 +362,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           boolean tooLarge = batch.size() > 10;
-          ScriptedProvider.send(
+          LocalServer.send(
               exchange,
               tooLarge ? status : 200,
               (tooLarge ? ScriptedProvider.error(-32600, FOREIGN, "") : node.properAnswer(batch))
@@ -394,7 +395,7 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           exchange.getResponseHeaders().add("Retry-After", "1");
-          ScriptedProvider.send(exchange, 503, "");
+          LocalServer.send(exchange, 503, "");
           node.behave();
         });
     long start = System.nanoTime();
