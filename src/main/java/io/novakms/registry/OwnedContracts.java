@@ -10,6 +10,7 @@ import io.novakms.registry.rpc.AppRegistryContract;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.KmsRegistryContract;
+import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
 import io.novakms.registry.tx.PatientRpc;
@@ -162,12 +163,14 @@ public final class OwnedContracts {
     }
   }
 
-  private static KmsException another(ContractRead read, Throwable cause) {
+  private KmsException another(ContractRead read, Throwable cause) {
     return new KmsException(
         Kind.NOT_FOUND,
         "there is no such contract at "
             + read.contract()
-            + " on this chain; check the address and the provider",
+            + " on this chain, whose id is "
+            + rpc.quantity(RpcCall.of("eth_chainId"))
+            + "; check the address and the provider",
         cause);
   }
 }

@@ -138,10 +138,18 @@ public final class Web3Chain
     ChainSnapshot snapshot =
         reading.unchanged()
             ? before.snapshot.seenAgain(reading.block(), reading.requests())
-            : assembler.assemble(reading, now, start);
+            : assemble(reading, now, start);
     ChainSnapshot judged = withConfirmation(snapshot, reading);
     known = new Known(reading, now, judged, start);
     return judged;
+  }
+
+  private ChainSnapshot assemble(Reading reading, LastKnown former, long start) {
+    try {
+      return assembler.assemble(reading, former, start);
+    } catch (ChainException e) {
+      throw known == null ? MissingContract.explain(e, reading.answers(), membership, rpcs) : e;
+    }
   }
 
   /** {@code snapshot}, with what its hash still waits for. */

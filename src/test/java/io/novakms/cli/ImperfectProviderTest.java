@@ -6,7 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.TestShell.Result;
+import io.novakms.registry.RealReply;
 import io.novakms.testing.LocalServer;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +22,47 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ImperfectProviderTest extends OnAnvil {
   private static final String SEND = "eth_sendRawTransaction";
   private static final String RECEIPT = "eth_getTransactionReceipt";
+
+  /** Each limit costs a second here, so RealRepliesTest tries all of them in virtual time. */
+  @Test
+  void paysOnceAlthoughAReadAndTheTransactionMeetRateLimits() {
+    deploy().ok();
+    long before = transactions();
+    List<RealReply> limits =
+        RealReply.meaning("rate_limit")
+            .filter(it -> it.row().get("status").asInt() == 200)
+            .toList();
+    Queue<String> limited = new ConcurrentLinkedQueue<>(List.of("eth_getBalance", SEND));
+    provider.follow(
+        batch -> {
+          String method = batch.at("/0/method").asText();
+          String name = method.equals(SEND) ? "Infura" : "proxyd";
+          return limited.remove(method)
+              ? limits.stream()
+                  .filter(it -> it.toString().startsWith(name))
+                  .findFirst()
+                  .orElseThrow()
+                  .to(batch)
+              : provider.proper(batch);
+        });
+
+    assertThat(change("fund", OTHER, "0.05").ok().out()).contains(OTHER + " 0.05 ether");
+    assertThat(limited).isEmpty();
+    assertThat(transactions() - before).isOne();
+  }
+
+  @Test
+  void exhaustedQuotaIsNamed() {
+    deploy().ok();
+
+    for (RealReply quota : RealReply.meaning("quota").toList()) {
+      provider.follow(quota::to);
+      Result result = shell.run("registry", "list");
+
+      assertThat(result.status()).as("%s", quota).isEqualTo(ExitCode.UNAVAILABLE.number());
+      assertThat(result.err()).contains("quota of calls is used up");
+    }
+  }
 
   @Test
   void receiptWithoutABlockIsNotTakenForAResult() {

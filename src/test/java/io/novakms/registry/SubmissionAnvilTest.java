@@ -476,11 +476,11 @@ class SubmissionAnvilTest {
 
   @Test
   void refusalForAnUnknownReasonIsNotRepeatedAndLeavesNothingPending() {
-    answerTransactionsWith(ScriptedProvider.error(-32005, "foreign words", ""));
+    answerTransactionsWith(ScriptedProvider.error(-32099, "foreign words", ""));
 
     assertThatExceptionOfType(ChainException.class)
         .isThrownBy(() -> chain.submit(HASH))
-        .withMessageContaining("-32005")
+        .withMessageContaining("-32099")
         .withMessageNotContaining("foreign");
     node.behave();
 

@@ -197,6 +197,7 @@ class SubmissionTest {
 
   @Test
   void rewardThatSaysNothingLeavesTheOthers() throws JsonProcessingException {
+    answers.put("eth_maxPriorityFeePerGas", ScriptedProvider.result(Numeric.encodeQuantity(GWEI)));
     answers.put(
         "eth_feeHistory",
         ScriptedProvider.result(

@@ -165,7 +165,18 @@ class Web3ChainAnvilTest {
 
     assertThatExceptionOfType(ChainException.class)
         .isThrownBy(wrong::read)
-        .withMessageContaining("NOVA_APP_REGISTRY_ADDRESS");
+        .withMessageContaining("chain id 31337")
+        .withMessageContaining("no contract at NOVA_APP_REGISTRY_ADDRESS " + wallet(7));
     wrong.close();
+  }
+
+  @Test
+  void nodeOnAChainWithoutItsContractsNamesThatChain() {
+    try (Web3Chain wrong = ChainSettings.at(node.url()).open(new ManualTicker())) {
+      assertThatExceptionOfType(ChainException.class)
+          .isThrownBy(wrong::read)
+          .withMessageContaining("chain id 31337")
+          .withMessageContaining("no contract at KMS_REGISTRY_ADDRESS " + wallet(902));
+    }
   }
 }

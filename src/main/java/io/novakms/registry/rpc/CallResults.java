@@ -54,6 +54,13 @@ public record CallResults(Map<ContractRead, RpcResponse> byRead) {
     return byRead.get(read) instanceof RpcResponse.Failure failure && failure.isRevert();
   }
 
+  /** Returns whether the answer is {@code 0x}, as for an address without code, or is disputed. */
+  public boolean mayLackContract(ContractRead read) {
+    RpcResponse answer = byRead.get(read);
+    return answer instanceof RpcResponse.Unknown
+        || answer instanceof RpcResponse.Result result && result.value().asText().equals("0x");
+  }
+
   /**
    * The decoded answer to {@code read}.
    *

@@ -249,13 +249,22 @@ public final class JsonRpc implements AutoCloseable {
   /** Posts {@code calls}; in parts where the provider refuses so many at once. */
   private Batch post(List<RpcCall> calls) {
     try {
-      return new Batch(send(calls), 1);
+      return new Batch(withinQuota(send(calls)), 1);
     } catch (ChainException e) {
       if (calls.size() == 1 || !isBatchTooLarge(e)) {
         throw e;
       }
       return postInParts(calls, e);
     }
+  }
+
+  /** Some providers only throttle an exhausted account, so a partial answer still counts. */
+  private List<RpcResponse> withinQuota(List<RpcResponse> answers) {
+    if (answers.stream().allMatch(it -> it instanceof RpcResponse.Failure f && f.isQuota())) {
+      throw ProviderLimitException.quota(
+          name, ((RpcResponse.Failure) answers.get(0)).describeCode());
+    }
+    return answers;
   }
 
   private Batch postInParts(List<RpcCall> calls, ChainException refusal) {
@@ -381,6 +390,9 @@ public final class JsonRpc implements AutoCloseable {
   private ChainException failed(Throwable cause) {
     if (cause instanceof UnreachableException) {
       return new ChainException(name + " can't be reached: " + cause.getMessage(), cause);
+    }
+    if (cause instanceof RpcTransport.RefusedException refused && refused.isQuota()) {
+      return ProviderLimitException.quota(name, refused.getMessage());
     }
     String what =
         switch (outcome(cause)) {

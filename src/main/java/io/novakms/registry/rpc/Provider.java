@@ -7,6 +7,7 @@ import io.novakms.registry.rpc.RpcResponse.Failure;
 import io.novakms.registry.rpc.RpcResponse.Result;
 import java.lang.System.Logger.Level;
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class Provider implements ChainSource {
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
   private static final String NEWEST = "latest";
   private static final RpcCall CHAIN_ID = RpcCall.of("eth_chainId");
+  private static final Duration CHAIN_ID_PATIENCE = Duration.ofSeconds(4);
 
   private final JsonRpc rpc;
   private final BundledReads contracts;
@@ -175,7 +177,7 @@ public final class Provider implements ChainSource {
 
   @Override
   public BigInteger chainId() {
-    return rpc.quantity(CHAIN_ID);
+    return rpc.quantity(RateLimitRetry.ask(rpc, CHAIN_ID, CHAIN_ID_PATIENCE));
   }
 
   private static RetryableCall block(String number, Predicate<RpcResponse> isAnswer) {

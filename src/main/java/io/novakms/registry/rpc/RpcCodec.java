@@ -11,6 +11,7 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,6 +41,7 @@ final class RpcCodec {
   /**
    * The answers to the calls 1 to {@code count}, in their order; {@link
    * RpcResponse.Failure#MISSING} where there is none. Of two answers to one call the first counts.
+   * A rate limit that names no call is the answer to every call that has no other.
    *
    * @throws MalformedException where {@code in} holds no answer to a batch
    * @throws IOException where {@code in} fails
@@ -53,6 +55,10 @@ final class RpcCodec {
       // side sent.
       throw new MalformedException("something that is not JSON");
     }
+    Optional<RpcResponse.Failure> limit = batch == null ? Optional.empty() : rateLimit(batch);
+    if (limit.isPresent()) {
+      return Collections.nCopies(count, limit.get());
+    }
     if (batch != null && batch.path("error").isObject()) {
       throw new BatchRefusedException(
           failure(batch.path("error")).describe()
@@ -64,13 +70,33 @@ final class RpcCodec {
       throw new MalformedException("something that is not a JSON-RPC batch response");
     }
     RpcResponse[] answers = new RpcResponse[count];
+    RpcResponse otherwise = RpcResponse.Failure.MISSING;
     for (JsonNode answer : batch) {
       int place = answer.path("id").asInt() - 1;
-      if (place >= 0 && place < count && answers[place] == null) {
+      if (place < 0 || place >= count) {
+        otherwise = rateLimit(answer).map(RpcResponse.class::cast).orElse(otherwise);
+      } else if (answers[place] == null) {
         answers[place] = answer(answer);
       }
     }
-    return Arrays.stream(answers).map(a -> a == null ? RpcResponse.Failure.MISSING : a).toList();
+    RpcResponse rest = otherwise;
+    return Arrays.stream(answers).map(answer -> answer == null ? rest : answer).toList();
+  }
+
+  /** Returns the rate limit or the exhausted quota that the body of a refusal reports. */
+  static Optional<RpcResponse.Failure> rateLimit(String body) {
+    try {
+      JsonNode json = JSON.readTree(body);
+      return rateLimit(json.isArray() ? json.path(0) : json);
+    } catch (JsonProcessingException | NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Infura also puts the bare error in the place of a response. */
+  private static Optional<RpcResponse.Failure> rateLimit(JsonNode answer) {
+    JsonNode error = answer.path("error").isObject() ? answer.path("error") : answer;
+    return Optional.of(failure(error)).filter(RpcResponse.Failure::isRateLimit);
   }
 
   /**
@@ -79,6 +105,9 @@ final class RpcCodec {
    * @return empty where it has none for any of them, or more than errors
    */
   static Optional<List<RpcResponse>> refusals(String body, int count) {
+    if (!body.stripLeading().startsWith("[")) {
+      return Optional.empty();
+    }
     try {
       List<RpcResponse> answers = read(new ByteArrayInputStream(body.getBytes(UTF_8)), count);
       boolean errorsOnly = answers.stream().allMatch(RpcResponse.Failure.class::isInstance);
@@ -95,7 +124,9 @@ final class RpcCodec {
       return failure(error);
     }
     JsonNode result = answer.get("result");
-    return result == null ? RpcResponse.Failure.MISSING : new RpcResponse.Result(result);
+    return result == null
+        ? rateLimit(answer).orElse(RpcResponse.Failure.MISSING)
+        : new RpcResponse.Result(result);
   }
 
   private static RpcResponse.Failure failure(JsonNode error) {

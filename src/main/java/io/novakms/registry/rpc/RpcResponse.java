@@ -31,18 +31,22 @@ public sealed interface RpcResponse {
     private static final int INTERNAL = -32603;
     private static final int LIMIT_EXCEEDED = -32005;
     private static final int TOO_MANY = 429;
+    private static final int PAYMENT_REQUIRED = 402;
 
     /** There was no answer to this call. */
     public static final Failure MISSING = new Failure(0, "", "");
 
     /** Whether the contract reverted: an answer that stays the same until the chain changes. */
     public boolean isRevert() {
-      return code == REVERTED || code == REVERTED_IN_PARITY || mentions("revert", "invalid opcode");
+      // proxyd uses Parity's code for its own time-out.
+      return code == REVERTED
+          || code == REVERTED_IN_PARITY && !isBackendDown()
+          || mentions("revert", "invalid opcode");
     }
 
     /** Whether the node does not understand the call, so that another form of it may help. */
     boolean isOfForm() {
-      return code >= LOWEST_OF_FORM && code <= HIGHEST_OF_FORM && !mentions("batch");
+      return code >= LOWEST_OF_FORM && code <= HIGHEST_OF_FORM && !isLimit();
     }
 
     /** Whether the node did not look at the call at all. */
@@ -56,7 +60,12 @@ public sealed interface RpcResponse {
           || isLimit()
           || code == INTERNAL && !isRevert()
           || isLagging()
-          || mentions("timeout", "timed out");
+          || isBackendDown();
+    }
+
+    /** Returns whether a gateway got no answer from the node behind it. */
+    public boolean isBackendDown() {
+      return mentions("timeout", "timed out", "backend offline", "healthy to serve");
     }
 
     /** Whether the node was busy or lags behind, so that a smaller call would fail as well. */
@@ -66,27 +75,53 @@ public sealed interface RpcResponse {
 
     /** Returns whether the node does not have the requested block yet. */
     public boolean isLagging() {
-      return mentions("header not found", "block not found", "unknown block");
+      return mentions(
+          "header not found",
+          "header for hash not found",
+          "block not found",
+          "unknown block",
+          "block is out of range",
+          "indexing is in progress");
     }
 
     /** Whether the provider took fewer calls than it was given: of a batch, or of a second. */
     boolean isLimit() {
+      return isRateLimit() || code == LIMIT_EXCEEDED || !isRevert() && mentions("batch");
+    }
+
+    /**
+     * Returns whether the provider wants fewer calls in a period, which includes {@link #isQuota}.
+     * Codes differ between providers, so the words count too. A limit on a batch, on gas or in the
+     * pool of transactions is not meant.
+     */
+    public boolean isRateLimit() {
+      if (isRevert() || mentions("batch", "gas", "account limit", "in-flight")) {
+        return code == TOO_MANY;
+      }
       return code == TOO_MANY
           || code == LIMIT_EXCEEDED
-          || !isRevert()
-              && mentions(
-                  "limit exceeded",
-                  "limit reached",
-                  "rate limit",
-                  "ratelimit",
-                  "request limit",
-                  "too many",
-                  "per second",
-                  "throughput",
-                  "capacity",
-                  "throttl",
-                  "exceeded the quota",
-                  "batch");
+          || isQuota()
+          || mentions(
+              "limit exceeded",
+              "limit reached",
+              "rate limit",
+              "ratelimit",
+              "rate exceeded",
+              "request limit",
+              "credits limited",
+              "too many",
+              "per second",
+              "throughput",
+              "capacity",
+              "throttl",
+              "exceeded the quota");
+    }
+
+    /** Returns whether the account has used up the calls of its day or month. */
+    boolean isQuota() {
+      return !isRevert()
+          && (code == PAYMENT_REQUIRED
+              || mentions("daily request", "daily credit", "monthly capacity", "monthly quota"));
     }
 
     /** Whether the node has thrown away the state of the block that was asked for. */
@@ -114,6 +149,13 @@ public sealed interface RpcResponse {
         return "no state for that block: a CHAIN_CONFIRMATIONS above 127 requires an archive"
             + " node";
       }
+      if (isQuota()) {
+        return describeCode() + "; " + ProviderLimitException.QUOTA;
+      }
+      return isRateLimit() ? describeCode() + " (a rate limit)" : describeCode();
+    }
+
+    String describeCode() {
       return code == 0 ? "no answer" : "JSON-RPC error " + code;
     }
   }

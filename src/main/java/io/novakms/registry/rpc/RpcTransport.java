@@ -62,6 +62,7 @@ public interface RpcTransport extends AutoCloseable {
   final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
     private static final int MALFORMED = 400;
+    private static final int PAYMENT_REQUIRED = 402;
     private static final int TOO_LARGE = 413;
     private static final int TOO_MANY = 429;
     private static final int SERVERS = 500;
@@ -93,7 +94,7 @@ public interface RpcTransport extends AutoCloseable {
 
     /** Returns the same refusal for a request that was not sent, with the time still to wait. */
     RefusedException repeated(Duration left) {
-      return new RefusedException(status, left, "");
+      return new RefusedException(status, left, body);
     }
 
     Duration retryAfter() {
@@ -112,7 +113,19 @@ public interface RpcTransport extends AutoCloseable {
 
     /** Whether the provider wants fewer calls in a while. */
     boolean isTooMany() {
-      return status == TOO_MANY;
+      boolean isAboutSize = status == MALFORMED || status == TOO_LARGE;
+      return status == TOO_MANY || !isAboutSize && RpcCodec.rateLimit(body).isPresent();
+    }
+
+    /** Returns whether the same request should be sent again after a pause. */
+    boolean asksToWait() {
+      return isTooMany() || !retryAfter.isZero() || RpcCodec.rateLimit(body).isPresent();
+    }
+
+    /** Returns whether the account has used up the calls of its day or month. */
+    boolean isQuota() {
+      return status == PAYMENT_REQUIRED
+          || RpcCodec.rateLimit(body).filter(RpcResponse.Failure::isQuota).isPresent();
     }
 
     /** Whether a smaller batch may be answered. */
@@ -122,7 +135,7 @@ public interface RpcTransport extends AutoCloseable {
 
     /** Whether the same may be answered a moment later. */
     boolean mayPass() {
-      return status == TOO_MANY || status >= SERVERS;
+      return isTooMany() || status >= SERVERS;
     }
   }
 }

@@ -11,6 +11,7 @@ import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.ProviderLimitException;
 import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * An account that a person has the key of: sends one transaction after the other, and waits for
@@ -95,23 +97,32 @@ public final class Account {
       BigInteger wei,
       Duration patience,
       Consumer<String> beforeSending) {
-    ObjectNode fields = fields(to, data, wei);
-    EthereumTransaction transaction = EthereumTransaction.parse(fields);
-    byte[] raw = transaction.signed(key.sign(transaction.signingHash()).bytes());
-    String hash = Hex.encodePrefixed(Keccak.hash(raw));
-    beforeSending.accept(hash);
-    switch (submit(raw, hash)) {
-      case ACCEPTED, UNKNOWN -> {
-        // Its receipt tells.
-      }
-      case UNPAYABLE -> throw unpayable();
-      case UNDERPRICED, NONCE_USED ->
-          throw refused(
-              "another transaction of this account is pending: try again after it is mined");
-      case REFUSED -> throw refused(rpc.name() + " refused the transaction");
-    }
+    // First, because it waits until the provider shows the previous transaction.
+    BigInteger nonce = nonce();
+    BigInteger gas = gas(to, data, wei);
+    ObjectNode fields =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("chain_id", chain.quantity(RpcCall.of("eth_chainId")).toString())
+            .put("nonce", nonce.toString())
+            .put("gas_limit", gas.toString())
+            .put("to", to.map(Wallet::address).orElse(null))
+            .put("value", wei.toString())
+            .put("data", data);
+    Fees fees = fees();
+    BigInteger spare = balance().subtract(wei);
+    String hash =
+        submit(
+            fees,
+            offer -> {
+              if (offer.cost(gas).compareTo(spare) > 0) {
+                throw unpayable();
+              }
+              return signed(fields, offer);
+            },
+            beforeSending);
     Receipt receipt = await(hash, patience);
-    minNonce = transaction.nonce().add(BigInteger.ONE);
+    minNonce = nonce.add(BigInteger.ONE);
     if (!hasSucceeded(receipt)) {
       throw refused("transaction " + hash + " was mined, and failed: nothing has changed");
     }
@@ -129,28 +140,62 @@ public final class Account {
         : Optional.empty();
   }
 
-  /** Sending the same bytes again is safe, because a nonce can be used only once. */
-  private SubmitOutcome submit(byte[] raw, String hash) {
-    RpcCall call = RpcCall.of("eth_sendRawTransaction", Hex.encodePrefixed(raw));
-    try {
-      // A node that lacks the previous transaction's block sees a gap.
-      return SubmitOutcome.of(
-          chain.awaiting(
-              () -> rpc.call(call),
-              it ->
-                  it instanceof RpcResponse.Failure failure && failure.mentions("nonce too high")));
-    } catch (ChainException first) {
-      try {
-        SubmitOutcome outcome = SubmitOutcome.of(chain.repeating(() -> rpc.call(call)));
-        // If the first attempt arrived, the second is refused for that very reason.
-        return outcome == SubmitOutcome.NONCE_USED || isKnown(hash)
-            ? SubmitOutcome.UNKNOWN
-            : outcome;
-      } catch (ChainException e) {
-        throw new ChainException(
-            e.getMessage() + "; transaction " + hash + " may have been sent: look for it first", e);
+  /** Returns the hash of the accepted transaction. Offers more once if a minimum is named. */
+  private String submit(Fees market, Function<Fees, byte[]> sign, Consumer<String> beforeSending) {
+    Fees fees = market;
+    while (true) {
+      byte[] raw = sign.apply(fees);
+      String hash = Hex.encodePrefixed(Keccak.hash(raw));
+      beforeSending.accept(hash);
+      Delivery delivery = new Delivery(chain, Hex.encodePrefixed(raw), hash);
+      Optional<RpcResponse.Failure> refusal = delivery.deliver();
+      if (refusal.isEmpty()) {
+        return hash;
       }
+      Fees demanded = fees.withTip(SubmitOutcome.minimumTip(refusal.get()));
+      if (demanded.equals(fees) || !fees.equals(market) || delivery.mayHaveArrived()) {
+        throw refusal(refusal.get(), fees);
+      }
+      fees = demanded;
     }
+  }
+
+  private byte[] signed(ObjectNode fields, Fees fees) {
+    EthereumTransaction transaction =
+        EthereumTransaction.parse(
+            fields
+                .deepCopy()
+                .put("max_fee_per_gas", fees.max().toString())
+                .put("max_priority_fee_per_gas", fees.priority().toString()));
+    return transaction.signed(key.sign(transaction.signingHash()).bytes());
+  }
+
+  private KmsException refusal(RpcResponse.Failure failure, Fees fees) {
+    SubmitOutcome outcome = SubmitOutcome.of(failure);
+    if (outcome == SubmitOutcome.UNPAYABLE) {
+      return unpayable();
+    }
+    if (outcome == SubmitOutcome.REFUSED) {
+      return refused(rpc.name() + " refused the transaction: " + failure.describe());
+    }
+    if (outcome == SubmitOutcome.NONCE_USED || SubmitOutcome.isReplacement(failure)) {
+      return refused("another transaction of this account is pending: try again after it is mined");
+    }
+    return refused(
+        rpc.name()
+            + " refused the transaction because its fees are too low. It offered "
+            + gwei(fees.max())
+            + " gwei per gas, including a tip of "
+            + gwei(fees.priority())
+            + " gwei, and the limits are "
+            + gwei(Fees.CAP.max())
+            + " and "
+            + gwei(Fees.CAP.priority())
+            + ". Try again later, or with another provider");
+  }
+
+  private static String gwei(BigInteger wei) {
+    return new BigDecimal(wei, 9).stripTrailingZeros().toPlainString();
   }
 
   private boolean isKnown(String hash) {
@@ -159,26 +204,6 @@ public final class Account {
 
   private static boolean hasSucceeded(Receipt receipt) {
     return receipt.json().path("status").asText().equals("0x1");
-  }
-
-  private ObjectNode fields(Optional<Wallet> to, String data, BigInteger wei) {
-    // First, because it waits until the provider shows the previous transaction.
-    BigInteger nonce = nonce();
-    BigInteger gas = gas(to, data, wei);
-    Fees fees = fees();
-    if (fees.cost(gas).add(wei).compareTo(balance()) > 0) {
-      throw unpayable();
-    }
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("chain_id", chain.quantity(RpcCall.of("eth_chainId")).toString())
-        .put("nonce", nonce.toString())
-        .put("max_fee_per_gas", fees.max().toString())
-        .put("max_priority_fee_per_gas", fees.priority().toString())
-        .put("gas_limit", gas.toString())
-        .put("to", to.map(Wallet::address).orElse(null))
-        .put("value", wei.toString())
-        .put("data", data);
   }
 
   private BigInteger nonce() {
@@ -212,16 +237,20 @@ public final class Account {
   }
 
   private Fees fees() {
+    Optional<BigInteger> tip =
+        chain.read(RpcCall.of("eth_maxPriorityFeePerGas")) instanceof RpcResponse.Result suggested
+            ? Quantity.find(suggested.value())
+            : Optional.empty();
     if (chain.read(Fees.HISTORY) instanceof RpcResponse.Result history) {
       try {
-        return Fees.market(history.value());
+        return Fees.market(history.value()).withTip(tip.orElse(BigInteger.ZERO));
       } catch (UnreadableException e) {
         // The newest block may have it.
       }
     }
     try {
       JsonNode block = rpc.result(chain.read(RpcCall.of("eth_getBlockByNumber", LATEST, false)));
-      return Fees.market(block, Optional.empty());
+      return Fees.market(block, tip);
     } catch (UnreadableException e) {
       throw new ChainException(rpc.name() + " shows no fees: " + e.getMessage(), e);
     }
@@ -247,10 +276,15 @@ public final class Account {
 
   private Optional<JsonNode> receipt(String hash) {
     try {
-      return rpc.call(RpcCall.of("eth_getTransactionReceipt", hash)) instanceof RpcResponse.Result r
+      return chain.call(RpcCall.of("eth_getTransactionReceipt", hash))
+                  instanceof RpcResponse.Result r
               && isInABlock(r.value())
           ? Optional.of(r.value())
           : Optional.empty();
+    } catch (ProviderLimitException e) {
+      throw new ChainException(
+          e.getMessage() + "; transaction " + hash + " was sent: look for it before you try again",
+          e);
     } catch (ChainException e) {
       // It was sent: whoever does not answer now may do so in a moment.
       return Optional.empty();

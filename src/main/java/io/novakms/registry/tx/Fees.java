@@ -73,6 +73,15 @@ record Fees(BigInteger priority, BigInteger max) {
     return new Fees(priority.min(max), max);
   }
 
+  /**
+   * Returns these fees with a priority fee of at least {@code tip}, but never above {@link #CAP}.
+   * Recent blocks do not show a chain's minimum if they are empty, or hold its own transactions.
+   */
+  Fees withTip(BigInteger tip) {
+    BigInteger more = tip.min(CAP.priority).subtract(priority).max(BigInteger.ZERO);
+    return new Fees(priority.add(more), max.add(more).min(CAP.max));
+  }
+
   /** Whether nodes will take a transaction with these fees in place of one with {@code old}. */
   boolean replaces(Fees old) {
     return priority.compareTo(raised(old.priority)) >= 0 && max.compareTo(raised(old.max)) >= 0;

@@ -54,6 +54,12 @@ public final class HashSubmitter {
   /** The pending transaction; null where there is none. */
   private PendingTransaction pending;
 
+  /** Whether the last transaction met only rate limits, so that higher fees would not help it. */
+  private boolean isLimited;
+
+  /** The priority fee that the last refusal for low fees demanded, or zero. */
+  private BigInteger minimumTip = BigInteger.ZERO;
+
   /** The place of the provider that is asked first. */
   private int first;
 
@@ -283,6 +289,10 @@ public final class HashSubmitter {
     Duration age = age();
     Optional<SentTransaction> newest = pending.newest();
     boolean setsAnother = newest.isPresent() && !newest.get().secretHash().equals(hash);
+    if (isLimited && newest.isPresent() && !setsAnother && !pending.urgent()) {
+      PendingTransaction again = pending.waitingSince(ticker.nanos());
+      return deliver(newest.get(), again, again);
+    }
     if (pending.urgent() || setsAnother || age.compareTo(resubmitAfter) >= 0) {
       return replace(probe, hash);
     }
@@ -298,7 +308,7 @@ public final class HashSubmitter {
   }
 
   private Submission replace(TransactionProbe probe, SecretHash hash) {
-    Fees market = probe.market();
+    Fees market = probe.market().withTip(minimumTip);
     Fees fees = pending.outbid().map(market::orAbove).orElse(market);
     if (pending.outbid().isPresent() && !fees.replaces(pending.outbid().get())) {
       return waiting(
@@ -336,6 +346,10 @@ public final class HashSubmitter {
     PendingTransaction refused = pending;
     pending = attempt;
     TransactionBroadcast sent = TransactionBroadcast.send(transaction.signed(), providers);
+    isLimited = sent.isLimited();
+    if (isLimited) {
+      return waiting(sent.failure().getMessage() + "; the next tick sends the transaction again");
+    }
     if (sent.outcome() == SubmitOutcome.ACCEPTED) {
       pending = attempt.delivered(true);
       LOG.log(Level.INFO, "sent transaction {0}, to set the hash", transaction.hash());
@@ -343,6 +357,7 @@ public final class HashSubmitter {
     }
     if (sent.outcome() == SubmitOutcome.UNDERPRICED) {
       pending = (sent.mayBeThere() ? attempt : before).mustOutbid(transaction.fees());
+      minimumTip = sent.minimumTip();
       return waiting("the provider requires higher fees; the next tick offers them");
     }
     if (sent.outcome() == SubmitOutcome.UNKNOWN) {

@@ -2,6 +2,8 @@ package io.novakms.registry.tx;
 
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.ProviderLimitException;
+import io.novakms.registry.rpc.RateLimitRetry;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import java.math.BigInteger;
@@ -12,14 +14,17 @@ import java.util.function.Supplier;
 
 /**
  * Reads a chain for a tool that sends one transaction after another. Real providers close idle
- * connections, and spread requests over nodes that are a block apart. So a failed request is
- * repeated, and a read counts only if it comes from a node that has the last transaction's block.
- * Not safe for use by several threads.
+ * connections, limit the rate of calls, and spread requests over nodes that are a block apart. So a
+ * failed request is repeated, and a read counts only if it comes from a node that has the last
+ * transaction's block. Not safe for use by several threads.
  */
 public final class PatientRpc {
   private static final int ATTEMPTS = 3;
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration MAX_LAG = Duration.ofMinutes(2);
+
+  /** Outlasts a limit on the calls of a minute. */
+  private static final Duration MAX_LIMITED = Duration.ofSeconds(90);
 
   private final JsonRpc provider;
   private BigInteger minBlock = BigInteger.ZERO;
@@ -40,14 +45,34 @@ public final class PatientRpc {
    * @throws ChainException if the provider does not answer, or stays behind for two minutes
    */
   public RpcResponse read(RpcCall call) {
+    RpcResponse answer = readAtLastBlock(call);
+    for (int attempt = 1; attempt < ATTEMPTS && mayPass(answer); attempt++) {
+      pause();
+      answer = readAtLastBlock(call);
+    }
+    return answer;
+  }
+
+  private static boolean mayPass(RpcResponse answer) {
+    return answer instanceof RpcResponse.Failure failure
+        && (failure.isNoAnswer() || failure.isLagging() || failure.isBackendDown());
+  }
+
+  private RpcResponse readAtLastBlock(RpcCall call) {
     if (minBlock.signum() == 0) {
-      return repeating(() -> provider.call(call));
+      return repeating(() -> call(call));
     }
     long start = nanos();
     while (true) {
       // One request goes to one node, so the block number applies to the call after it.
       List<RpcResponse> answers =
-          repeating(() -> provider.call(List.of(RpcCall.of("eth_blockNumber"), call)).answers());
+          repeating(
+              () ->
+                  RateLimitRetry.ask(
+                      provider, List.of(RpcCall.of("eth_blockNumber"), call), MAX_LIMITED));
+      if (mayPass(answers.get(0))) {
+        return answers.get(0);
+      }
       BigInteger head = provider.quantity(answers.get(0));
       if (head.compareTo(minBlock) >= 0) {
         return answers.get(1);
@@ -58,6 +83,11 @@ public final class PatientRpc {
       }
       pause();
     }
+  }
+
+  /** Makes a call, and repeats it only while it meets a rate limit. */
+  RpcResponse call(RpcCall call) {
+    return RateLimitRetry.ask(provider, call, MAX_LIMITED);
   }
 
   /** As {@link #read}, for a call whose result is a number. */
@@ -101,12 +131,14 @@ public final class PatientRpc {
   }
 
   /** Runs {@code request} until the provider answers it, three times at most. */
-  <T> T repeating(Supplier<T> request) {
+  private <T> T repeating(Supplier<T> request) {
     for (int attempt = 1; ; attempt++) {
       try {
         return request.get();
       } catch (ChainException e) {
-        if (attempt == ATTEMPTS || Thread.currentThread().isInterrupted()) {
+        if (attempt == ATTEMPTS
+            || e instanceof ProviderLimitException
+            || Thread.currentThread().isInterrupted()) {
           throw e;
         }
         // The first failure is usually a connection that was closed while it was idle.

@@ -48,6 +48,11 @@ record PendingTransaction(
     return new PendingTransaction(nonce, sent, outbid, since, taken, urgent);
   }
 
+  /** Returns this transaction as one whose wait to be mined begins at {@code now}. */
+  PendingTransaction waitingSince(long now) {
+    return new PendingTransaction(nonce, sent, outbid, now, delivered, urgent);
+  }
+
   /** {@code fees} are too low: more has to be offered at the next occasion. */
   PendingTransaction mustOutbid(Fees fees) {
     return new PendingTransaction(nonce, sent, Optional.of(fees), since, delivered, true);

@@ -1,6 +1,9 @@
 package io.novakms.registry.tx;
 
 import io.novakms.registry.rpc.RpcResponse;
+import java.math.BigInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The answer of the chain's node to a signed transaction. Only the error's words tell, and they
@@ -56,6 +59,10 @@ public enum SubmitOutcome {
     "insufficient funds", "insufficientfunds", "insufficient balance", "upfront cost exceeds"
   };
 
+  /** As in core/txpool/validation.go of geth and its forks. */
+  private static final Pattern MINIMUM_TIP =
+      Pattern.compile("gas tip cap \\d{1,30}, minimum needed (\\d{1,30})");
+
   public static SubmitOutcome of(RpcResponse answer) {
     if (!(answer instanceof RpcResponse.Failure failure)) {
       boolean named = answer instanceof RpcResponse.Result result && result.value().isTextual();
@@ -73,7 +80,24 @@ public enum SubmitOutcome {
     if (failure.mentions(NONCE_TOO_LOW)) {
       return NONCE_USED;
     }
-    return isUnpayable(failure) ? UNPAYABLE : REFUSED;
+    if (isUnpayable(failure)) {
+      return UNPAYABLE;
+    }
+    return failure.isRateLimit() || failure.isBackendDown() || failure.isLagging()
+        ? UNKNOWN
+        : REFUSED;
+  }
+
+  /** Returns whether an {@link #UNDERPRICED} transaction lost to a pending one with its nonce. */
+  static boolean isReplacement(RpcResponse.Failure failure) {
+    return failure.mentions("replace");
+  }
+
+  /** Returns the priority fee in wei that a refusal demands, or zero if it names none. */
+  static BigInteger minimumTip(RpcResponse answer) {
+    Matcher demand =
+        MINIMUM_TIP.matcher(answer instanceof RpcResponse.Failure failure ? failure.message() : "");
+    return demand.find() ? new BigInteger(demand.group(1)) : BigInteger.ZERO;
   }
 
   /** Whether {@code failure} says that the wallet has not enough. */

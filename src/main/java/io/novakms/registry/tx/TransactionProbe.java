@@ -157,12 +157,14 @@ final class TransactionProbe {
   }
 
   /**
-   * What the next blocks will accept: by what was paid in recent ones, or where the node gives no
-   * such history, or none that can be read, by its newest block.
+   * What the next blocks will accept: by what was paid in recent ones and what the provider
+   * suggests, or where the node gives no such history, or none that can be read, by its newest
+   * block.
    */
   Fees market() {
     try {
-      return Fees.market(rpc.result(answers.get(FEES)));
+      return Fees.market(rpc.result(answers.get(FEES)))
+          .withTip(number(TIP).orElse(BigInteger.ZERO));
     } catch (UnreadableException | ChainException e) {
       return marketWithoutHistory();
     }

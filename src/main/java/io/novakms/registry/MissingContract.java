@@ -1,0 +1,57 @@
+package io.novakms.registry;
+
+import io.novakms.registry.rpc.CallResults;
+import io.novakms.registry.rpc.ChainException;
+import io.novakms.registry.rpc.ContractRead;
+import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.rpc.RpcResponse;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Explains a first reading that failed on an empty answer. The usual cause is a provider of another
+ * chain or a wrong address, but only the code at the address tells that from a provider's fault.
+ */
+final class MissingContract {
+  private MissingContract() {}
+
+  /** Returns a failure that names the chain and the address, or else {@code failure}. */
+  static ChainException explain(
+      ChainException failure, CallResults answers, MembershipPlan plan, List<JsonRpc> providers) {
+    return find("KMS_REGISTRY_ADDRESS", plan.hash(), answers, providers)
+        .or(() -> find("NOVA_APP_REGISTRY_ADDRESS", plan.activeInstances(), answers, providers))
+        .map(message -> new ChainException(message, failure))
+        .orElse(failure);
+  }
+
+  private static Optional<String> find(
+      String setting, ContractRead read, CallResults answers, List<JsonRpc> providers) {
+    if (!answers.mayLackContract(read)) {
+      return Optional.empty();
+    }
+    return providers.stream().flatMap(rpc -> ask(rpc, setting, read).stream()).findFirst();
+  }
+
+  private static Optional<String> ask(JsonRpc rpc, String setting, ContractRead read) {
+    RpcCall code = RpcCall.of("eth_getCode", read.contract().address(), "latest");
+    try {
+      List<RpcResponse> answers = rpc.call(List.of(code, RpcCall.of("eth_chainId"))).answers();
+      if (!rpc.result(answers.get(0)).asText().equals("0x")) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          rpc.name()
+              + " has the chain id "
+              + rpc.quantity(answers.get(1))
+              + ", and there is no contract at "
+              + setting
+              + " "
+              + read.contract()
+              + " on that chain: correct NODE_URL or the address");
+    } catch (ChainException e) {
+      // The cause stays unknown, and the reading's own failure is reported.
+      return Optional.empty();
+    }
+  }
+}
