@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import threading
+from collections import deque
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
@@ -31,6 +32,8 @@ class Chain:
         self.may_answer = threading.Event()
         self.may_answer.set()
         self.calls = 0
+        # The status and body of the next responses. None stands for the proper answer.
+        self.script: deque[tuple[int, str] | None] = deque()
         chain = self
 
         class Handler(BaseHTTPRequestHandler):
@@ -39,8 +42,9 @@ class Chain:
             def do_POST(self) -> None:
                 body = json.loads(self.rfile.read(int(self.headers["content-length"])))
                 chain.may_answer.wait(60)
-                answer = json.dumps(chain.answer(body["params"][0]["data"])).encode()
-                self.send_response(503 if chain.is_down else 200)
+                status, text = chain.respond(body["params"][0]["data"])
+                answer = text.encode()
+                self.send_response(status)
                 self.send_header("Content-Length", str(len(answer)))
                 # The client may have stopped waiting.
                 with contextlib.suppress(ConnectionError):
@@ -59,10 +63,16 @@ class Chain:
         key = bytes.fromhex(node.public_key)
         return [number, KMS_APP, version, ZERO, node.url, key, node.wallet, True, 0, 0]
 
+    def respond(self, data: str) -> tuple[int, str]:
+        with contextlib.suppress(IndexError):
+            if scripted := self.script.popleft():
+                return scripted
+        return 503 if self.is_down else 200, json.dumps(self.answer(data))
+
     def answer(self, data: str) -> dict[str, Any]:
         self.calls += 1
         if self.is_down:
-            return {"error": {"code": -32005, "message": "limit exceeded"}}
+            return {"error": {"code": -32010, "message": "backend offline"}}
         name = self.names[data[:10]]
         arguments = [int(data[i : i + 64], 16) for i in range(10, len(data), 64)]
         if self.is_older and name == "getActiveInstances":

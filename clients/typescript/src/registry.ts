@@ -14,6 +14,7 @@ import {
 } from './ethereum.js';
 import { Http, NoAnswer } from './http.js';
 import { isObject, optionalText } from './json.js';
+import { RATE_LIMITED, ChainProvider } from './chain-provider.js';
 import { mapLimited, Slots } from './slots.js';
 import { readUrl } from './urls.js';
 
@@ -71,6 +72,7 @@ export class Registry implements Directory {
   readonly #appId: bigint;
   readonly #url: URL;
   readonly #http: Http;
+  readonly #provider: ChainProvider;
   readonly #firstReader = new Slots(1);
   #nodes: readonly Node[] = [];
   #readAt = 0;
@@ -80,6 +82,7 @@ export class Registry implements Directory {
     this.#appId = readUnsigned('kmsAppId', kmsAppId);
     this.#url = readUrl('rpcUrl', rpcUrl);
     this.#http = new Http(caFile);
+    this.#provider = new ChainProvider(this.#http, this.#url);
   }
 
   nodes(deadline: Deadline, maxAgeMs: number): Promise<readonly Node[]> {
@@ -161,7 +164,8 @@ export class Registry implements Directory {
   /** Names the provider by its origin only, because the rest of its URL may be an API key. */
   #failure(error: unknown): Unavailable {
     if (!(error instanceof NoAnswer || error instanceof TimeUp)) throw error;
-    return new Unavailable(`the chain at ${this.#url.origin}: ${error.message}`);
+    const why = error instanceof TimeUp && this.#provider.isLimited ? RATE_LIMITED : error.message;
+    return new Unavailable(`the chain at ${this.#url.origin}: ${why}`);
   }
 
   /** Returns each member's wallet once, without a node if the member can't be called. */
@@ -223,8 +227,7 @@ export class Registry implements Directory {
   }
 
   async #rpc(method: string, params: unknown[], signal: AbortSignal): Promise<string> {
-    const body = { jsonrpc: '2.0', id: 1, method, params };
-    const { status, json } = await this.#http.send(this.#url, { method: 'POST', body, signal });
+    const { status, json } = await this.#provider.call(method, params, signal);
     if (isObject(json.error) && /revert/i.test(optionalText(json.error.message) ?? ''))
       throw this.#reverted();
     if (typeof json.result !== 'string' || !/^0x[\da-fA-F]*$/.test(json.result)) {

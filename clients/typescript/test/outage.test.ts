@@ -1,9 +1,9 @@
 // The list of nodes while the chain's provider is away.
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
-import { test } from 'node:test';
+import { describe, it, test, type TestContext } from 'node:test';
 import { AbiCoder, id, ZeroAddress, ZeroHash } from 'ethers';
-import { AppKeys, Registry } from 'nova-kms';
+import { AppKeys, Registry, Unavailable } from 'nova-kms';
 import { Deadline } from '../dist/deadline.js';
 import { serve, vectors } from './programs.js';
 
@@ -22,6 +22,71 @@ const RESULTS: Record<string, [string, unknown]> = {
     [1, '', ZeroHash, '', '', '', '', 0],
   ],
 };
+
+interface Reply {
+  name: string;
+  means: string;
+  status: number;
+  form: string;
+  error?: object;
+  text?: string;
+}
+
+const REPLIES: Reply[] = JSON.parse(vectors('provider-replies.json')).replies;
+
+/** Returns a registry whose provider answers with `script`, in which a gap is a proper answer. */
+async function scripted(t: TestContext, script: (Reply | undefined)[]) {
+  const asked: string[] = [];
+  const rpcUrl = await serve(t, async (request, response) => {
+    const selector: string = JSON.parse(await text(request)).params[0].data.slice(0, 10);
+    asked.push(selector);
+    const reply = script.shift();
+    if (reply) {
+      const body = reply.form === 'bare' ? reply.error : { id: 1, error: reply.error };
+      response.writeHead(reply.status).end(reply.text ?? JSON.stringify(body));
+      return;
+    }
+    const [type, value] = RESULTS[selector] ?? assert.fail(selector);
+    response.end(JSON.stringify({ result: AbiCoder.defaultAbiCoder().encode([type], [value]) }));
+  });
+  const registry = new Registry({ address: ZeroAddress, kmsAppId: 1, rpcUrl });
+  t.after(() => registry.close());
+  return { registry, asked };
+}
+
+describe('replies of real providers', { concurrency: true }, () => {
+  for (const reply of REPLIES.filter(({ means }) => means === 'rate_limit')) {
+    it(`${reply.name}: only the limited call is repeated`, async (t) => {
+      const { registry, asked } = await scripted(t, [undefined, reply]);
+
+      assert.equal((await registry.nodes(new Deadline(60_000), 0)).length, 1);
+      assert.equal(asked.length, 4);
+      assert.equal(asked[2], asked[1]);
+    });
+  }
+
+  for (const reply of REPLIES.filter(({ means }) => means === 'quota')) {
+    it(`${reply.name}: the quota is named without a retry`, async (t) => {
+      const { registry } = await scripted(t, [reply]);
+
+      await assert.rejects(registry.nodes(new Deadline(60_000), 0), /quota of calls is used up/);
+    });
+  }
+
+  for (const reply of REPLIES.filter(({ means }) => means === 'backend')) {
+    it(`${reply.name}: the failure is not a missing registry`, async (t) => {
+      const { registry } = await scripted(t, [reply]);
+
+      assert.ok((await registry.tryNodes(new Deadline(60_000))) instanceof Unavailable);
+    });
+  }
+
+  it('a limit that outlasts the deadline is named', async (t) => {
+    const { registry } = await scripted(t, Array<Reply | undefined>(10).fill(REPLIES[0]));
+
+    await assert.rejects(registry.nodes(new Deadline(3000), 0), /rate limit/);
+  });
+});
 
 for (const outage of ['refuses', 'is silent']) {
   test(`known nodes are used in time while the provider ${outage}`, async (t) => {

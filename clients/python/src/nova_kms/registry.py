@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from .errors import InvalidProof, Unavailable
 from .ethereum import read_unsigned
 from .keys import from_hex
+from .provider import RATE_LIMITED, Provider
 from .request import Deadline, Node
 from .runtime import Slot, Slots, TimeUp, gather, sleep, within
 from .transport import Http, NoAnswer, check_url, origin
@@ -93,6 +94,7 @@ class Registry:
         self._app_id = kms_app_id
         self._rpc_url = check_url("rpc_url", rpc_url)
         self._http = Http(ca)
+        self._provider = Provider(self._http, self._rpc_url)
         self._nodes: Sequence[Node] = ()
         self._read_at = 0.0
         self._first_reader = Slots(1)
@@ -128,7 +130,7 @@ class Registry:
             raise Unavailable(self._failure(e)) from None
 
     async def _cluster_state(self, kms_registry: str) -> ClusterState:
-        chain_id = (await self._rpc("eth_chainId", []))[1].get("result")
+        chain_id = (await self._provider.call("eth_chainId", []))[1].get("result")
         try:
             number = read_unsigned("chain id", chain_id)
         except ValueError:
@@ -144,7 +146,8 @@ class Registry:
         return ClusterState(number, secret_hash, nodes, unreachable)
 
     def _failure(self, error: Exception) -> str:
-        return f"the chain at {origin(self._rpc_url)}: {str(error) or 'no answer in time'}"
+        late = RATE_LIMITED if self._provider.is_limited else "no answer in time"
+        return f"the chain at {origin(self._rpc_url)}: {str(error) or late}"
 
     async def _refreshed(self, deadline: Deadline, max_age: float) -> Sequence[Node]:
         age = time.monotonic() - self._read_at
@@ -202,11 +205,6 @@ class Registry:
     async def _each(self, selector: str, calls: Sequence[Sequence[int]], result: str) -> list[Any]:
         return await gather([functools.partial(self._call, selector, c, result) for c in calls])
 
-    async def _rpc(self, method: str, parameters: list[Any]) -> tuple[int, dict[str, Any]]:
-        body = {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}
-        response = await self._http.send("POST", self._rpc_url, body=body)
-        return response.status, response.json()
-
     async def _call(
         self, selector: str, arguments: Sequence[int], result: str, contract: str | None = None
     ) -> Any:
@@ -215,7 +213,7 @@ class Registry:
 
         data = "0x" + selector + "".join(f"{argument:064x}" for argument in arguments)
         call = {"to": contract or self._address, "data": data}
-        status, answer = await self._rpc("eth_call", [call, "latest"])
+        status, answer = await self._provider.call("eth_call", [call, "latest"])
         error = answer.get("error")
         if isinstance(error, dict) and "revert" in str(error.get("message")).lower():
             raise _RevertedError

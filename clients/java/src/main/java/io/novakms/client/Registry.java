@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The chain's list of who is what ({@code NovaAppRegistry}; protocol, section 2). */
 final class Registry {
@@ -24,6 +25,8 @@ final class Registry {
   /** Of VersionStatus. */
   private static final BigInteger REVOKED = BigInteger.TWO;
 
+  private static final int MAX_RETRIES = 5;
+  private static final long FIRST_PAUSE_MILLIS = 250;
   private static final int MIN_KEY_CHARS = 6;
   private static final int MAX_ERROR_CHARS = 300;
 
@@ -180,7 +183,7 @@ final class Registry {
             .POST(HttpRequest.BodyPublishers.ofString(request.toString()))
             .build();
     String provider = "the provider at " + rpc.getHost();
-    HttpResponse<byte[]> response = http.send(post, provider, deadline.left());
+    HttpResponse<byte[]> response = sendWithinLimits(post, provider, deadline);
     ObjectNode answer = new Answer(response, "POST", "", "").error();
     if (!answer.path("result").isTextual()) {
       String error = answer.has("error") ? " and " + redacted(answer.get("error").toString()) : "";
@@ -188,6 +191,38 @@ final class Registry {
           provider + " answers " + what + " with HTTP " + response.statusCode() + error);
     }
     return answer.get("result");
+  }
+
+  /** Returns the first response that is not a rate limit. */
+  private HttpResponse<byte[]> sendWithinLimits(
+      HttpRequest post, String provider, Deadline deadline) {
+    for (int retries = 0; ; retries++) {
+      HttpResponse<byte[]> response = http.send(post, provider, deadline.left());
+      Answer answer = new Answer(response, "POST", "", "");
+      ProviderLimit limit = ProviderLimit.in(answer.status(), answer.error());
+      if (limit == ProviderLimit.NONE) {
+        return response;
+      }
+      if (limit == ProviderLimit.QUOTA) {
+        String why =
+            provider
+                + " says that the account's quota of calls is used up; raise it, or change providers";
+        throw NodeException.noAnswer(why, new Http.Misconfigured(why, null));
+      }
+      // Calls that were refused together must not return together.
+      long longest = FIRST_PAUSE_MILLIS << retries;
+      long millis = ThreadLocalRandom.current().nextLong(longest / 2, longest);
+      millis = Math.max(millis, answer.retryAfter().toMillis());
+      if (retries == MAX_RETRIES || millis >= deadline.left().toMillis()) {
+        throw NodeException.noAnswer(provider + " says that its rate limit is exceeded", null);
+      }
+      try {
+        Thread.sleep(millis);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw NodeException.noAnswer("interrupted", e);
+      }
+    }
   }
 
   /** Providers may quote the key that they reject. */

@@ -12,8 +12,11 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -40,6 +43,11 @@ final class FakeChain implements AutoCloseable {
 
   volatile long chainId = 8453;
 
+  /** Rows of {@code provider-replies.json} that answer the next requests. */
+  final Queue<JsonNode> replies = new ConcurrentLinkedQueue<>();
+
+  private volatile int status = 200;
+
   /** The registry at {@link #REDIRECTED}; null if there is none. */
   private volatile FakeChain redirected;
 
@@ -55,7 +63,7 @@ final class FakeChain implements AutoCloseable {
         "getActiveInstances(uint256)",
         BigInteger.ONE);
     version(0);
-    server = serve(this::respond);
+    server = serve(this::respond, () -> status);
   }
 
   /** A handler that returns the body of a 200. */
@@ -64,6 +72,10 @@ final class FakeChain implements AutoCloseable {
   }
 
   static HttpServer serve(Responder responder) throws IOException {
+    return serve(responder, () -> 200);
+  }
+
+  private static HttpServer serve(Responder responder, IntSupplier status) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
@@ -71,7 +83,7 @@ final class FakeChain implements AutoCloseable {
         exchange -> {
           try (exchange) {
             byte[] body = responder.respond(exchange).getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(200, body.length);
+            exchange.sendResponseHeaders(status.getAsInt(), body.length);
             exchange.getResponseBody().write(body);
           }
         });
@@ -165,6 +177,15 @@ final class FakeChain implements AutoCloseable {
   private String respond(HttpExchange exchange) throws IOException {
     JsonNode call =
         Json.object(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    JsonNode reply = replies.poll();
+    status = reply == null ? 200 : reply.get("status").asInt();
+    if (reply != null) {
+      return switch (reply.get("form").asText()) {
+        case "text" -> reply.get("text").asText();
+        case "bare" -> reply.get("error").toString();
+        default -> Json.object().set("error", reply.get("error")).toString();
+      };
+    }
     FakeChain contract = call.at("/params/0/to").asText().equals(REDIRECTED) ? redirected : this;
     String result =
         call.path("method").asText().equals("eth_chainId")

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which nodes the registry's answers make, as web3j encodes them. */
@@ -116,6 +119,49 @@ class RegistryTest {
     } finally {
       over.complete(null);
     }
+  }
+
+  static Stream<JsonNode> rateLimits() {
+    return replies("rate_limit");
+  }
+
+  static Stream<JsonNode> quotas() {
+    return replies("quota");
+  }
+
+  private static Stream<JsonNode> replies(String meaning) {
+    return Vectors.cases("provider-replies", "replies")
+        .filter(reply -> reply.get("means").asText().equals(meaning));
+  }
+
+  @ParameterizedTest
+  @MethodSource("rateLimits")
+  void limitedCallIsRepeated(JsonNode reply) {
+    chain.replies.add(reply);
+    Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
+
+    assertThat(registry.nodes(BigInteger.ONE, Deadline.in(Duration.ofSeconds(30)))).hasSize(3);
+    assertThat(chain.replies).isEmpty();
+  }
+
+  @Test
+  void limitThatOutlastsTheDeadlineIsNamed() {
+    chain.replies.addAll(Collections.nCopies(10, rateLimits().findFirst().orElseThrow()));
+    Registry registry = new Registry(chain.url(), FakeChain.CONTRACT);
+
+    assertThatThrownBy(() -> registry.nodes(BigInteger.ONE, Deadline.in(Duration.ofSeconds(3))))
+        .isInstanceOf(NodeException.class)
+        .hasMessageContaining("rate limit");
+  }
+
+  @ParameterizedTest
+  @MethodSource("quotas")
+  void exhaustedQuotaIsNamedWithoutARetry(JsonNode reply) {
+    chain.replies.add(reply);
+
+    assertThatThrownBy(this::now)
+        .isInstanceOf(Unavailable.class)
+        .hasMessageContaining("quota of calls is used up");
   }
 
   @Test
