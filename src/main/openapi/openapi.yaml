@@ -139,6 +139,36 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /.well-known/secret-origin:
+    get:
+      tags: [public]
+      operationId: secretOrigin
+      summary: Returns the record of which enclave image generated a master secret
+      security: []
+      parameters:
+        - name: hash
+          in: query
+          required: true
+          description: The hash of the secret, up to the generation in question.
+          schema: {type: string}
+      responses:
+        "200":
+          description: The record.
+          content: {application/json: {schema: {$ref: "#/components/schemas/OriginRecord"}}}
+          headers: *always
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404":
+          description: This node has no record for that hash.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: "#/components/schemas/ErrorBody"}
+                  - {properties: {code: {enum: [not_found]}}}
+          headers: *always
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "500": {$ref: "#/components/responses/InternalError"}
   /admin/{operation}:
     post:
       tags: [operators]
@@ -432,6 +462,42 @@ paths:
           headers:
             <<: *always
             Retry-After: {$ref: "#/components/headers/RetryAfterIfKnown"}
+  /custody/copy:
+    get:
+      tags: [public]
+      operationId: custody.copy
+      summary: Returns the custody file with the origin records of its secret
+      description: >-
+        If there are records, the response is an array. The file comes first. Each string after it
+        is `nova-kms-origin:` and an `OriginRecord` in Base64 without padding, from the newest
+        generation back, for up to 48 KiB of records. The tools of every release read this form.
+      security: []
+      responses:
+        "200":
+          description: The copy to keep.
+          content:
+            application/json:
+              schema:
+                oneOf:
+                  - {$ref: "#/components/schemas/CustodyFile"}
+                  - type: array
+                    items:
+                      oneOf: [{$ref: "#/components/schemas/CustodyFile"}, {type: string}]
+          headers: *always
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404":
+          description: This node has no custodians.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - {$ref: "#/components/schemas/ErrorBody"}
+                  - {properties: {code: {enum: [not_found]}}}
+          headers: *always
+        "406": {$ref: "#/components/responses/NotAcceptable"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /custody/shares:
     post:
       tags: [custodians]
@@ -1059,11 +1125,12 @@ paths:
         In the envelope of the request: `DeltaRequest` or `SnapshotRequest` or `SnapshotPageRequest`
         or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimPageRequest` or
         `MembershipRequest` or `RotationRequest` or `OutageRequest` or `CallersRequest` or
+        `OriginRequest` or
         `MasterSecretRequest`.
         In that of the answer: `DeltaResponse` or `SnapshotResponse` or
         `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ClaimResponse` or
         `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or `OutageResponse` or
-        `CallersResponse` or `MasterSecretResponse`.
+        `CallersResponse` or `OriginResponse` or `MasterSecretResponse`.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
       parameters:
         - name: r
@@ -1100,6 +1167,7 @@ paths:
                 - {$ref: "#/components/schemas/RotationRequest"}
                 - {$ref: "#/components/schemas/OutageRequest"}
                 - {$ref: "#/components/schemas/CallersRequest"}
+                - {$ref: "#/components/schemas/OriginRequest"}
                 - {$ref: "#/components/schemas/MasterSecretRequest"}
         required: true
       responses:
@@ -1121,6 +1189,7 @@ paths:
                   - {$ref: "#/components/schemas/RotationResponse"}
                   - {$ref: "#/components/schemas/OutageResponse"}
                   - {$ref: "#/components/schemas/CallersResponse"}
+                  - {$ref: "#/components/schemas/OriginResponse"}
                   - {$ref: "#/components/schemas/MasterSecretResponse"}
           headers:
             <<: *always
@@ -3281,6 +3350,10 @@ components:
           $ref: "#/components/schemas/SealedSecret"
           description: Sealed for the key that the request brought
           type: object
+        origin_records:
+          description: The records of the secret's generations, the newest first
+          type: array
+          items: {$ref: "#/components/schemas/OriginRecord"}
         attestation:
           description: >-
             The document of the giver's TEE, in Base64, where the request had one. Its `nonce` is
@@ -3926,6 +3999,55 @@ components:
           $ref: "#/components/schemas/BoundAnswer"
           description: What the message belongs to.
         holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
+    OriginRecord:
+      description: >-
+        Proves which enclave image generated the newest generation of a secret. Anyone with an
+        enclave can write a valid record, so a verifier must compare the document's image.
+      type: object
+      required:
+        [chain_id, kms_registry, master_secret_hash, generation, previous_hash, signature, attestation]
+      properties:
+        chain_id: {description: The id of the chain, type: integer}
+        kms_registry: {description: "The address of `KMSRegistry`", type: string}
+        master_secret_hash: {description: The hash of the secret up to this generation, type: string}
+        generation: {description: The generation, type: integer, format: int32, minimum: 0, maximum: 63}
+        previous_hash:
+          description: The hash of the secret that the generation extends; null for generation 0
+          type: [string, "null"]
+        signature:
+          description: >-
+            The EIP-191 signature, by the document's `eth_addr`, of `NovaKMS:SecretOrigin` and the
+            five fields above, joined with colons. A missing previous hash is written as `none`
+          type: string
+        attestation:
+          description: >-
+            The generating enclave's attestation document, in Base64. Its certificates are checked
+            at the document's own time
+          type: string
+    OriginRequest:
+      description: >-
+        Asks for the origin records of the master secret. Sent only to a node that lists
+        `secret_origin` under `node.protocol`.
+      type: object
+      required: [type]
+      properties:
+        type: {description: "`secret_origin`", type: string, const: secret_origin}
+        sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    OriginResponse:
+      description: The origin records that the responder has.
+      type: object
+      required: [status]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        origin_records:
+          description: The records, the newest first; absent if there are none
+          type: array
+          items: {$ref: "#/components/schemas/OriginRecord"}
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     CallersRequest:
       description: >-
         Names the app instances that called recently, so that the receiver reads their permissions
@@ -4146,6 +4268,10 @@ components:
           $ref: "#/components/schemas/CustodyFile"
           description: The file that the share is of
           type: object
+        origin_records:
+          description: The records that the custodian's copy has, the newest first
+          type: array
+          items: {$ref: "#/components/schemas/OriginRecord"}
         at_ms:
           description: >-
             When it was sent, in Unix milliseconds; as near to the node's clock as the time of a
@@ -4444,6 +4570,10 @@ components:
           description: The images that may do neither
           type: array
           items: {type: string}
+        trust:
+          description: "`KMS_TRUST`, as the node reports it"
+          type: string
+          enum: [default, strict]
         legacy_handover:
           description: Whether an allowed image receives the secret without signing its key
           type: boolean

@@ -7,6 +7,7 @@ import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.WORD;
 import static io.novakms.admin.Shown.all;
 
+import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.config.TypedText;
 import io.novakms.model.SecretHash;
@@ -41,7 +42,7 @@ record RotationOperations(Rotations rotations, Gate gate, OperationRunner runner
                   proposal ->
                       proposal
                           .custodyFile()
-                          .map(file -> new String(file.bytes(), StandardCharsets.UTF_8))))
+                          .map(file -> new String(CustodyOrigins.copyOf(file, proposal.origins()), StandardCharsets.UTF_8))))
           .as("ProposalData");
 
   static final Shown<RotationCheck> CHECK =

@@ -8,7 +8,7 @@ public final class AttestationException extends Exception {
   private static final long serialVersionUID = 1L;
 
   /** A document that fails for the reason in {@code message}. */
-  AttestationException(String message) {
+  public AttestationException(String message) {
     super(message);
   }
 

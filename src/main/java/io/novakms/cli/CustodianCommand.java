@@ -1,5 +1,6 @@
 package io.novakms.cli;
 
+import io.novakms.tool.OriginCheck;
 import io.novakms.custodian.CustodianCommands;
 import io.novakms.tool.ClusterSettings;
 import java.net.URI;
@@ -26,10 +27,10 @@ import picocli.CommandLine.Parameters;
     },
     footer = "  nova-kms custodian check custody.json --key anna.pem")
 final class CustodianCommand {
-  private static final String FILE = "The custody file, from a node's /custody.";
+  private static final String FILE = "The custody file, from a node's /custody/copy.";
   private static final String KEY = "Your key file, from new-key.";
   private static final String RPC = "A JSON-RPC provider of the chain that you trust.";
-  private static final String CA = "Certificate authorities to trust besides Java's, in PEM.";
+  private static final String CA = "Certificate authorities to trust besides Java's, in PEM. Default: KMS_CA_FILE.";
 
   /** Runs one operation. */
   abstract static class Operation extends ToolCommand {
@@ -76,6 +77,12 @@ final class CustodianCommand {
             "Accept only this enclave image: PCR 0, 1 and 2 in hex, or the output of capsule-cli"
                 + " build or a file with it.")
     private String measurement;
+
+    @Option(names = OriginCheck.IMAGES, paramLabel = "PCRS", description = OriginCheck.IMAGES_HELP)
+    private String originMeasurement;
+
+    @Option(names = OriginCheck.WAIVER, description = OriginCheck.WAIVER_HELP)
+    private boolean allowsUnprovenOrigin;
 
     @Option(
         names = "--root",
@@ -128,7 +135,7 @@ final class CustodianCommand {
 
   @Command(
       name = "attest",
-      description = "Have a node prove which image runs in its enclave.",
+      description = "Have a node prove which image runs in its enclave, and which generated its secret.",
       footer = "  nova-kms custodian attest --node https://kms-1.example.com")
   static final class Attest extends Operation {
     @Mixin private NodeOptions node;

@@ -1,5 +1,8 @@
 package io.novakms.custodian;
 
+import java.util.List;
+import io.novakms.tool.OriginCheck;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.TypedPath;
@@ -39,12 +42,13 @@ public final class CustodianCommands {
   private final Clock clock;
   private final Supplier<ClusterSettings> settings;
   private final Report report;
+private ClusterSettings loaded;
   private final CryptoProviders crypto = CryptoProviders.available();
 
   /**
    * Prepares one command that reports on {@code terminal}.
    *
-   * @param settings supplies {@code KMS_TRUST}
+   * @param settings supplies {@code KMS_TRUST} and {@code KMS_CA_FILE}
    */
   public CustodianCommands(Terminal terminal, Clock clock, Supplier<ClusterSettings> settings) {
     this.settings = settings;
@@ -93,7 +97,7 @@ public final class CustodianCommands {
     Optional<Registry> registry =
         arguments
             .value(RPC)
-            .map(given -> Registry.read(file.cluster(), arguments.url(RPC), arguments.path(CA)));
+            .map(given -> Registry.read(file.cluster(), arguments.url(RPC), authorities(arguments)));
     report.file(file, registry);
     registry
         .flatMap(read -> read.objectionTo(file.cluster()))
@@ -112,33 +116,56 @@ public final class CustodianCommands {
   }
 
   private boolean attest(Arguments arguments) {
-    NodeClient node = new NodeClient(arguments.url(NODE), arguments.path(CA));
+    NodeClient node = new NodeClient(arguments.url(NODE), authorities(arguments));
     NodeClient.ReportedIdentity reported = node.status();
     report.line("node", reported.wallet());
     report.line("teePubkey", reported.key().hex());
-    return proof(arguments).show(node, reported).isPresent();
+    OriginProof origin = origin(arguments);
+return proof(arguments).show(node, reported).isPresent() && origin.showServedBy(node, reported.wallet());
   }
 
   private ImageProof proof(Arguments arguments) {
-    AttestationVerifier verifier =
-        arguments.value(ROOT, AttestationVerifier::new).orElseGet(AttestationVerifier::new);
+    
     Optional<Measurement> wanted = arguments.value(MEASUREMENT, Measurements::image);
-    return new ImageProof(verifier, wanted, crypto.random(), report);
+    return new ImageProof(verifier(arguments), wanted, crypto.random(), report);
+  }
+
+  private OriginProof origin(Arguments arguments) {
+    Optional<Measurement> running = arguments.value(MEASUREMENT, Measurements::image);
+    Optional<Measurement> earlier = arguments.value(OriginCheck.IMAGES, Measurements::image);
+    boolean isRequired = !arguments.has(OriginCheck.WAIVER) && (earlier.isPresent() || running.isPresent() && settings().isStrict());
+    List<Measurement> images = Stream.concat(running.stream(), earlier.stream()).toList();
+    return new OriginProof(new OriginCheck(verifier(arguments), images), isRequired, report);
+  }
+
+  private static AttestationVerifier verifier(Arguments arguments) {
+    return arguments.value(ROOT, AttestationVerifier::new).orElseGet(AttestationVerifier::new);
+  }
+
+  private Optional<Path> authorities(Arguments arguments) {
+    return arguments.path(CA).or(() -> settings().authorities());
+  }
+
+  /** Reads the settings once, because their file may be a pipe. */
+  private ClusterSettings settings() {
+    if (loaded == null) {
+      loaded = settings.get();
+    }
+    return loaded;
   }
 
   private boolean give(Arguments arguments) {
     Optional<String> warning =
         arguments.value(MEASUREMENT).isPresent()
             ? Optional.empty()
-            : Optional.of(UnnamedImage.SHARE.warningUnder(settings.get()));
-    CustodyFile file = file(arguments);
-    NodeClient node = new NodeClient(arguments.url(NODE), arguments.path(CA));
+            : Optional.of(UnnamedImage.SHARE.warningUnder(settings()));
+    SavedCopy copy = copy(arguments); NodeClient node = new NodeClient(arguments.url(NODE), authorities(arguments));
     URI rpc = arguments.url(RPC);
     CustodianKey key = key(arguments);
     Purpose purpose = arguments.has("--rehearse") ? Purpose.REHEARSE : Purpose.RECOVER;
     ShareDelivery giving =
         new ShareDelivery(
-            file, key, node, registry(file, rpc, arguments), proof(arguments), report, clock);
+            copy, key, node, registry(copy.file(), rpc, arguments), proof(arguments), origin(arguments), clock);
     return giving.give(purpose, warning, () -> arguments.has("--yes") || terminal.agrees());
   }
 
@@ -146,7 +173,7 @@ public final class CustodianCommands {
   private Registry registry(CustodyFile file, URI rpc, Arguments arguments) {
     Optional<Path> moved = arguments.path("--moved-to");
     if (moved.isEmpty()) {
-      return Registry.read(file.cluster(), rpc, arguments.path(CA));
+      return Registry.read(file.cluster(), rpc, authorities(arguments));
     }
     if (arguments.value(MEASUREMENT).isEmpty()) {
       throw new ToolException("--moved-to requires --measurement: nothing was sent");
@@ -154,13 +181,15 @@ public final class CustodianCommands {
     ClusterSettings target = ClusterSettings.of(moved, Optional.empty(), Map.of());
     report.line("moved to", "KMSRegistry " + target.kmsRegistry() + ", KMS app " + target.app());
     report.line("", "NovaAppRegistry " + target.appRegistry());
-    return Registry.readMoved(target, rpc, arguments.path(CA));
+    return Registry.readMoved(target, rpc, authorities(arguments));
   }
 
   private CustodyFile file(Arguments arguments) {
-    Path path = arguments.path(1, "FILE");
-    byte[] bytes = ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file");
-    return new CustodyFileReader(crypto).read(bytes);
+    return copy(arguments).file();
+  }
+
+  private SavedCopy copy(Arguments arguments) {
+    return SavedCopy.read(arguments.path(1, "FILE"), crypto);
   }
 
   private CustodianKey key(Arguments arguments) {

@@ -1,5 +1,6 @@
 package io.novakms.custodian;
 
+import io.novakms.tool.OriginCheck;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
@@ -37,13 +38,15 @@ public final class CustodianTool {
                                      --rehearse: to one that has it; --yes: do not ask
       With --measurement, the node must prove that it runs this image: PCR 0, 1 and 2.
       Leave it out only for nodes outside enclaves. KMS_TRUST=strict requires it for give.
+      --origin-measurement HEX names an earlier image that generated the master secret. With it or
+      KMS_TRUST=strict, the secret's origin must be proven, unless you add --allow-unproven-origin.
       --moved-to FILE names the settings of a cluster that moved to other contracts.
       --root SHA256 names the root certificate of emulated enclaves, in place of AWS's.
       --ca FILE names certificate authorities to trust besides Java's, in PEM.
       The password of KEYFILE is read from KMS_CUSTODIAN_PASSWORD, or asked for.""";
 
   private static final Set<String> WITH_VALUE =
-      Set.of("--key", "--node", "--rpc", "--measurement", "--root", "--ca", "--moved-to");
+      Set.of("--key", "--node", "--rpc", "--measurement", "--root", "--ca", "--moved-to", OriginCheck.IMAGES);
 
   private static final int DONE = 0;
   private static final int REFUSED = 1;
@@ -73,7 +76,7 @@ public final class CustodianTool {
       return DONE;
     }
     try {
-      Arguments arguments = Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes"), args);
+      Arguments arguments = Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes", OriginCheck.WAIVER), args);
       return new CustodianCommands(
               terminal,
               clock,

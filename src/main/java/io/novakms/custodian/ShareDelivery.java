@@ -1,5 +1,7 @@
 package io.novakms.custodian;
 
+import java.util.List;
+import io.novakms.attestation.OriginRecord;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
@@ -24,28 +26,26 @@ import java.util.function.BooleanSupplier;
  * that registered key.
  */
 final class ShareDelivery {
-  private final CustodyFile file;
+  private final SavedCopy copy;
+private final CustodyFile file;
   private final CustodianKey key;
   private final NodeClient node;
   private final Registry registry;
   private final ImageProof image;
-  private final Report report;
+  private final OriginProof origin;
+private final Report report;
   private final Clock clock;
 
-  ShareDelivery(
-      CustodyFile file,
+  ShareDelivery(SavedCopy copy,
       CustodianKey key,
       NodeClient node,
       Registry registry,
-      ImageProof image,
-      Report report,
-      Clock clock) {
-    this.file = file;
+      ImageProof image, OriginProof origin, Clock clock) { this.copy = copy; this.file = copy.file();
     this.key = key;
     this.node = node;
     this.registry = registry;
     this.image = image;
-    this.report = report;
+    this.origin = origin; this.report = origin.report();
     this.clock = clock;
   }
 
@@ -66,6 +66,7 @@ final class ShareDelivery {
         throw new ToolException(objection.get() + ": nothing was sent");
       }
       TeePublicKey receiver = receiver();
+List<OriginRecord> origins = origin.showOf(copy, node);
       CustodyEntry entry = key.entryIn(file);
       report.line("giver", entry.custodian().name() + ", share " + entry.index());
       report.line("purpose", purpose.word());
@@ -74,7 +75,7 @@ final class ShareDelivery {
         throw new ToolException("not confirmed: nothing was sent");
       }
       ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
-      return send(offer, receiver).show(report, image.isRequired());
+      return send(OriginRecord.addTo(offer.toJson(), origins), receiver).show(report, image.isRequired());
     } finally {
       share.destroy();
     }
@@ -111,8 +112,8 @@ final class ShareDelivery {
     }
   }
 
-  private ShareResponse send(ShareOffer offer, TeePublicKey receiver) {
-    ObjectNode envelope = key.seal(receiver, offer.toJson());
+  private ShareResponse send(ObjectNode offer, TeePublicKey receiver) {
+    ObjectNode envelope = key.seal(receiver, offer);
     NodeClient.Answer answer;
     try {
       answer = node.post(ShareOffer.ROUTE, envelope);

@@ -83,6 +83,7 @@ public final class Handovers {
   private final AttestationVerifier verifier;
   private final OwnImage own;
   private final ClusterTie tie;
+  private final OriginRecords origins;
   private final AuditLog audit;
   private final Clock clock;
   // Null before the first time. Two threads may ask at once, which does no harm.
@@ -123,6 +124,10 @@ public final class Handovers {
     this.proves = config.inEnclave() || policy.required();
     this.verifier = verifier;
     this.own = new OwnImage(tee, verifier, policy);
+    this.origins =
+        new OriginRecords(
+            new OriginRecords.Author(config.inEnclave(), tee, nonce -> own.document(nonce, tee.publicKey()), chainId, config.chain().kmsRegistry()),
+            verifier, signatures);
     this.audit = audit;
     this.clock = clock;
   }
@@ -130,6 +135,16 @@ public final class Handovers {
   /** Whether this node can have anything to prove or to judge: outside an enclave it may not. */
   public boolean isOn() {
     return proves || !policy.images().isEmpty() || policy.signer().isPresent();
+  }
+
+  /** Returns the origin records, which travel with the secret. */
+  public OriginRecords origins() {
+    return origins;
+  }
+
+  /** Returns whether {@code image} is a predecessor or refused, and so can't take part in a rotation. */
+  public boolean excludes(Measurement image) {
+    return rules.exclusion(image, Trust.HOLD).isPresent();
   }
 
   /** What operators see. */

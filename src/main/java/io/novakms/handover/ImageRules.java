@@ -55,6 +55,10 @@ final class ImageRules {
       // This image always signs, so the document was fetched by somebody else.
       return new Decision(Verdict.MISSING, UNSIGNED);
     }
+    if (policy.older().tiedOnly()) {
+      // Without the signature, anyone can supply a secret in the name of a running enclave.
+      return new Decision(Verdict.MISSING, UNSIGNED + ", which KMS_TRUST=strict requires");
+    }
     return trust == Trust.SUPPLY || policy.older().legacyHandover()
         ? new Decision(Verdict.ALLOWED, UNSIGNED + ", like a node of 1.1.0")
         : new Decision(

@@ -79,7 +79,8 @@ final class OwnImage {
     }
   }
 
-  private Optional<byte[]> document(byte[] nonce, TeePublicKey key) {
+  /** Returns a verified document; empty outside an enclave, and if the TEE fails. */
+  Optional<byte[]> document(byte[] nonce, TeePublicKey key) {
     try {
       Optional<byte[]> document = tee.attest(nonce, key);
       if (document.isPresent()) {

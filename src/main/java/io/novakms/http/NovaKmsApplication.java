@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import io.novakms.http.api.SecretOriginResource;
 import io.novakms.http.api.AdminResource;
 import io.novakms.http.api.AppsResource;
 import io.novakms.http.api.AttestationResource;
@@ -42,7 +43,7 @@ public class NovaKmsApplication extends Application {
         StatusResource.class,
         IdentityResource.class,
         AttestationResource.class,
-        ClusterKeyResource.class,
+        ClusterKeyResource.class, SecretOriginResource.class,
         NonceResource.class,
         NodesResource.class,
         DeriveResource.class,

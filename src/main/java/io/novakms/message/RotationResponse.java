@@ -43,6 +43,11 @@ public record RotationResponse(
         answer.path(MISSING_BYTES).asLong(0));
   }
 
+  /** Returns this response with {@code why} as its refusal, unless it has one. */
+  public RotationResponse refusing(RotationRefusal why) {
+    return new RotationResponse(custodians, candidate, state, refusal.or(() -> Optional.of(why)), missingBytes);
+  }
+
   /** Returns why the member refused, as the rest of a sentence that starts with its name. */
   public Optional<String> advice() {
     if (missingBytes > 0) {

@@ -7,6 +7,7 @@ import static io.novakms.node.Duty.When.SECRET_VERIFIED;
 import static io.novakms.node.Duty.When.TICK_BEGINS;
 import static io.novakms.node.Duty.When.TICK_ENDED;
 
+import io.novakms.secret.OriginExchange;
 import io.novakms.budget.LedgerSweeper;
 import io.novakms.handover.Handovers;
 import io.novakms.model.Scheduler;
@@ -52,7 +53,7 @@ public record NodeDuties(
     Custody custody,
     RotationTicks rotation,
     CreateOnlyKeys writeOnce,
-    Handovers handovers,
+    Handovers handovers, OriginExchange origins,
     DrainSwitch drainSwitch,
     Supplier<Maintenance> maintenance,
     Runnable handOver,
@@ -83,6 +84,7 @@ public record NodeDuties(
             new Duty(SECRET_VERIFIED, "settle claims", t -> claims.tick(t.secret(), t.members())),
             new Duty(SECRET_VERIFIED, "delete ended ledgers", t -> ledgers.tick(t.secret())),
             new Duty(SECRET_VERIFIED, "exchange recent callers", this::exchangeCallers),
+            new Duty(SECRET_VERIFIED, "complete the origin records", this::completeOrigins),
             new Duty(SECRET_VERIFIED, "load the journal and a snapshot", this::catchUp),
 
             // Steps 4 and 5: open the gate, and push.
@@ -112,6 +114,10 @@ public record NodeDuties(
 
   private void exchangeCallers(TickFindings tick) {
     outage.exchangeCallers(tick.secret(), tick.members());
+  }
+
+  private void completeOrigins(TickFindings tick) {
+    origins.tick(tick.secret(), tick.members());
   }
 
   private void catchUp(TickFindings tick) {

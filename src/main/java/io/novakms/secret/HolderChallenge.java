@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import io.novakms.model.Measurement;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
@@ -73,7 +74,7 @@ public record HolderChallenge(
             response -> {
               MasterSecret given = request.open(response);
               try {
-                return given.hash().equals(secret.hash()) && mayBeOlder(peer);
+                return given.hash().equals(secret.hash()) && mayBeOlder(request.provenImage());
               } finally {
                 given.destroy();
               }
@@ -86,9 +87,9 @@ public record HolderChallenge(
    * replace. If attestation is required, it therefore does not count for this node's own image,
    * which has better proofs.
    */
-  private boolean mayBeOlder(Peer peer) {
+  private boolean mayBeOlder(Optional<Measurement> proven) {
     HandoverSnapshot images = handovers.snapshot();
     return !images.policy().required()
-        || !images.of(peer.wallet()).flatMap(ProvenImage::image).equals(images.image());
+        || proven.isPresent() && images.image().isPresent() && !proven.equals(images.image());
   }
 }

@@ -1,5 +1,6 @@
 package io.novakms.secret;
 
+import io.novakms.handover.OriginRecords;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Reason;
@@ -43,6 +44,7 @@ public final class SecretBootstrap {
   private final Chain chain;
   private final SecretContinuity continuity;
   private final GenerationRule rule;
+  private final OriginRecords origins;
   private SecretHash logged;
 
   /**
@@ -53,6 +55,7 @@ public final class SecretBootstrap {
    * @param chain takes the hash
    * @param continuity says which secret to offer
    * @param search asks the other members
+   * @param origins records that this node generated a secret
    * @param ticker measures how long a member that holds a secret is waited for
    */
   public SecretBootstrap(
@@ -60,8 +63,8 @@ public final class SecretBootstrap {
       Tee tee,
       Chain chain,
       SecretContinuity continuity,
-      Search search,
-      Ticker ticker) {
+      Search search, OriginRecords origins, Ticker ticker) {
+ this.origins = origins;
     this.holder = holder;
     this.tee = tee;
     this.chain = chain;
@@ -91,11 +94,17 @@ public final class SecretBootstrap {
   }
 
   private SecretHash generate() {
-    SecretHash hash = holder.propose(() -> MasterSecret.of(tee.random(MasterSecret.BYTES)));
+    SecretHash hash = holder.propose(this::draw);
     if (continuity.choice().allowsNew()) {
       continuity.choice().use(hash);
     }
     return hash;
+  }
+
+  private MasterSecret draw() {
+    MasterSecret secret = MasterSecret.of(tee.random(MasterSecret.BYTES));
+    origins.generatedHere(secret);
+    return secret;
   }
 
   private NotYet submit(SecretHash hash, SecretHash own) {

@@ -1,5 +1,7 @@
 package io.novakms.secret;
 
+import io.novakms.model.Measurement;
+import io.novakms.attestation.OriginRecord;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.DecryptionException;
@@ -40,6 +42,7 @@ final class SecretRequest {
   // Of the request that is answered: the transport may prove one anew before.
   private volatile String signature = "";
   private volatile CompletableFuture<?> underWay;
+  private volatile Optional<Measurement> provenImage = Optional.empty();
 
   /** Asks {@code peer} now for {@code candidate}, or else for its current secret. */
   SecretRequest(
@@ -86,7 +89,8 @@ final class SecretRequest {
           candidate.isPresent()
               ? handovers.judgeCoordinator(terms, given.attestation())
               : handovers.judge(terms, given.attestation());
-      if (handovers.refuses(finding)) {
+      provenImage = finding.image();
+ if (handovers.refuses(finding)) {
         throw PeerException.unproven(
             "this node does not accept a secret from it: " + finding.text());
       }
@@ -98,11 +102,17 @@ final class SecretRequest {
       throw new PeerException(
           PeerException.Fault.TIMED_OUT, "this node could not read the chain's id", e);
     }
-    return secret.orElseThrow(
+    secret.ifPresent(opened -> handovers.origins().learn(opened, OriginRecord.listIn(inner)));
+ return secret.orElseThrow(
         () ->
             PeerException.unproven(
                 "it belongs to a cluster with another chain, registry or KMS_APP_ID. Sign each"
                     + " cluster's images with a certificate of its own"));
+  }
+
+  /** Returns the image that the peer proved in the response that {@link #open} has read. */
+  Optional<Measurement> provenImage() {
+    return provenImage;
   }
 
   /** Finds out first whether the peer looks at a proof. */

@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import io.novakms.attestation.OriginRecord;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SealedSecret;
@@ -60,7 +61,7 @@ public final class MasterSecretHandler implements SyncHandler {
                 given ->
                     handovers.prove(
                         HandoverRole.ANSWER, request.proof(), sealed.ephemeralPublicKey()));
-    return new MasterSecretResponse(sealed, proof).toJson();
+    return OriginRecord.addTo(new MasterSecretResponse(sealed, proof).toJson(), handovers.origins().of(secret));
   }
 
   private ProvenImage requireAllowed(SyncRequest request, MasterSecretRequest asked) {

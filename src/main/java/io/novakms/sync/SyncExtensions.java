@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import io.novakms.message.OriginRequest;
 import io.novakms.handover.Handovers;
 import io.novakms.message.CallerList;
 import io.novakms.message.ClaimRequest;
@@ -76,7 +77,7 @@ public final class SyncExtensions {
           OutageReport.EXTENSION,
           RotationRequest.EXTENSION,
           LedgerJson.EXTENSION,
-          CallerList.EXTENSION);
+          CallerList.EXTENSION, OriginRequest.TYPE);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -1,5 +1,7 @@
 package io.novakms.wiring;
 
+import io.novakms.secret.OriginExchange;
+import io.novakms.handover.OriginRecords;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.AttestedCallers;
 import io.novakms.auth.CallerAuthentication;
@@ -204,17 +206,14 @@ public final class NodeGraph implements AutoCloseable {
                 handovers,
                 custody,
                 access.audit,
-                registry.chain,
-                transport,
-                this::tickSoon),
-            config.peers().requestTimeout());
+                registry.chain, transport, health, this::tickSoon), config.peers().requestTimeout());
 
     this.gate = new Gate(clock, ticker, config.store().maxClockSkew());
     this.secrets =
         new SecretGraph(
             config.secret(),
             world,
-            new SecretGraph.Local(tee, secret, custody, disk, storage.journal, gate),
+            new SecretGraph.Local(tee, secret, custody, handovers.origins(), disk, storage.journal, gate),
             new SecretGraph.Cluster(registry.chain, peers, transport, health),
             rotation);
     this.grace =
@@ -357,6 +356,7 @@ public final class NodeGraph implements AutoCloseable {
         rotation.ticks,
         replication.createOnly,
         handovers,
+        new OriginExchange(origins(), transport, health::of, config.peers().requestTimeout(), scheduler, ticker),
         new DrainSwitch(world::drainSetting, access.audit::write),
         this::maintenance,
         () -> maintenance.removed(FLUSH),
@@ -460,6 +460,13 @@ public final class NodeGraph implements AutoCloseable {
   @Singleton
   public Custody custody() {
     return custody;
+  }
+
+  /** The records of which images generated the master secret. */
+  @Produces
+  @Singleton
+  public OriginRecords origins() {
+    return handovers.origins();
   }
 
   /** The apps' instances that have proven their image. */

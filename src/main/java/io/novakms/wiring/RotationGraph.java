@@ -1,5 +1,11 @@
 package io.novakms.wiring;
 
+import io.novakms.peer.PeerHealthMonitor;
+import io.novakms.peer.Probe;
+import io.novakms.message.RotationRefusal;
+import io.novakms.message.RotationResponse;
+import io.novakms.sync.SyncRequest;
+import io.novakms.message.OriginRequest;
 import io.novakms.audit.AuditLog;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.Handovers;
@@ -39,8 +45,7 @@ final class RotationGraph {
       Custody custody,
       AuditLog audit,
       Web3Chain chain,
-      PeerTransport transport,
-      Runnable tickNow) {}
+      PeerTransport transport, PeerHealthMonitor health, Runnable tickNow) {}
 
   RotationGraph(World world, Parts node, Duration requestTime) {
     this.fetch =
@@ -57,18 +62,26 @@ final class RotationGraph {
             candidates, node.tee()::wallet, node.tickNow(), world.scheduler(), world.ticker());
     this.member = new RotationMember(candidates, ticks, fetch, node.custody()::custodiansDigest);
     MemberPoll poll =
-        new MemberPoll(member, node.transport(), world.scheduler(), world.ticker(), requestTime);
+        new MemberPoll(member, node.transport(), node.handovers()::excludes, world.scheduler(), world.ticker(), requestTime);
     this.rotations =
         new Rotations(
-            candidates, ticks, poll, node.custody(), node.tee(), node.chain()::whyUnpayable);
+            candidates, ticks, poll, node.custody(), node.handovers().origins(), node.tee(), node.chain()::whyUnpayable);
     this.handlers =
         Map.of(
             MasterSecretRequest.TYPE,
             new MasterSecretHandler(node.sealing(), node.handovers(), candidates::secretFor),
+            OriginRequest.TYPE,
+            request -> OriginRequest.response(node.handovers().origins().of(request.secret().secret())),
             RotationRequest.TYPE,
-            request ->
-                member
-                    .answer(request.secret(), request.caller(), RotationRequest.of(request.inner()))
-                    .toJson());
+            request -> answer(node, request).toJson());
+  }
+
+  /** Tells a predecessor that checks the conditions that this node will not take its candidate. */
+  private RotationResponse answer(Parts node, SyncRequest request) {
+    RotationRequest step = RotationRequest.of(request.inner());
+    RotationResponse response = member.answer(request.secret(), request.caller(), step);
+    boolean isExcluded =
+        node.health().of(request.caller()).flatMap(Probe::status).flatMap(status -> status.details().image()).filter(node.handovers()::excludes).isPresent();
+    return step.action() == RotationRequest.Action.STATUS && isExcluded ? response.refusing(RotationRefusal.HANDOVER_REFUSED) : response;
   }
 }

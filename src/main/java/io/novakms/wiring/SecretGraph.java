@@ -1,5 +1,6 @@
 package io.novakms.wiring;
 
+import io.novakms.handover.OriginRecords;
 import io.novakms.config.KmsConfig;
 import io.novakms.journal.Disk;
 import io.novakms.journal.NodeJournal;
@@ -46,8 +47,7 @@ final class SecretGraph {
   record Local(
       Tee tee,
       MasterSecretHolder holder,
-      Custody custody,
-      Optional<Disk> disk,
+      Custody custody, OriginRecords origins, Optional<Disk> disk,
       Optional<NodeJournal> journal,
       Gate gate) {}
 
@@ -69,7 +69,7 @@ final class SecretGraph {
         new MasterSecretReconciler(
             node.holder(),
             new SecretBootstrap(
-                node.holder(), node.tee(), cluster.chain(), continuity, holders, world.ticker()),
+                node.holder(), node.tee(), cluster.chain(), continuity, holders, node.origins(), world.ticker()),
             continuity,
             rotation.fetch,
             this::reportsSecret,
@@ -80,7 +80,7 @@ final class SecretGraph {
   /** Returns the custody, whose file is copied to the node's disk if there is one. */
   private SecretListener custodians() {
     return node.disk()
-        .<SecretListener>map(disk -> new CustodyCopy(node.custody(), disk))
+        .<SecretListener>map(disk -> new CustodyCopy(node.custody(), node.origins(), disk))
         .orElse(node.custody());
   }
 

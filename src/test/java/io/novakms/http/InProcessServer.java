@@ -1,5 +1,6 @@
 package io.novakms.http;
 
+import io.novakms.handover.OriginRecords;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.ClientAddressResolver;
@@ -152,6 +153,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
               protected void configure() {
                 bindFactory(() -> node.config).to(KmsConfig.class);
                 bindFactory(() -> node.custody).to(Custody.class);
+bindFactory(() -> node.graph.origins()).to(OriginRecords.class);
                 bindFactory(() -> node.envelopes).to(Envelopes.class);
                 bindFactory(() -> node.audit).to(AuditLog.class);
                 bindFactory(() -> node.heart.gate()).to(Gate.class);

@@ -6,6 +6,7 @@ import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.testing.TestHandovers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -712,7 +713,7 @@ class NodeTickTest {
         TestSecrets.continuity(holder, tee.sealedSecrets(), mayGenerate, time);
     SecretBootstrap bootstrap =
         new SecretBootstrap(
-            holder, tee, chain, continuity, members -> Map.of(OTHER, statusOfOther()), time);
+            holder, tee, chain, continuity, members -> Map.of(OTHER, statusOfOther()), TestHandovers.off().origins(), time);
     SecretFetch fetch =
         TestSecrets.fetch(
             ScriptedPeers.answering((peer, body, mac, deadline) -> answer(body)),

@@ -3,6 +3,7 @@ package io.novakms.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.testing.TestHandovers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -268,7 +269,7 @@ class RecoveryTest {
               new PeerCache(tee::wallet, Members.KMS, new UrlPolicy(true, true), time, time, LEASE),
               new MasterSecretReconciler(
                   holder,
-                  new SecretBootstrap(holder, tee, chain, continuity, peers -> Map.of(), time),
+                  new SecretBootstrap(holder, tee, chain, continuity, peers -> Map.of(), TestHandovers.off().origins(), time),
                   continuity,
                   TestSecrets.fetch(
                       ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),

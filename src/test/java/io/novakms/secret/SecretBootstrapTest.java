@@ -4,6 +4,7 @@ import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.testing.TestHandovers;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig.Continuity;
@@ -196,7 +197,7 @@ class SecretBootstrapTest {
             new SecretHistory(holder, Optional.empty(), Optional.of(new FileDisk(data))),
             new SecretChoice(true, settings, time));
     FakeTee tee = new FakeTee(Members.wallet(1), KEY);
-    bootstrap = new SecretBootstrap(holder, tee, chain, continuity, this::search, time);
+    bootstrap = new SecretBootstrap(holder, tee, chain, continuity, this::search, TestHandovers.off().origins(), time);
   }
 
   private Reason advance() {

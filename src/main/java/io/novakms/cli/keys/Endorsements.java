@@ -30,13 +30,14 @@ import java.util.Optional;
 /**
  * What the current members say about a proof.
  *
+ * @param hash the master secret's hash on the chain
  * @param supporters the members that endorse its signer for the chain's current hash, with a latest
  *     generation that makes the key's generation acceptable
  * @param silent the number of members that gave no signed endorsement for that hash
  * @param latestGeneration the latest generation that all supporters have
  * @param objection why a member that endorses the signer does not support the key's generation
  */
-record Endorsements(
+record Endorsements(SecretHash hash,
     List<NodeAddress> supporters,
     int silent,
     int members,
@@ -72,7 +73,7 @@ record Endorsements(
             .ifPresentOrElse(objections::add, () -> supporters.put(node.get(), latest));
       }
     }
-    return new Endorsements(
+    return new Endorsements(hash,
         List.copyOf(supporters.keySet()),
         silent,
         members.size() + cluster.unknown().size(),

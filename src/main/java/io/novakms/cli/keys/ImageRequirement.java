@@ -1,5 +1,7 @@
 package io.novakms.cli.keys;
 
+import io.novakms.tool.OriginCheck;
+import java.util.stream.Stream;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.caller.NodeAddress;
@@ -20,30 +22,40 @@ import java.util.Optional;
  * a registry can list any wallet, but can't make that image endorse a key of their choice.
  *
  * @param images the accepted images, at least one
+ * @param origin accepts the same images, and those of {@code --origin-measurement}
  * @param authorities additional certificate authorities for TLS
  */
 record ImageRequirement(
-    List<Measurement> images, AttestationCheck check, Optional<Path> authorities) {
+    List<Measurement> images, AttestationCheck check, OriginCheck origin, Optional<Path> authorities) {
   /** A member and the accepted image that it has proven. */
   record Witness(NodeAddress node, Measurement image) {}
 
   /**
-   * Parses the values of {@code --measurement} and {@code --root}.
+   * Parses the values of {@code --measurement}, {@code --origin-measurement} and {@code --root}.
    *
    * @throws ToolException if one is invalid
    */
   static ImageRequirement parse(
-      List<String> measurements, Optional<String> root, Optional<Path> authorities) {
+      List<String> measurements, List<String> earlier, Optional<String> root, Optional<Path> authorities) {
     try {
       AttestationVerifier verifier =
           root.map(AttestationVerifier::new).orElseGet(AttestationVerifier::new);
-      return new ImageRequirement(
-          measurements.stream().map(Measurements::image).toList(),
-          new AttestationCheck(verifier, CryptoProviders.available().random()),
+      List<Measurement> running = measurements.stream().map(Measurements::image).toList();
+      List<Measurement> all = Stream.concat(running.stream(), earlier.stream().map(Measurements::image)).toList();
+      return new ImageRequirement(running,
+          new AttestationCheck(verifier, CryptoProviders.available().random()), new OriginCheck(verifier, all),
           authorities);
     } catch (IllegalArgumentException e) {
-      throw new ToolException("--measurement or --root is invalid: " + e.getMessage());
+      throw new ToolException((earlier.isEmpty() ? "--measurement" : "--measurement, " + OriginCheck.IMAGES) + " or --root is invalid: " + e.getMessage());
     }
+  }
+
+  /** Checks the origin of every generation from that of {@code key} to that of the cluster key. */
+  OriginCheck.Finding originOf(PublishedKey key, Endorsements endorsements) {
+    return origin.backTo(
+        key.statement().generation(),
+        new OriginCheck.Subject(key.chainId(), key.kmsRegistry(), endorsements.hash()),
+        endorsements.supporters().stream().map(node -> OriginCheck.at(new NodeClient(node.url(), authorities))).toList());
   }
 
   /**

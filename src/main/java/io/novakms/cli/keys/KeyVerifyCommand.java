@@ -1,5 +1,6 @@
 package io.novakms.cli.keys;
 
+import io.novakms.tool.OriginCheck;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
@@ -63,6 +64,12 @@ final class KeyVerifyCommand extends Subcommand {
               + " with the output of capsule-cli build. Repeat the option to accept several images.")
   private List<String> measurements = List.of();
 
+  @Option(names = OriginCheck.IMAGES, paramLabel = "PCRS", description = OriginCheck.IMAGES_HELP + " Repeat the option for several images.")
+  private List<String> originMeasurements = List.of();
+
+  @Option(names = OriginCheck.WAIVER, description = OriginCheck.WAIVER_HELP)
+  private boolean allowsUnprovenOrigin;
+
   @Option(
       names = "--root",
       paramLabel = "SHA256",
@@ -77,8 +84,10 @@ final class KeyVerifyCommand extends Subcommand {
     if (root != null && measurements.isEmpty()) {
       throw new ToolException("--root has no effect without --measurement");
     }
-    if (measurements.isEmpty()) {
-      output().progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
+    if (!originMeasurements.isEmpty() && measurements.isEmpty()) {
+      throw new ToolException(OriginCheck.IMAGES + " requires --measurement with the running image");
+    }
+    if (measurements.isEmpty()) { output().progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
     }
     PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
     AppKeyStatement statement = key.statement();
@@ -113,6 +122,9 @@ final class KeyVerifyCommand extends Subcommand {
             () -> {
               output().line("The proof is valid: " + String.join(", and ", grounds) + ".");
               key.describe(output());
+              if (json.has("origin")) {
+                output().line("Origin of the master secret: " + json.get("origin").asText() + ".");
+              }
             });
     return ExitCode.OK;
   }
@@ -148,7 +160,7 @@ final class KeyVerifyCommand extends Subcommand {
             .map(
                 given ->
                     ImageRequirement.parse(
-                        given, Optional.ofNullable(root), cluster.authorities()));
+                        given, originMeasurements, Optional.ofNullable(root), cluster.authorities()));
     Endorsements endorsements;
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       endorsements = ProofVerifier.verify(key, generations, cluster, nodes);
@@ -162,7 +174,20 @@ final class KeyVerifyCommand extends Subcommand {
     ImageRequirement.Witness witness = image.get().findAmong(endorsements);
     json.put("attested_node", witness.node().wallet().address())
         .put("measurement", witness.image().toString());
+    OriginCheck.Finding origin = image.get().originOf(key, endorsements);
+    json.put("origin_proven", origin.isProven()).put("origin", origin.text());
+    if (!origin.isProven()) {
+      refuseOrWarn(origin);
+    }
     return List.of(endorsements.toString(), "the endorser " + witness.node() + " proves the image");
+  }
+
+  private void refuseOrWarn(OriginCheck.Finding origin) {
+    if (!allowsUnprovenOrigin && (!originMeasurements.isEmpty() || cluster.settings().isStrict())) {
+      String reason = "the master secret's origin is " + origin.text() + ".\n" + OriginCheck.ADVICE;
+      throw origin.isUndecided() ? Endorsements.undecided(reason) : PublishedKey.invalid(reason);
+    }
+    output().progress("Warning: the master secret's origin is NOT PROVEN, so someone may know this key and the cluster key.");
   }
 
   /** Contains only what was verified, and no other member of the file. */

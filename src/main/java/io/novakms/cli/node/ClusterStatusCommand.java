@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
     footer = "  nova-kms cluster status --settings cluster.env")
 final class ClusterStatusCommand extends Subcommand {
   private static final List<String> COLUMNS =
-      List.of("wallet", "url", "state", "version", "generation", "values", "caught_up");
+      List.of("wallet", "url", "state", "version", "generation", "values", "caught_up", "trust");
 
   @Mixin private ClusterOptions cluster;
 
@@ -78,7 +78,8 @@ final class ClusterStatusCommand extends Subcommand {
     json.put("consent_command", member.consentCommand().orElse(null));
     json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
     json.set("version", status.path("node").get("version"));
-    json.put("generation", RotationView.generationOf(member).orElse(null));
+    json.set("trust", status.at("/node/attestation").get("trust"));
+json.put("generation", RotationView.generationOf(member).orElse(null));
     json.set("rotation", RotationView.rotationOf(member));
     json.set("values", status.path("data_store").get("total_keys"));
     return json.set("caught_up", status.path("node").get("vouches"));

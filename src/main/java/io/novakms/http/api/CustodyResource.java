@@ -1,5 +1,9 @@
 package io.novakms.http.api;
 
+import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.CustodyOrigins;
+import io.novakms.attestation.OriginRecord;
+import io.novakms.handover.OriginRecords;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
@@ -45,7 +49,8 @@ public class CustodyResource {
   private static final String ACTION = "custody.share";
 
   private final Custody custody;
-  private final Envelopes envelopes;
+  private final OriginRecords origins;
+private final Envelopes envelopes;
   private final Bindings bindings;
   private final RateLimits limits;
   private final AuditLog log;
@@ -53,13 +58,14 @@ public class CustodyResource {
 
   /** For the container's proxy, which calls no method of it. */
   public CustodyResource() {
-    this(null, null, null, null, null);
+    this(null, null, null, null, null, null);
   }
 
   /** A resource over {@code custody}. */
   @Inject
   public CustodyResource(
-      Custody custody, Envelopes envelopes, Bindings bindings, RateLimits limits, AuditLog log) {
+      Custody custody, OriginRecords origins, Envelopes envelopes, Bindings bindings, RateLimits limits, AuditLog log) {
+this.origins = origins;
     this.custody = custody;
     this.envelopes = envelopes;
     this.bindings = bindings;
@@ -74,6 +80,16 @@ public class CustodyResource {
     byte[] file = custody.requireFile().bytes();
     return Etags.answer(
         request, response, Etags.of(file), Response.ok(file, MediaType.APPLICATION_JSON_TYPE));
+  }
+
+  /** Returns the custody file with the origin records of its secret, as custodians should keep it. */
+  @GET
+  @Path("copy")
+  @PubliclyLimited
+  public Response copy() {
+    CustodyFile file = custody.requireFile();
+    byte[] copy = CustodyOrigins.copyOf(file, origins.from(file.cluster().secretHash()));
+    return Response.ok(copy, MediaType.APPLICATION_JSON_TYPE).build();
   }
 
   /**
@@ -105,7 +121,8 @@ public class CustodyResource {
     try {
       ShareOffer offer = ShareOffer.parse(opened.body(), files);
       verdict = custody.give(giver, offer);
-      audit(audit, offer, verdict);
+      origins.learn(offer.file().cluster().secretHash(), OriginRecord.listIn(opened.body()));
+audit(audit, offer, verdict);
     } catch (KmsException e) {
       audit.refused(e);
       return bindings.refusal(binding, giver, opened.field(), e).build();

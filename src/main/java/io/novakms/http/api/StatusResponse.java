@@ -106,7 +106,8 @@ public final class StatusResponse {
             .findFirst();
     return new Facts()
         .with("policy", policy.required() ? "require" : "observe")
-        .with("measurement", handover.image().map(Measurement::toString))
+        .with("trust", policy.older().tiedOnly() ? "strict" : "default")
+.with("measurement", handover.image().map(Measurement::toString))
         .with("problem", handover.problem())
         .with("allowed_measurements", texts(policy.images()))
         .with("allowed_signer", policy.signer().map(Pcr::hex))

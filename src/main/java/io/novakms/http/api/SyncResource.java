@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.message.OriginRequest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.AuthenticatedRequest;
@@ -51,7 +52,7 @@ public class SyncResource {
           ClaimRequest.LEDGER_CLAIM,
           ClaimRequest.LEDGER_ACCEPT,
           ClaimPageRequest.TYPE,
-          CallerList.TYPE,
+          CallerList.TYPE, OriginRequest.TYPE,
           OutageReport.TYPE);
 
   private final RequestGuard guard;

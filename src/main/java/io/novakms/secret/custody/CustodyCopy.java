@@ -1,5 +1,8 @@
 package io.novakms.secret.custody;
 
+import java.util.List;
+import io.novakms.attestation.OriginRecord;
+import io.novakms.handover.OriginRecords;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Disk;
 import io.novakms.journal.SmallFile;
@@ -21,12 +24,15 @@ public final class CustodyCopy implements SecretListener {
   private static final int NAMED_DIGITS = 16;
 
   private final Custody custody;
-  private final Disk disk;
+  private final OriginRecords origins;
+private final Disk disk;
   private CustodyFile kept;
+private List<OriginRecord> keptRecords = List.of();
   private boolean isReported;
 
   /** Copies the file of {@code custody} to {@code disk}, and tells it everything. */
-  public CustodyCopy(Custody custody, Disk disk) {
+  public CustodyCopy(Custody custody, OriginRecords origins, Disk disk) {
+this.origins = origins;
     this.custody = custody;
     this.disk = disk;
   }
@@ -34,7 +40,8 @@ public final class CustodyCopy implements SecretListener {
   @Override
   public void verified(VerifiedSecret secret) {
     custody.verified(secret);
-    custody.file().filter(file -> file != kept).ifPresent(this::keep);
+    List<OriginRecord> records = origins.from(secret.hash());
+    custody.file().filter(file -> file != kept || !records.equals(keptRecords)).ifPresent(file -> keep(file, records));
   }
 
   @Override
@@ -47,10 +54,11 @@ public final class CustodyCopy implements SecretListener {
     return "custody-" + hash.hex().substring(0, NAMED_DIGITS) + ".json";
   }
 
-  private void keep(CustodyFile file) {
+  private void keep(CustodyFile file, List<OriginRecord> records) {
     String name = name(file.cluster().secretHash());
     try {
-      new SmallFile(disk, name).write(file.bytes());
+      new SmallFile(disk, name).write(CustodyOrigins.copyOf(file, records));
+keptRecords = records;
       kept = file;
       isReported = false;
       LOG.log(Level.INFO, "wrote custody file {0} to {1} in KMS_DATA_DIR", file.digest(), name);

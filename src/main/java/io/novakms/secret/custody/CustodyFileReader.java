@@ -28,7 +28,7 @@ public final class CustodyFileReader {
   /** The longest copy, in bytes: layout and UTF-16 make a file longer. */
   public static final int MAX_COPY_BYTES = 4 * CustodyFile.MAX_BYTES;
 
-  private static final Pattern LAYOUT = Pattern.compile("[\\s\\p{Z}\\p{Cf}\\x{fffd}>=]+");
+  static final Pattern LAYOUT = Pattern.compile("[\\s\\p{Z}\\p{Cf}\\x{fffd}>=]+");
   private static final Pattern CURLY_QUOTES = Pattern.compile("[\\x{201c}-\\x{201f}]");
 
   private final Eip191 signatures;

@@ -1,5 +1,8 @@
 package io.novakms.secret.rotation;
 
+import io.novakms.model.Measurement;
+import io.novakms.peer.PeerStatus;
+import java.util.function.Predicate;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
 import io.novakms.model.Scheduler;
@@ -27,7 +30,8 @@ public final class MemberPoll {
 
   private final RotationMember self;
   private final PeerTransport transport;
-  private final Scheduler scheduler;
+  private final Predicate<Measurement> isExcluded;
+private final Scheduler scheduler;
   private final Ticker ticker;
   private final Duration time;
 
@@ -48,16 +52,20 @@ public final class MemberPoll {
     }
   }
 
-  /** Creates a poll; {@code requestTime} is the time limit of one request between nodes. */
+  /**
+   * Creates a poll.
+   *
+   * @param isExcluded says whether this node would refuse an image the candidate
+   * @param requestTime the time limit of one request between nodes
+   */
   public MemberPoll(
       RotationMember self,
-      PeerTransport transport,
-      Scheduler scheduler,
+      PeerTransport transport, Predicate<Measurement> isExcluded, Scheduler scheduler,
       Ticker ticker,
       Duration requestTime) {
     this.self = self;
     this.transport = transport;
-    this.scheduler = scheduler;
+    this.isExcluded = isExcluded; this.scheduler = scheduler;
     this.ticker = ticker;
     this.time = requestTime.multipliedBy(REQUESTS_PER_STEP);
   }
@@ -94,12 +102,21 @@ public final class MemberPoll {
                 status.protocol().contains(RotationRequest.EXTENSION)
                     ? transport
                         .sync(peer, request.toJson(), Optional.of(secret.syncMac()), time)
-                        .thenApply(answer -> Reply.of(peer.wallet(), RotationResponse.of(answer)))
+                        .thenApply(answer -> reply(peer, status, request, RotationResponse.of(answer)))
                     : CompletableFuture.completedFuture(
                         Reply.none(
                             peer.wallet(),
                             "does not support rotation: upgrade it to release 1.1.0 or later, or"
                                 + " remove it from the registry")));
+  }
+
+  /** The reported image is not signed. It only warns early of what the handover enforces. */
+  private Reply reply(Peer peer, PeerStatus status, RotationRequest request, RotationResponse response) {
+    if (request.action() == RotationRequest.Action.STATUS && status.details().image().filter(isExcluded).isPresent()) {
+      String why = "runs an image in KMS_PEER_PREDECESSORS or KMS_PEER_REFUSED, which must not get the new generation: replace it first";
+      return new Reply(peer.wallet(), Optional.of(response), Optional.of(about(peer.wallet(), why)));
+    }
+    return Reply.of(peer.wallet(), response);
   }
 
   private static String reason(Exception failure) {

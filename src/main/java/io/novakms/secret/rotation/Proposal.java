@@ -1,5 +1,7 @@
 package io.novakms.secret.rotation;
 
+import java.util.List;
+import io.novakms.attestation.OriginRecord;
 import io.novakms.secret.custody.CustodyFile;
 import java.util.Optional;
 
@@ -9,5 +11,6 @@ import java.util.Optional;
  * @param candidate its public facts
  * @param custodyFile the file that the operator must save before confirming the rotation; empty if
  *     the cluster has no custodians
+ * @param origins the origin records that belong into a saved copy of that file
  */
-public record Proposal(Candidate candidate, Optional<CustodyFile> custodyFile) {}
+public record Proposal(Candidate candidate, Optional<CustodyFile> custodyFile, List<OriginRecord> origins) {}

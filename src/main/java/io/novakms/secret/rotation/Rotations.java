@@ -1,5 +1,6 @@
 package io.novakms.secret.rotation;
 
+import io.novakms.handover.OriginRecords;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
@@ -27,6 +28,7 @@ public final class Rotations {
   private final RotationTicks ticks;
   private final MemberPoll members;
   private final Custody custody;
+  private final OriginRecords origins;
   private final Tee tee;
   private final Function<Wallet, Optional<String>> whyUnpayable;
 
@@ -38,14 +40,14 @@ public final class Rotations {
       Candidates candidates,
       RotationTicks ticks,
       MemberPoll members,
-      Custody custody,
-      Tee tee,
+      Custody custody, OriginRecords origins, Tee tee,
       Function<Wallet, Optional<String>> whyUnpayable) {
     this.candidates = candidates;
     this.ticks = ticks;
     this.members = members;
     this.custody = custody;
-    this.tee = tee;
+    this.origins = origins;
+this.tee = tee;
     this.whyUnpayable = whyUnpayable;
   }
 
@@ -79,7 +81,7 @@ public final class Rotations {
       requireNone(
           problems(view, new RotationRequest(Action.HOLD, hash, candidate.facts().recipients())));
       Proposal proposal =
-          new Proposal(candidate.facts(), custody.fileForCandidate(candidate.secret()));
+          new Proposal(candidate.facts(), custody.fileForCandidate(candidate.secret()), origins.from(hash.get()));
       proposed = hash.get();
       return proposal;
     } catch (KmsException e) {
@@ -92,7 +94,8 @@ public final class Rotations {
 
   private KeptCandidate create(ChainView view) {
     MasterSecret secret = view.secret().secret().rotated(tee.random(MasterSecret.BYTES));
-    Optional<RotationRefusal> refusal = candidates.hold(secret, view.members(), view.self());
+    origins.generatedHere(secret);
+Optional<RotationRefusal> refusal = candidates.hold(secret, view.members(), view.self());
     if (refusal.isPresent()) {
       throw new RotationRefusedException(MemberPoll.about(view.self(), refusal.get().advice()));
     }

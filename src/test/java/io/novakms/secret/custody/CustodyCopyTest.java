@@ -2,6 +2,7 @@ package io.novakms.secret.custody;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.TestHandovers;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.journal.FileDisk;
 import io.novakms.model.SecretHash;
@@ -87,7 +88,7 @@ class CustodyCopyTest {
             new MasterSecretHolder(),
             () -> {},
             new ManualTime());
-    copy = new CustodyCopy(custody, new FileDisk(directory));
+    copy = new CustodyCopy(custody, TestHandovers.off().origins(), new FileDisk(directory));
   }
 
   private Path path(SecretHash hash) {

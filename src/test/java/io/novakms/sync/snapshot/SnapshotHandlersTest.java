@@ -239,7 +239,7 @@ class SnapshotHandlersTest {
             "chain_grace",
             "generations",
             "budgets",
-            "recent_callers");
+            "recent_callers", "secret_origin");
   }
 
   private void assertBadRequest(ObjectNode fields) {

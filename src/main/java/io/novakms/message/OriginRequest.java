@@ -1,0 +1,23 @@
+package io.novakms.message;
+
+import java.util.List;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+import io.novakms.attestation.OriginRecord;
+/** Asks a member for the origin records of its master secret, and answers that request. */
+public final class OriginRequest {
+  /** The value of {@code type}, and the name of the extension under {@code node.protocol}. */
+  public static final String TYPE = "secret_origin";
+
+  private OriginRequest() {}
+
+  /** Returns the request as it goes into the envelope. */
+  public static ObjectNode request() {
+    return SyncJson.request(TYPE, Optional.empty());
+  }
+
+  /** Returns the response with {@code records}. */
+  public static ObjectNode response(List<OriginRecord> records) {
+    return OriginRecord.addTo(SyncJson.ok(), records);
+  }
+}
