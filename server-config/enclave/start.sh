@@ -45,6 +45,8 @@ export HTTP_PORT
 # Nobody in here is an operator, and all that comes in has the address of this machine.
 JMX_PORT=0
 export JMX_PORT
+# The settings are part of the image, so a node that refuses them ends the enclave, with status 78.
+set -- -Dkms.exit.on.invalid.settings=true "$@"
 exec sh "$payara/start-micro.sh" "-Xmx${JAVA_MAX_HEAP:-1g}" -XX:+ExitOnOutOfMemoryError "-Djava.io.tmpdir=$work/tmp" "$@" \
   -jar "$jar" \
   --prebootcommandfile "$payara/micro-preboot.asadmin" \

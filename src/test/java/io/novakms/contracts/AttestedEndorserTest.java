@@ -52,12 +52,21 @@ class AttestedEndorserTest {
     JsonNode verified = verify(known).json();
 
     assertThat(verified.get("attested_node")).isEqualTo(ProofCases.FILE.at("/wallets/c"));
-    assertThat(verified.get("cluster_key"))
+    assertThat(verified.get("origin").asText()).startsWith("NOT PROVEN");
+assertThat(verified.get("cluster_key"))
         .isEqualTo(ProofCases.proofOf(known).at("/proof/signer"));
   }
 
   @Test
-  void rejectsAnEndorserOutsideAnEnclave() {
+  void rejectsAGenuineEndorserIfTheOriginIsDemandedAndNotProven() {
+    ObjectNode known = ProofCases.named("all members endorse");
+    known.withObject("/members/2").put("image", "genuine");
+    cluster.arrange(known, servers::serve);
+
+    assertInvalid(cluster.command(known, "--measurement", GENUINE, "--origin-measurement", GENUINE, "--root", MemberServers.AUTHORITY.root()), "NOT PROVEN");
+  }
+
+  @Test void rejectsAnEndorserOutsideAnEnclave() {
     assertInvalid(verify(ProofCases.named(FORGERY)), "not in an enclave");
   }
 

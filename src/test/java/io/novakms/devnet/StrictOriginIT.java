@@ -61,7 +61,7 @@ class StrictOriginIT {
   void startTheChain() throws IOException {
     Devnet.Options usual = Devnet.Options.in(Path.of("target", "clusters", "StrictOriginIT"));
     
-    // The server is prepared for the WAR's content, so the copy is altered only afterwards.
+    
     war = Files.copy(usual.war(), files.resolve("nova-kms.war"));
     devnet = Devnet.start(new Devnet.Options(usual.directory(), war, Map.of("KMS_GATE_LEASE_SECONDS", "30"), false), Progress.SILENT);
     app = devnet.chain().registerApp("shop", Optional.empty(), Optional.empty());

@@ -3,6 +3,10 @@ package io.novakms.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.novakms.attestation.AttestationVerifier;
+import java.time.Clock;
+import io.novakms.config.KmsConfig;
+import io.novakms.testing.TestSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -96,7 +100,37 @@ class AttestedFetchTest {
   }
 
   @Test
-  void predecessorGivesTheSecretButNoCandidate() throws InterruptedException {
+  void strictNodeTakesNoSecretFromAPredecessorThatDoesNotSignItsKey() {
+    KmsConfig strict =
+        TestSettings.with(
+            Map.of("IN_ENCLAVE", "true", "KMS_TRUST", "strict", "KMS_PEER_ATTESTATION", "require", "KMS_PEER_SIGNER", NEXT.pcr8().hex(),
+                "KMS_SECRET_ORIGIN", TestSecrets.secret(3).hash().toString(), "KMS_PEER_PREDECESSORS", NEXT.measurement().toString()));
+    Handovers taker = TestHandovers.of(strict, new AttestationVerifier(AUTHORITY.root()), tee, Clock.systemUTC());
+    Wire wire = new Wire(giver("observe", NEXT));
+    assertThat(fetch(wire, taker).fetched()).isPresent();
+
+    wire.offer = terms -> Forgery.CHOSEN_KEY.offer(terms, AUTHORITY, NEXT);
+
+    assertThat(fetch(wire, taker).detail()).contains("did not sign the key", "KMS_TRUST=strict");
+    assertThat(fetch(wire, naming("KMS_PEER_PREDECESSORS")).fetched()).isPresent();
+  }
+
+  @Test
+  void originRecordsComeWithTheSecretAndWithACandidate() throws InterruptedException {
+    Handovers giver = giver("require", IMAGE);
+    Handovers taker = TestHandovers.of("require", AUTHORITY, tee);
+    giver.origins().generatedHere(TestSecrets.secret(3));
+    giver.origins().generatedHere(TestSecrets.secret(4));
+
+    fetch(new Wire(giver), taker);
+    assertThat(taker.origins().of(TestSecrets.secret(3))).hasSize(1).isEqualTo(giver.origins().of(TestSecrets.secret(3)));
+    assertThat(taker.origins().of(TestSecrets.secret(4))).isEmpty();
+
+    candidate(new Wire(giver), taker);
+    assertThat(taker.origins().of(TestSecrets.secret(4))).hasSize(1);
+  }
+
+  @Test void predecessorGivesTheSecretButNoCandidate() throws InterruptedException {
     Wire wire = new Wire(giver("observe", NEXT));
     Handovers successor = naming("KMS_PEER_PREDECESSORS");
 

@@ -44,16 +44,17 @@ public final class TestHandovers {
 
   /** Those of a node with {@code config} whose {@code tee} proves what it runs. */
   public static Handovers of(KmsConfig config, Tee tee, Clock clock) {
-    return new Handovers(
-        config,
-        tee,
-        config
+    return of(config, config
             .secret()
             .attestation()
             .root()
             .map(AttestationVerifier::new)
-            .orElseGet(AttestationVerifier::new),
-        new Eip191(CryptoProviders.available()),
+            .orElseGet(AttestationVerifier::new), tee, clock);
+  }
+
+  /** As above, with a verifier that the settings could not name, as under {@code KMS_TRUST=strict}. */
+  public static Handovers of(KmsConfig config, AttestationVerifier verifier, Tee tee, Clock clock) {
+    return new Handovers(config, tee, verifier, new Eip191(CryptoProviders.available()),
         new AuditLog(true, clock, System::nanoTime),
         clock,
         () -> BigInteger.ONE);

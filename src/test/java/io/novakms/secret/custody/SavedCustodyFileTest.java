@@ -2,6 +2,14 @@ package io.novakms.secret.custody;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.dev.capsule.AttestationAuthority;
+import java.math.BigInteger;
+import io.novakms.dev.capsule.EnclaveImage;
+import net.jqwik.api.Example;
+import java.util.Optional;
+import io.novakms.attestation.OriginRecord;
+import io.novakms.attestation.OriginStatement;
+import io.novakms.testing.TestOrigins;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -27,6 +35,10 @@ class SavedCustodyFileTest {
   private static final CustodyFile FILE =
       CustodyFiles.make(new TestCustodians().twoOfThree(), TestSecrets.verified(1));
 
+  private static final OriginRecord ORIGIN =
+      TestOrigins.record(AttestationAuthority.create(), EnclaveImage.named("first"),
+          new OriginStatement(BigInteger.ONE, FILE.cluster().kmsRegistry(), FILE.cluster().secretHash(), 0, Optional.empty()));
+
   private final CustodyFileReader reader = new CustodyFileReader(CustodyFiles.CRYPTO);
 
   @Property(tries = 100)
@@ -46,6 +58,24 @@ class SavedCustodyFileTest {
     byte[] copy = SavedText.of(mail, changes, encoding);
 
     assertThat(reader.read(copy).bytes()).isEqualTo(FILE.bytes());
+  }
+
+  @Property(tries = 30)
+  void copyKeepsItsFileAndItsOriginRecords(@ForAll Set<SavedText.Change> changes, @ForAll SavedText.Encoding encoding) throws Exception {
+    JsonNode saved = JSON.readTree(CustodyOrigins.copyOf(FILE, List.of(ORIGIN, ORIGIN)));
+    byte[] copy = SavedText.of("Here it is:\n" + saved.toPrettyString() + "\n", changes, encoding);
+
+    assertThat(reader.read(copy).bytes()).isEqualTo(FILE.bytes());
+    assertThat(CustodyOrigins.in(copy)).containsExactly(ORIGIN, ORIGIN);
+  }
+
+  @Example
+  void damagedOriginRecordLeavesTheFileUsable() {
+    String text = new String(CustodyOrigins.copyOf(FILE, List.of(ORIGIN)), StandardCharsets.UTF_8);
+    byte[] truncated = text.substring(0, text.length() - 100).getBytes(StandardCharsets.UTF_8);
+
+    assertThat(reader.read(truncated).bytes()).isEqualTo(FILE.bytes());
+    assertThat(CustodyOrigins.in(truncated)).isEmpty();
   }
 
   /** Whatever else happens to one character of it, its content never differs without a word. */
