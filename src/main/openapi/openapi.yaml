@@ -613,6 +613,12 @@ paths:
           description: "16 to 64 random bytes in hex."
           required: true
           schema: {pattern: "^([0-9a-f]{2}){16,64}$"}
+        - name: after_block
+          in: query
+          description: >-
+            For members that wait for this node's removal. The node refuses unless it has read the
+            registry at a later block, and signs `NovaKMS:Removed:<nonce>:<after_block>` instead.
+          schema: {pattern: "^[0-9]{1,18}$"}
       responses:
         "200":
           description: What was asked for.
@@ -2779,6 +2785,8 @@ components:
           description: The extensions between nodes that the responder supports.
           type: array
           items: {type: string}
+        journal: {description: Whether the responder keeps a journal., type: boolean}
+        vouches: {description: Whether the responder has caught up., type: boolean}
     SecretListRequest:
       description: >-
         One page of the list of secrets.

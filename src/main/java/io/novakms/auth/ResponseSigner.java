@@ -58,6 +58,11 @@ public final class ResponseSigner {
         identity, tee.sign(ProofOfPossession.identityMessage(nonce, identity.publicKey())));
   }
 
+  /** As {@link #identity}, but signs that this node has read its removal after {@code block}. */
+  public ProvenIdentity removal(String nonce, long block) {
+    return new ProvenIdentity(new TeeIdentity(tee.wallet(), tee.publicKey()), tee.sign(ProofOfPossession.removalMessage(nonce, block)));
+  }
+
   /** Returns the statement by which a cluster key certifies this node's two keys. */
   public NodeKeyStatement nodeKeys() {
     return new NodeKeyStatement(tee.wallet(), tee.publicKey());

@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import java.util.List;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
@@ -28,17 +29,17 @@ record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
     return any(PeerStatus::servesPeers);
   }
 
-  /** Whether one does that does not say that it lacks something; legacy members never do. */
-  boolean anyServesAll() {
-    return any(status -> status.servesPeers() && status.details().isCaughtUp().orElse(true));
+  /** Returns those that serve and do not say that they lack something; legacy members never do. */
+  List<Peer> servingAll() {
+    return members.peers().stream().filter(peer -> reports(peer, status -> status.servesPeers() && status.details().isCaughtUp().orElse(true))).toList();
   }
 
-  /** How many of {@code those} report that they have everything that a majority acknowledged. */
-  long caughtUp(Set<Wallet> those) {
+  /** Returns which of {@code those} report that they have everything that a majority acknowledged. */
+  List<Peer> caughtUp(Set<Wallet> those) {
     return members.peers().stream()
         .filter(peer -> those.contains(peer.wallet()))
         .filter(peer -> reports(peer, status -> status.details().isCaughtUp().orElse(false)))
-        .count();
+        .toList();
   }
 
   private boolean any(Predicate<PeerStatus> what) {

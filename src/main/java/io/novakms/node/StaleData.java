@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import java.util.List;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Disk;
 import io.novakms.journal.NodeJournal;
@@ -23,6 +24,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.ToLongBiFunction;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -75,13 +77,13 @@ public final class StaleData {
    * @param pull gets the data of the others
    * @param catchUp knows of which members an operator said that what they held is lost
    * @param probes the last status of a peer; empty where none came yet
-   */
-  public record Parts(
+   * @param confirmations returns how many of the given peers confirm, in sealed responses, that they have caught up
+ */ public record Parts(
       DataStore store,
       Optional<NodeJournal> journal,
       SnapshotPull pull,
       CatchUp catchUp,
-      Function<Wallet, Optional<Probe>> probes) {}
+      Function<Wallet, Optional<Probe>> probes, ToLongBiFunction<VerifiedSecret, List<Peer>> confirmations) {}
 
   /**
    * What is known of the node's membership before its first tick.
@@ -176,9 +178,8 @@ public final class StaleData {
     if (!others.areAsked()) {
       return awaiting(since + ": this node first asks whether the other members have caught up");
     }
-    if (others.anyServesAll()) {
-      return beginEmpty(secret, since);
-    }
+    List<Peer> complete = others.servingAll();
+if (!complete.isEmpty()) { return unconfirmed(secret, complete, 1, since).or(() -> beginEmpty(secret, since)); }
     return others.anyServes()
         ? keep(since + "; this node keeps its data, because no other member has caught up")
         : awaiting(since + ": this node needs the data of another member, but none serves yet");
@@ -191,7 +192,7 @@ public final class StaleData {
       return awaiting(age + ": this node first asks whether the other members have caught up");
     }
     return areEnoughCaughtUp(others)
-        ? beginEmpty(secret, age)
+        ? unconfirmed(secret, others, age).or(() -> beginEmpty(secret, age))
         : keep(age + "; it is read anyway, because too few other members have caught up");
   }
 
@@ -199,14 +200,13 @@ public final class StaleData {
    * Returns why the other members cannot replace an unread journal of an older generation; empty if
    * enough of them report that they have caught up.
    */
-  Optional<NotReady> withUnreadJournal(PeerSet members) {
+  Optional<NotReady> withUnreadJournal(VerifiedSecret secret, PeerSet members) {
     String unread = "this node's journal was not rewritten after a rotation of the master secret";
     PeerReports others = reported(members);
     if (!others.areAsked()) {
       return awaiting(unread + ": this node first asks whether the other members have caught up");
     }
-    if (areEnoughCaughtUp(others)) {
-      return Optional.empty();
+    if (areEnoughCaughtUp(others)) { return unconfirmed(secret, others, unread);
     }
     return Optional.of(
         new NotReady(
@@ -218,8 +218,28 @@ public final class StaleData {
   }
 
   private boolean areEnoughCaughtUp(PeerReports others) {
-    Set<Wallet> askable = parts.catchUp().members().map(Members::askable).orElse(Set.of());
-    return others.caughtUp(askable) >= new Majority(askable.size() + 1).recovery();
+    Set<Wallet> askable = askable();
+    return others.caughtUp(askable).size() >= needed(askable);
+  }
+
+  private Set<Wallet> askable() {
+    return parts.catchUp().members().map(Members::askable).orElse(Set.of());
+  }
+
+  private static int needed(Set<Wallet> askable) {
+    return new Majority(askable.size() + 1).recovery();
+  }
+
+  private Optional<NotReady> unconfirmed(VerifiedSecret secret, PeerReports others, String why) {
+    Set<Wallet> askable = askable();
+    return unconfirmed(secret, others.caughtUp(askable), needed(askable), why);
+  }
+
+  /** A front can forge a status, so no data is set aside before sealed responses confirm it. */
+  private Optional<NotReady> unconfirmed(VerifiedSecret secret, List<Peer> claimants, int needed, String why) {
+    return parts.confirmations().applyAsLong(secret, claimants) >= needed
+        ? Optional.empty()
+        : awaiting(why + ": this node waits for the other members to confirm that they have caught up");
   }
 
   private Optional<NotReady> beginEmpty(VerifiedSecret secret, String why) {

@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * The field {@code holder} in a sealed response of {@code /sync}: the responder's proof that it
- * holds the master secret, and the extensions that it supports.
+ * holds the master secret, the extensions that it supports, and those facts of its status on which
+ * the safety of data depends.
  *
  * <p>The HMAC covers the responder's wallet and the request's signature, so it fits no other member
  * and no other request. The envelope ties it to the responder's key and to the rest of the body.
@@ -22,7 +23,25 @@ public final class HolderStatement {
   private static final String MAC = "mac";
   private static final String PROTOCOL = "protocol";
 
+  private static final String JOURNAL = "journal";
+  private static final String VOUCHES = "vouches";
+
   private HolderStatement() {}
+
+  /** What a member states about itself: whether it keeps a journal, and whether it has caught up. */
+  public record State(boolean keepsJournal, boolean isCaughtUp) {}
+
+  /** Adds {@code state} to the statement that {@link #write} has added to {@code response}. */
+  public static void add(ObjectNode response, State state) {
+    response.withObjectProperty(FIELD).put(JOURNAL, state.keepsJournal()).put(VOUCHES, state.isCaughtUp());
+  }
+
+  /** Returns the state in {@code response}; empty if its sender is older than release 1.4.0. */
+  public static Optional<State> state(JsonNode response) {
+    JsonNode journal = response.path(FIELD).path(JOURNAL);
+    JsonNode vouches = response.path(FIELD).path(VOUCHES);
+    return journal.isBoolean() && vouches.isBoolean() ? Optional.of(new State(journal.booleanValue(), vouches.booleanValue())) : Optional.empty();
+  }
 
   /**
    * Adds the statement to {@code response}.

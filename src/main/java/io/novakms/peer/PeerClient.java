@@ -132,15 +132,18 @@ public final class PeerClient implements PeerTransport {
   }
 
   @Override
-  public CompletableFuture<Boolean> isUnregistered(Peer peer) {
+  public CompletableFuture<Removal> removal(Peer peer, long block) {
     String nonce = proof.unique();
-    return document(peer, "/identity?nonce=" + nonce)
-        .thenApply(
-            identity ->
-                proof.isBy(
-                    peer.wallet(),
-                    ProofOfPossession.identityMessage(nonce, peer.publicKey()),
-                    identity.path("signature").asText()));
+    return document(peer, "/identity?nonce=" + nonce + "&after_block=" + block)
+        .thenApply(identity -> removal(peer, nonce, block, identity.path("signature").asText()));
+  }
+
+  private Removal removal(Peer peer, String nonce, long block, String signature) {
+    if (proof.isBy(peer.wallet(), ProofOfPossession.removalMessage(nonce, block), signature)) {
+      return Removal.AFTER_THE_BLOCK;
+    }
+    String identity = ProofOfPossession.identityMessage(nonce, peer.publicKey());
+    return proof.isBy(peer.wallet(), identity, signature) ? Removal.AT_SOME_BLOCK : Removal.UNSIGNED;
   }
 
   private CompletableFuture<JsonNode> document(Peer peer, String route) {

@@ -26,7 +26,6 @@ import java.util.stream.StreamSupport;
  *     is not given
  * @param image {@code node.attestation.measurement}: the image that it runs, which proves nothing
  * @param restrictsSecret whether it says that it gives the master secret only to proven keys
- * @param isWithoutJournal whether {@code node.journal_state} says that it keeps no journal
  */
 public record PeerDetails(
     Optional<String> reason,
@@ -37,8 +36,7 @@ public record PeerDetails(
     OptionalLong keys,
     boolean takesWrites,
     Optional<Measurement> image,
-    boolean restrictsSecret,
-    boolean isWithoutJournal) {
+    boolean restrictsSecret) {
   /** The longest list of members that is written and read; a longer one is left out. */
   public static final int MAX_SEEN = 256;
 
@@ -52,9 +50,7 @@ public record PeerDetails(
           Optional.empty(),
           OptionalLong.empty(),
           false,
-          Optional.empty(),
-          false,
-          false);
+          Optional.empty(), false);
 
   /** Takes a copy that can't change. */
   public PeerDetails {
@@ -74,8 +70,7 @@ public record PeerDetails(
         number(status.path("data_store").path("total_keys")),
         node.path("takes_writes").asBoolean(false),
         image(node.path("attestation").path("measurement")),
-        SecretAccess.isRestrictedAt(node),
-        node.path("journal_state").asText().equals("off"));
+        SecretAccess.isRestrictedAt(node));
   }
 
   private static Optional<Measurement> image(JsonNode text) {

@@ -31,13 +31,12 @@ public interface PeerTransport {
   }
 
   /**
-   * Returns whether the peer's wallet signs a fresh challenge at {@code GET /identity}, which a
-   * node does only while its own reading of the registry does not list it.
+   * Returns what the peer's wallet signs for a fresh challenge at {@code GET /identity}, which a
+   * node answers only while its own reading of the registry, after {@code block}, does not list it.
    *
    * @return fails with a {@link PeerException} if the peer refuses or does not respond
    */
-  default CompletableFuture<Boolean> isUnregistered(Peer peer) {
-    return CompletableFuture.completedFuture(false);
+  default CompletableFuture<Removal> removal(Peer peer, long block) { return CompletableFuture.completedFuture(Removal.UNSIGNED);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.novakms.sync;
 
+import java.util.function.Function;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -59,8 +60,9 @@ public final class HolderProofs {
    * the response.
    *
    * @param handler must handle a type whose HMAC {@link SyncService} has checked
+   * @param state returns what this node states about itself under a secret
    */
-  public SyncHandler around(SyncHandler handler) {
+ public SyncHandler around(SyncHandler handler, Function<VerifiedSecret, HolderStatement.State> state) {
     return request -> {
       SyncMac mac = request.secret().syncMac();
       peers
@@ -71,6 +73,7 @@ public final class HolderProofs {
       ObjectNode response = handler.answer(request);
       if (Binding.coversQuery(request.inner())) {
         HolderStatement.write(response, mac, self.get(), request.proof(), SyncExtensions.NAMES);
+HolderStatement.add(response, state.apply(request.secret()));
       }
       return response;
     };

@@ -74,8 +74,10 @@ public final class ProvenTransport implements PeerTransport {
   }
 
   @Override
-  public CompletableFuture<Boolean> isUnregistered(Peer peer) {
-    return client.isUnregistered(peer);
+  public CompletableFuture<Removal> removal(Peer peer, long block) {
+    // A front could drop the block from the request, to make the member look like an older one.
+    boolean isOlder = extensions.of(peer).filter(names -> !names.contains(SyncExtensions.SIGNED_REMOVAL)).isPresent();
+    return client.removal(peer, block).thenApply(said -> said == Removal.AT_SOME_BLOCK && !isOlder ? Removal.UNSIGNED : said);
   }
 
   /** Sends a push without records, which every release answers. */
@@ -85,10 +87,12 @@ public final class ProvenTransport implements PeerTransport {
     if (mac.isEmpty() || !status.hasSecret() || isConfirmed) {
       return CompletableFuture.completedFuture(null);
     }
-    DeltaRequest empty =
-        new DeltaRequest(
-            Optional.of(self.get()), RecordData.of(List.of()), false, Optional.empty());
-    return sync(peer, MembershipJson.withDigest(empty.toJson(), NO_DIGEST), mac, requestTime);
+    return sync(peer, emptyPush(self.get()), mac, requestTime); }
+
+  /** Returns a request that changes nothing, to obtain a sealed response. */
+  static ObjectNode emptyPush(Wallet sender) {
+    DeltaRequest empty = new DeltaRequest(Optional.of(sender), RecordData.of(List.of()), false, Optional.empty());
+    return MembershipJson.withDigest(empty.toJson(), NO_DIGEST);
   }
 
   @Override

@@ -61,7 +61,10 @@ public final class SyncExtensions {
    */
   public static final long MOST_BYTES_OF_OTHERS = 2 << 20;
 
-  /** All of them, for {@code node.protocol} in {@code /status}. */
+  /** The parameter {@code after_block} of {@code GET /identity}. */
+ public static final String SIGNED_REMOVAL = "signed_removal";
+
+/** All of them, for {@code node.protocol} in {@code /status}. */
   public static final List<String> NAMES =
       List.of(
           SNAPSHOT_PAGE,
@@ -77,7 +80,7 @@ public final class SyncExtensions {
           OutageReport.EXTENSION,
           RotationRequest.EXTENSION,
           LedgerJson.EXTENSION,
-          CallerList.EXTENSION, OriginRequest.TYPE);
+          CallerList.EXTENSION, OriginRequest.TYPE, SIGNED_REMOVAL);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -1,5 +1,6 @@
 package io.novakms.wiring;
 
+import io.novakms.sync.CaughtUpPoll;
 import io.novakms.secret.OriginExchange;
 import io.novakms.handover.OriginRecords;
 import io.novakms.audit.AuditLog;
@@ -245,7 +246,8 @@ public final class NodeGraph implements AutoCloseable {
     this.stale =
         new StaleData(
             new StaleData.Parts(
-                storage.store, storage.journal, replication.pull, replication.catchUp, health::of),
+                storage.store, storage.journal, replication.pull, replication.catchUp, health::of,
+ new CaughtUpPoll(transport, tee::wallet, scheduler, config.peers().requestTimeout())::confirmations),
             config.writes().concern(),
             config.store().tombstoneRetention(),
             storage.forgetting,

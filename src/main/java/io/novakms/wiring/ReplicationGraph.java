@@ -1,5 +1,9 @@
 package io.novakms.wiring;
 
+import java.util.function.Function;
+import io.novakms.peer.HolderStatement;
+import io.novakms.sync.claim.MemberJournals;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.journal.DurableLog;
@@ -140,7 +144,8 @@ public final class ReplicationGraph {
                 ticker),
             config.tick().lease());
     ClaimCapableMembers capable = new ClaimCapableMembers(health::confirmed);
-    MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capable);
+    MemberJournals journals = new MemberJournals(cluster.peers()::current, health::confirmed);
+MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capable, journals);
     this.context =
         new SyncContext(
             local.wallet(),
@@ -170,7 +175,7 @@ public final class ReplicationGraph {
             intake,
             push,
             new Claims.Surroundings(
-                cluster.peers()::current, health::confirmed, capable, clock, world.random()),
+                cluster.peers()::current, health::confirmed, capable, journals, clock, world.random()),
             config);
     this.claims = new ClaimedWrites(keptClaims, writes, local.hasDisk(), config.writes());
     this.createOnly = new CreateOnlyKeys(config.writes(), claims);
@@ -216,10 +221,12 @@ public final class ReplicationGraph {
     handlers.put(MembershipReport.TYPE, membership::answer);
     handlers.replaceAll((type, handler) -> gossip.around(handler));
     handlers.putAll(secretHandlers);
+    Function<VerifiedSecret, HolderStatement.State> state =
+        secret -> new HolderStatement.State(local.hasDisk(), catchUp.caughtUpView(secret.hash()).isPresent());
     // Only the request for the secret comes without an HMAC, so it proves nothing.
     handlers.replaceAll(
         (type, handler) ->
-            type.equals(MasterSecretRequest.TYPE) ? handler : cluster.proofs().around(handler));
+            type.equals(MasterSecretRequest.TYPE) ? handler : cluster.proofs().around(handler, state));
     this.sync = new SyncService(world.substitutes().handlers(handlers));
   }
 

@@ -300,9 +300,7 @@ class ConsoleRouteTest extends ServedNode {
             Optional.of(true),
             OptionalLong.empty(),
             false,
-            Optional.empty(),
-            false,
-            false);
+            Optional.empty(), false);
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =
         new PeerStatus(

@@ -3,6 +3,8 @@ package io.novakms.http;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.testing.Members;
+import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
@@ -24,6 +26,19 @@ class IdentityRouteTest extends ServedNode {
     String signature = reported.path("signature").asText();
     assertThat(new Eip191(CryptoProviders.available()).recover(signed, signature))
         .isEqualTo(node.tee.wallet());
+  }
+
+  @Test
+  void removalIsSignedOnlyForABlockThatTheNodeHasPassed() {
+    String route = "/identity?nonce=" + NONCE + "&after_block=";
+    assertRefused(http.send("GET", route + 0), 403, "forbidden");
+    node.peers.refresh(Members.snapshot(42, Optional.of(node.secret.hash())));
+
+    String signature = get(route + 41).path("signature").asText();
+
+    assertThat(new Eip191(CryptoProviders.available()).recover("NovaKMS:Removed:" + NONCE + ":41", signature)).isEqualTo(node.tee.wallet());
+    assertRefused(http.send("GET", route + 42), 403, "forbidden");
+    assertRefused(http.send("GET", route + "-1"), 400, "bad_request");
   }
 
   /** The TEE of a node that serves is not for strangers. */

@@ -45,7 +45,8 @@ class StaleDataTest {
   private final Replica b = cluster.get(1);
   private final Replica c = cluster.get(2);
   private StaleData stale;
-  private boolean isAsked = true;
+  private boolean areStatusesForged;
+private boolean isAsked = true;
   private WriteConcern concern = WriteConcern.MAJORITY;
 
   @BeforeEach
@@ -368,6 +369,18 @@ class StaleDataTest {
     assertThat(c.contents()).hasSize(2);
   }
 
+  @Test
+  void statusThatNoSealedResponseConfirmsSetsNothingAside() {
+    outForLong();
+    areStatusesForged = true;
+
+    assertThat(comeBack().orElseThrow().detail()).contains("to confirm that they have caught up");
+
+    areStatusesForged = false;
+    assertThat(comeBack()).isEmpty();
+    assertThat(c.contents()).isEmpty();
+  }
+
   private void assertComesBackWithWhatItHas() {
     assertThat(comeBack()).isEmpty();
     assertThat(c.contents()).hasSize(2);
@@ -386,7 +399,7 @@ class StaleDataTest {
   }
 
   private StaleData.Parts parts() {
-    return new StaleData.Parts(c.store, Optional.empty(), c.pull, c.catchUp, this::probe);
+    return new StaleData.Parts(c.store, Optional.empty(), c.pull, c.catchUp, this::probe, (secret, peers) -> areStatusesForged ? 0 : peers.size());
   }
 
   private Optional<Probe> probe(Wallet peer) {

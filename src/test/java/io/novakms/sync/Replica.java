@@ -326,9 +326,7 @@ public final class Replica implements FakeNetwork.Host {
         Optional.empty(),
         OptionalLong.empty(),
         false,
-        Optional.empty(),
-        false,
-        false);
+        Optional.empty(), false);
   }
 
   private List<String> protocol() {

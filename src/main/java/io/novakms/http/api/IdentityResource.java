@@ -1,5 +1,6 @@
 package io.novakms.http.api;
 
+import io.novakms.node.NodeSnapshot;
 import io.novakms.auth.ResponseSigner.ProvenIdentity;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.http.guard.RequestGuard;
@@ -27,7 +28,9 @@ import java.util.regex.Pattern;
 public class IdentityResource {
   private static final Pattern NONCES = Pattern.compile("([0-9a-f]{2}){16,64}+");
 
-  private final RequestGuard guard;
+  private static final Pattern BLOCKS = Pattern.compile("[0-9]{1,18}");
+
+private final RequestGuard guard;
   private final NodeObserver observer;
 
   /** Who this node is, proven by its wallet. */
@@ -47,18 +50,30 @@ public class IdentityResource {
 
   /** The node's keys, signed for just this question. */
   @GET
-  public IdentityResponse identity(@QueryParam("nonce") String nonce) {
+  public IdentityResponse identity(@QueryParam("nonce") String nonce, @QueryParam("after_block") String afterBlock) {
     if (nonce == null || !NONCES.matcher(nonce).matches()) {
       throw new KmsException(Kind.BAD_REQUEST, "'nonce' has to be 16 to 64 bytes in hex");
     }
-    if (observer.snapshot().isOperator()) {
+    NodeSnapshot now = observer.snapshot();
+if (now.isOperator()) {
       throw new KmsException(
           Kind.FORBIDDEN, "this node is registered: the registry has its wallet and teePubkey");
     }
-    ProvenIdentity proven = guard.identity(nonce);
+    ProvenIdentity proven = afterBlock == null ? guard.identity(nonce) : guard.removal(nonce, passed(afterBlock, now));
     return new IdentityResponse(
         proven.identity().wallet().address(),
         proven.identity().publicKey().hex(),
-        proven.signature());
+        proven.signature()); }
+
+  /** Returns the number {@code block}, if this node has read the registry at a later block. */
+  private static long passed(String block, NodeSnapshot now) {
+    if (!BLOCKS.matcher(block).matches()) {
+      throw new KmsException(Kind.BAD_REQUEST, "'after_block' must be a block number in decimal");
+    }
+    long number = Long.parseLong(block);
+    if (now.members().block().filter(read -> read.number() > number).isEmpty()) {
+      throw new KmsException(Kind.FORBIDDEN, "this node has not read the registry after block " + number);
+    }
+    return number;
   }
 }

@@ -90,6 +90,11 @@ public class RequestGuard {
     return signer.identity(nonce);
   }
 
+  /** Proves to a member that this node has left; see {@link ResponseSigner#removal}. */
+  public ProvenIdentity removal(String nonce, long block) {
+    return signer.removal(nonce, block);
+  }
+
   /** Proves to anyone what this node runs; see {@link ResponseSigner#attestation}. */
   public Optional<ResponseSigner.AttestedKey> attestation(byte[] nonce) {
     return signer.attestation(nonce);

@@ -80,8 +80,7 @@ public final class Claims {
   public record Surroundings(
       Supplier<PeerSet> peers,
       Function<Wallet, Optional<Probe>> lastProbe,
-      ClaimCapableMembers capable,
-      Clock clock,
+      ClaimCapableMembers capable, MemberJournals journals, Clock clock,
       RandomGenerator random) {}
 
   /**
@@ -117,7 +116,7 @@ public final class Claims {
         new ClaimMember(
             store, intake, context.catchUp(), incarnations, memory, recovery, clock, ahead);
     this.ledgerMembers = new LedgerMembers(around.lastProbe());
-    this.journals = new MemberJournals(around.peers(), around.lastProbe());
+    this.journals = around.journals();
     this.network =
         new ClaimNetwork(
             context,

@@ -1,5 +1,7 @@
 package io.novakms.sync.claim;
 
+import io.novakms.peer.HolderStatement;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
@@ -15,17 +17,18 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * What the other members' statuses say about their journals. A status is not signed, but a host
- * that forges it could as well withhold the journal. Thread-safe.
+ * What the other members say about their journals. That a member keeps none lets writes skip a wait,
+ * so it counts only in a sealed response. The unsigned status supplies only advice. Thread-safe.
  */
-final class MemberJournals {
+public final class MemberJournals {
   private final Supplier<PeerSet> peers;
   private final Function<Wallet, Optional<Probe>> lastProbe;
 
   /** Remembered, so that a member that is down does not slow down a cluster without journals. */
   private final Set<Wallet> withoutJournal = ConcurrentHashMap.newKeySet();
 
-  MemberJournals(Supplier<PeerSet> peers, Function<Wallet, Optional<Probe>> lastProbe) {
+  /** Creates the knowledge of a node that no member has answered yet. */
+ public MemberJournals(Supplier<PeerSet> peers, Function<Wallet, Optional<Probe>> lastProbe) {
     this.peers = peers;
     this.lastProbe = lastProbe;
   }
@@ -34,18 +37,12 @@ final class MemberJournals {
   boolean mayExist() {
     Set<Wallet> members = peers.get().wallets();
     withoutJournal.retainAll(members);
-    for (Wallet member : members) {
-      details(member).ifPresent(said -> note(member, said));
-    }
+    
     return !withoutJournal.containsAll(members);
   }
 
-  private void note(Wallet member, PeerDetails said) {
-    if (said.isWithoutJournal()) {
-      withoutJournal.add(member);
-    } else {
-      withoutJournal.remove(member);
-    }
+  /** Notes a sealed response. A member of an older release states nothing, and may keep a journal. */
+ public void told(Peer peer, JsonNode response) { if (HolderStatement.state(response).filter(state -> !state.keepsJournal()).isPresent()) { withoutJournal.add(peer.wallet()); } else { withoutJournal.remove(peer.wallet()); }
   }
 
   /** See {@link io.novakms.sync.ClaimedKeys#awaitedConsent}. */

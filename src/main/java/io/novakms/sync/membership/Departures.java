@@ -1,5 +1,6 @@
 package io.novakms.sync.membership;
 
+import io.novakms.peer.Removal;
 import io.novakms.message.MembershipJson;
 import io.novakms.message.MembershipReport;
 import io.novakms.model.Reason;
@@ -121,19 +122,16 @@ public final class Departures {
 
   /** Nobody signs a status, so the member's wallet must confirm it. */
   private CompletableFuture<Boolean> confirmsRemoval(Peer peer, MembershipReport report) {
-    return transport
-        .status(peer)
+    long lastListed = report.log().former().stream().mapToLong(old -> old.seenAt().block()).max().orElse(0);
+    return transport.status(peer)
         .thenCompose(
             status ->
-                hasLeft(status, report)
-                    ? transport.isUnregistered(peer)
+                hasLeft(status, lastListed) ? transport.removal(peer, lastListed).thenApply(said -> said != Removal.UNSIGNED)
                     : CompletableFuture.completedFuture(false));
   }
 
   /** A node whose provider has not reached its registration yet is not registered either. */
-  private static boolean hasLeft(PeerStatus status, MembershipReport report) {
-    long lastListed =
-        report.log().former().stream().mapToLong(old -> old.seenAt().block()).max().orElse(0);
+  private static boolean hasLeft(PeerStatus status, long lastListed) {
     return status.details().reason().equals(Optional.of(Reason.NOT_REGISTERED.code()))
         && status.details().block().orElse(0) > lastListed;
   }

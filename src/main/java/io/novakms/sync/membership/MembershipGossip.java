@@ -1,5 +1,7 @@
 package io.novakms.sync.membership;
 
+import io.novakms.peer.Removal;
+import io.novakms.sync.claim.MemberJournals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
@@ -27,10 +29,12 @@ public final class MembershipGossip implements PeerTransport {
   private final PeerTransport transport;
   private final KnownMemberships known;
   private final ClaimCapableMembers capable;
+private final MemberJournals journals;
 
   /** Wraps {@code transport}. */
   public MembershipGossip(
-      PeerTransport transport, KnownMemberships known, ClaimCapableMembers capable) {
+      PeerTransport transport, KnownMemberships known, ClaimCapableMembers capable, MemberJournals journals) {
+this.journals = journals;
     this.transport = transport;
     this.known = known;
     this.capable = capable;
@@ -66,8 +70,7 @@ public final class MembershipGossip implements PeerTransport {
   }
 
   @Override
-  public CompletableFuture<Boolean> isUnregistered(Peer peer) {
-    return transport.isUnregistered(peer);
+  public CompletableFuture<Removal> removal(Peer peer, long block) { return transport.removal(peer, block);
   }
 
   @Override
@@ -104,6 +107,7 @@ public final class MembershipGossip implements PeerTransport {
   private JsonNode learn(Peer peer, JsonNode response) {
     boolean hasDigest = MembershipJson.digest(response).isPresent();
     known.older().responded(peer, hasDigest);
+journals.told(peer, response);
     if (hasDigest) {
       try {
         Set<Wallet> withoutClaims = MembershipJson.withoutClaims(response);

@@ -239,7 +239,7 @@ class SnapshotHandlersTest {
             "chain_grace",
             "generations",
             "budgets",
-            "recent_callers", "secret_origin");
+            "recent_callers", "secret_origin", "signed_removal");
   }
 
   private void assertBadRequest(ObjectNode fields) {
