@@ -7,12 +7,12 @@ import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.WORD;
 import static io.novakms.admin.Shown.all;
 
-import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.config.TypedText;
 import io.novakms.model.SecretHash;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
+import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.secret.rotation.Candidate;
 import io.novakms.secret.rotation.Proposal;
 import io.novakms.secret.rotation.RotationCheck;
@@ -42,7 +42,11 @@ record RotationOperations(Rotations rotations, Gate gate, OperationRunner runner
                   proposal ->
                       proposal
                           .custodyFile()
-                          .map(file -> new String(CustodyOrigins.copyOf(file, proposal.origins()), StandardCharsets.UTF_8))))
+                          .map(
+                              file ->
+                                  new String(
+                                      CustodyOrigins.copyOf(file, proposal.origins()),
+                                      StandardCharsets.UTF_8))))
           .as("ProposalData");
 
   static final Shown<RotationCheck> CHECK =

@@ -1,18 +1,19 @@
 package io.novakms.attestation;
 
-import java.util.Base64;
-import io.novakms.crypto.Eip191;
-import io.novakms.model.Hex;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.novakms.model.KmsException;
-import java.util.List;
-import io.novakms.crypto.MasterSecret;
-import io.novakms.model.Measurement;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Optional;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.model.Hex;
+import io.novakms.model.KmsException;
+import io.novakms.model.Measurement;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The public evidence of which enclave image generated one generation of a master secret (protocol,
  * section 14). The document ties a wallet to the image, and that wallet has signed the statement.
@@ -51,15 +52,21 @@ public record OriginRecord(OriginStatement statement, String signature, String d
               json.get("generation").intValue(),
               Optional.ofNullable(previous.textValue()).map(SecretHash::new));
       return Optional.of(
-          new OriginRecord(statement, json.path("signature").asText(), json.path("attestation").asText()));
+          new OriginRecord(
+              statement, json.path("signature").asText(), json.path("attestation").asText()));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
-  /** Returns the well-formed records that {@code message} carries, at most one for each possible generation. */
+  /**
+   * Returns the well-formed records that {@code message} carries, at most one for each possible
+   * generation.
+   */
   public static List<OriginRecord> listIn(JsonNode message) {
-    return message.path(LIST).valueStream()
+    return message
+        .path(LIST)
+        .valueStream()
         .limit(MasterSecret.MAX_GENERATION + 1)
         .flatMap(json -> parse(json).stream())
         .toList();
@@ -80,9 +87,11 @@ public record OriginRecord(OriginStatement statement, String signature, String d
    * Returns the image that generated the secret. Anyone with an enclave can write a valid record
    * for any hash, so the caller must compare the image with those that it trusts.
    *
-   * @throws AttestationException if the document is invalid, or its wallet did not sign the statement
+   * @throws AttestationException if the document is invalid, or its wallet did not sign the
+   *     statement
    */
-  public Measurement verify(AttestationVerifier verifier, Eip191 signatures) throws AttestationException {
+  public Measurement verify(AttestationVerifier verifier, Eip191 signatures)
+      throws AttestationException {
     Attestation proven = verifier.verify(Base64.getDecoder().decode(document));
     Wallet signer;
     try {

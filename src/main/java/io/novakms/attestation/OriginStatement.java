@@ -1,10 +1,11 @@
 package io.novakms.attestation;
 
-import java.math.BigInteger;
 import io.novakms.crypto.MasterSecret;
-import java.util.Optional;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import java.math.BigInteger;
+import java.util.Optional;
+
 /**
  * The statement by which a node's wallet says that this node drew the newest generation of a master
  * secret from its TEE. A node signs it nowhere else, and no other signed text has its prefix.
@@ -14,10 +15,16 @@ import io.novakms.model.Wallet;
  *     lets a verifier who knows no secret follow the records back to an older generation
  */
 public record OriginStatement(
-    BigInteger chainId, Wallet kmsRegistry, SecretHash hash, int generation, Optional<SecretHash> previous) {
+    BigInteger chainId,
+    Wallet kmsRegistry,
+    SecretHash hash,
+    int generation,
+    Optional<SecretHash> previous) {
   /** Checks that the generation exists, and that exactly the first has no previous hash. */
   public OriginStatement {
-    if (generation < 0 || generation > MasterSecret.MAX_GENERATION || previous.isEmpty() != (generation == 0)) {
+    if (generation < 0
+        || generation > MasterSecret.MAX_GENERATION
+        || previous.isEmpty() != (generation == 0)) {
       throw new IllegalArgumentException("the generation and the previous hash do not agree");
     }
   }

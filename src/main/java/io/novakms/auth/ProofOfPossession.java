@@ -140,9 +140,12 @@ public final class ProofOfPossession {
 
   /** Returns the text that a node signs at {@code GET /identity}, only while it is unregistered. */
   public static String identityMessage(String nonce, TeePublicKey key) {
-    return "NovaKMS:Identity:" + nonce + ":" + key.hex(); }
+    return "NovaKMS:Identity:" + nonce + ":" + key.hex();
+  }
 
-  /** Returns the text by which a node says that the registry does not list it after {@code block}. */
+  /**
+   * Returns the text by which a node says that the registry does not list it after {@code block}.
+   */
   public static String removalMessage(String nonce, long block) {
     return "NovaKMS:Removed:" + nonce + ":" + block;
   }

@@ -60,7 +60,9 @@ public final class ResponseSigner {
 
   /** As {@link #identity}, but signs that this node has read its removal after {@code block}. */
   public ProvenIdentity removal(String nonce, long block) {
-    return new ProvenIdentity(new TeeIdentity(tee.wallet(), tee.publicKey()), tee.sign(ProofOfPossession.removalMessage(nonce, block)));
+    return new ProvenIdentity(
+        new TeeIdentity(tee.wallet(), tee.publicKey()),
+        tee.sign(ProofOfPossession.removalMessage(nonce, block)));
   }
 
   /** Returns the statement by which a cluster key certifies this node's two keys. */

@@ -1,8 +1,8 @@
 package io.novakms.cli;
 
-import io.novakms.tool.OriginCheck;
 import io.novakms.custodian.CustodianCommands;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OriginCheck;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -30,7 +30,8 @@ final class CustodianCommand {
   private static final String FILE = "The custody file, from a node's /custody/copy.";
   private static final String KEY = "Your key file, from new-key.";
   private static final String RPC = "A JSON-RPC provider of the chain that you trust.";
-  private static final String CA = "Certificate authorities to trust besides Java's, in PEM. Default: KMS_CA_FILE.";
+  private static final String CA =
+      "Certificate authorities to trust besides Java's, in PEM. Default: KMS_CA_FILE.";
 
   /** Runs one operation. */
   abstract static class Operation extends ToolCommand {
@@ -135,7 +136,8 @@ final class CustodianCommand {
 
   @Command(
       name = "attest",
-      description = "Have a node prove which image runs in its enclave, and which generated its secret.",
+      description =
+          "Have a node prove which image runs in its enclave, and which generated its secret.",
       footer = "  nova-kms custodian attest --node https://kms-1.example.com")
   static final class Attest extends Operation {
     @Mixin private NodeOptions node;

@@ -1,8 +1,5 @@
 package io.novakms.custodian;
 
-import java.util.List;
-import io.novakms.tool.OriginCheck;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.config.TypedPath;
@@ -13,22 +10,23 @@ import io.novakms.model.Measurement;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
-import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.NodeClient;
+import io.novakms.tool.OriginCheck;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
-import io.novakms.tool.ToolFiles;
 import io.novakms.tool.UnnamedImage;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The operations behind both {@code nova-kms custodian} and {@link CustodianTool}. */
 public final class CustodianCommands {
@@ -42,7 +40,7 @@ public final class CustodianCommands {
   private final Clock clock;
   private final Supplier<ClusterSettings> settings;
   private final Report report;
-private ClusterSettings loaded;
+  private ClusterSettings loaded;
   private final CryptoProviders crypto = CryptoProviders.available();
 
   /**
@@ -97,7 +95,8 @@ private ClusterSettings loaded;
     Optional<Registry> registry =
         arguments
             .value(RPC)
-            .map(given -> Registry.read(file.cluster(), arguments.url(RPC), authorities(arguments)));
+            .map(
+                given -> Registry.read(file.cluster(), arguments.url(RPC), authorities(arguments)));
     report.file(file, registry);
     registry
         .flatMap(read -> read.objectionTo(file.cluster()))
@@ -121,11 +120,12 @@ private ClusterSettings loaded;
     report.line("node", reported.wallet());
     report.line("teePubkey", reported.key().hex());
     OriginProof origin = origin(arguments);
-return proof(arguments).show(node, reported).isPresent() && origin.showServedBy(node, reported.wallet());
+    return proof(arguments).show(node, reported).isPresent()
+        && origin.showServedBy(node, reported.wallet());
   }
 
   private ImageProof proof(Arguments arguments) {
-    
+
     Optional<Measurement> wanted = arguments.value(MEASUREMENT, Measurements::image);
     return new ImageProof(verifier(arguments), wanted, crypto.random(), report);
   }
@@ -133,7 +133,9 @@ return proof(arguments).show(node, reported).isPresent() && origin.showServedBy(
   private OriginProof origin(Arguments arguments) {
     Optional<Measurement> running = arguments.value(MEASUREMENT, Measurements::image);
     Optional<Measurement> earlier = arguments.value(OriginCheck.IMAGES, Measurements::image);
-    boolean isRequired = !arguments.has(OriginCheck.WAIVER) && (earlier.isPresent() || running.isPresent() && settings().isStrict());
+    boolean isRequired =
+        !arguments.has(OriginCheck.WAIVER)
+            && (earlier.isPresent() || running.isPresent() && settings().isStrict());
     List<Measurement> images = Stream.concat(running.stream(), earlier.stream()).toList();
     return new OriginProof(new OriginCheck(verifier(arguments), images), isRequired, report);
   }
@@ -159,13 +161,20 @@ return proof(arguments).show(node, reported).isPresent() && origin.showServedBy(
         arguments.value(MEASUREMENT).isPresent()
             ? Optional.empty()
             : Optional.of(UnnamedImage.SHARE.warningUnder(settings()));
-    SavedCopy copy = copy(arguments); NodeClient node = new NodeClient(arguments.url(NODE), authorities(arguments));
+    SavedCopy copy = copy(arguments);
+    NodeClient node = new NodeClient(arguments.url(NODE), authorities(arguments));
     URI rpc = arguments.url(RPC);
     CustodianKey key = key(arguments);
     Purpose purpose = arguments.has("--rehearse") ? Purpose.REHEARSE : Purpose.RECOVER;
     ShareDelivery giving =
         new ShareDelivery(
-            copy, key, node, registry(copy.file(), rpc, arguments), proof(arguments), origin(arguments), clock);
+            copy,
+            key,
+            node,
+            registry(copy.file(), rpc, arguments),
+            proof(arguments),
+            origin(arguments),
+            clock);
     return giving.give(purpose, warning, () -> arguments.has("--yes") || terminal.agrees());
   }
 

@@ -1,9 +1,9 @@
 package io.novakms.custodian;
 
-import io.novakms.tool.OriginCheck;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.OriginCheck;
 import io.novakms.tool.ProcessTerminal;
 import io.novakms.tool.StandardOptions;
 import io.novakms.tool.Terminal;
@@ -46,7 +46,15 @@ public final class CustodianTool {
       The password of KEYFILE is read from KMS_CUSTODIAN_PASSWORD, or asked for.""";
 
   private static final Set<String> WITH_VALUE =
-      Set.of("--key", "--node", "--rpc", "--measurement", "--root", "--ca", "--moved-to", OriginCheck.IMAGES);
+      Set.of(
+          "--key",
+          "--node",
+          "--rpc",
+          "--measurement",
+          "--root",
+          "--ca",
+          "--moved-to",
+          OriginCheck.IMAGES);
 
   private static final int DONE = 0;
   private static final int REFUSED = 1;
@@ -76,7 +84,8 @@ public final class CustodianTool {
       return DONE;
     }
     try {
-      Arguments arguments = Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes", OriginCheck.WAIVER), args);
+      Arguments arguments =
+          Arguments.parse(WITH_VALUE, Set.of("--rehearse", "--yes", OriginCheck.WAIVER), args);
       return new CustodianCommands(
               terminal,
               clock,

@@ -1,20 +1,21 @@
 package io.novakms.custodian;
 
+import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.CustodyOrigins;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import io.novakms.attestation.OriginRecord;
 import io.novakms.tool.ToolFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A custodian's copy of a custody file.
  *
- * @param origins the unverified origin records in the copy or, if it has none, in the file beside it
+ * @param origins the unverified origin records in the copy or, if it has none, in the file beside
+ *     it
  */
 record SavedCopy(Path path, CustodyFile file, List<OriginRecord> origins) {
   /**
@@ -28,19 +29,25 @@ record SavedCopy(Path path, CustodyFile file, List<OriginRecord> origins) {
     CustodyFile file = new CustodyFileReader(crypto).read(bytes);
     List<OriginRecord> origins = CustodyOrigins.in(bytes);
     if (origins.isEmpty() && Files.isRegularFile(beside(path))) {
-      origins = CustodyOrigins.in(ToolFiles.read(beside(path), CustodyFileReader.MAX_COPY_BYTES, "an origin record"));
+      origins =
+          CustodyOrigins.in(
+              ToolFiles.read(beside(path), CustodyFileReader.MAX_COPY_BYTES, "an origin record"));
     }
     return new SavedCopy(path, file, origins);
   }
 
   /** Saves {@code origin} beside the copy, and returns what the custodian must know about that. */
   String keep(OriginRecord origin) {
-    if (Files.isRegularFile(path) && CustodyOrigins.in(ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file")).isEmpty()) {
+    if (Files.isRegularFile(path)
+        && CustodyOrigins.in(
+                ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file"))
+            .isEmpty()) {
       try {
         Files.write(beside(path), CustodyOrigins.withoutFile(List.of(origin)));
         return "saved in " + beside(path) + ": keep that file with the custody file";
       } catch (IOException e) {
-        return beside(path) + " can't be written: download a copy with the record from /custody/copy";
+        return beside(path)
+            + " can't be written: download a copy with the record from /custody/copy";
       }
     }
     return "your copy lacks this record: download a new one from /custody/copy";

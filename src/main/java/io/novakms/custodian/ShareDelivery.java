@@ -1,8 +1,7 @@
 package io.novakms.custodian;
 
-import java.util.List;
-import io.novakms.attestation.OriginRecord;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.SecretShare;
 import io.novakms.model.TeePublicKey;
 import io.novakms.registry.Member;
@@ -16,6 +15,7 @@ import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -27,25 +27,31 @@ import java.util.function.BooleanSupplier;
  */
 final class ShareDelivery {
   private final SavedCopy copy;
-private final CustodyFile file;
+  private final CustodyFile file;
   private final CustodianKey key;
   private final NodeClient node;
   private final Registry registry;
   private final ImageProof image;
   private final OriginProof origin;
-private final Report report;
+  private final Report report;
   private final Clock clock;
 
-  ShareDelivery(SavedCopy copy,
+  ShareDelivery(
+      SavedCopy copy,
       CustodianKey key,
       NodeClient node,
       Registry registry,
-      ImageProof image, OriginProof origin, Clock clock) { this.copy = copy; this.file = copy.file();
+      ImageProof image,
+      OriginProof origin,
+      Clock clock) {
+    this.copy = copy;
+    this.file = copy.file();
     this.key = key;
     this.node = node;
     this.registry = registry;
     this.image = image;
-    this.origin = origin; this.report = origin.report();
+    this.origin = origin;
+    this.report = origin.report();
     this.clock = clock;
   }
 
@@ -66,7 +72,7 @@ private final Report report;
         throw new ToolException(objection.get() + ": nothing was sent");
       }
       TeePublicKey receiver = receiver();
-List<OriginRecord> origins = origin.showOf(copy, node);
+      List<OriginRecord> origins = origin.showOf(copy, node);
       CustodyEntry entry = key.entryIn(file);
       report.line("giver", entry.custodian().name() + ", share " + entry.index());
       report.line("purpose", purpose.word());
@@ -75,7 +81,8 @@ List<OriginRecord> origins = origin.showOf(copy, node);
         throw new ToolException("not confirmed: nothing was sent");
       }
       ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
-      return send(OriginRecord.addTo(offer.toJson(), origins), receiver).show(report, image.isRequired());
+      return send(OriginRecord.addTo(offer.toJson(), origins), receiver)
+          .show(report, image.isRequired());
     } finally {
       share.destroy();
     }

@@ -126,8 +126,14 @@ public final class Handovers {
     this.own = new OwnImage(tee, verifier, policy);
     this.origins =
         new OriginRecords(
-            new OriginRecords.Author(config.inEnclave(), tee, nonce -> own.document(nonce, tee.publicKey()), chainId, config.chain().kmsRegistry()),
-            verifier, signatures);
+            new OriginRecords.Author(
+                config.inEnclave(),
+                tee,
+                nonce -> own.document(nonce, tee.publicKey()),
+                chainId,
+                config.chain().kmsRegistry()),
+            verifier,
+            signatures);
     this.audit = audit;
     this.clock = clock;
   }
@@ -142,7 +148,10 @@ public final class Handovers {
     return origins;
   }
 
-  /** Returns whether {@code image} is a predecessor or refused, and so can't take part in a rotation. */
+  /**
+   * Returns whether {@code image} is a predecessor or refused, and so can't take part in a
+   * rotation.
+   */
   public boolean excludes(Measurement image) {
     return rules.exclusion(image, Trust.HOLD).isPresent();
   }

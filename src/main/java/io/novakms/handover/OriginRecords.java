@@ -1,29 +1,30 @@
 package io.novakms.handover;
 
-import java.util.ArrayList;
 import io.novakms.attestation.AttestationException;
 import io.novakms.attestation.AttestationVerifier;
-import java.util.Base64;
-import java.math.BigInteger;
-import java.util.Collections;
-import java.util.concurrent.ConcurrentHashMap;
-import io.novakms.crypto.Eip191;
-import java.util.function.Function;
-import io.novakms.model.KmsException;
-import java.lang.System.Logger.Level;
-import java.util.List;
-import io.novakms.diagnostics.LogContext;
-import java.util.Map;
-import io.novakms.crypto.MasterSecret;
-import java.util.Optional;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.attestation.OriginStatement;
+import io.novakms.crypto.Eip191;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.diagnostics.LogContext;
+import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
-import java.util.Set;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.novakms.tee.Tee;
 import io.novakms.model.Wallet;
+import io.novakms.tee.Tee;
+import java.lang.System.Logger.Level;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
 /**
  * The origin records that this node has created or received. A node can't know which images a
  * verifier trusts, so it keeps the first valid record for each hash, and takes records only from
@@ -69,7 +70,11 @@ public final class OriginRecords {
   public void generatedHere(MasterSecret secret) {
     if (author.isEnclave()) {
       int generation = secret.generation();
-      unsigned.add(new Generated(secret.hash(), generation, secret.earlierHashes().stream().skip(Math.max(0, generation - 1)).findFirst()));
+      unsigned.add(
+          new Generated(
+              secret.hash(),
+              generation,
+              secret.earlierHashes().stream().skip(Math.max(0, generation - 1)).findFirst()));
       signPending();
     }
   }
@@ -85,18 +90,30 @@ public final class OriginRecords {
       try {
         author.attest().apply(fact.hash().bytes()).ifPresent(document -> sign(fact, document));
       } catch (KmsException e) {
-        LOG.log(Level.WARNING, "the origin record of {0} is delayed: {1}", fact.hash(), e.getMessage());
+        LOG.log(
+            Level.WARNING, "the origin record of {0} is delayed: {1}", fact.hash(), e.getMessage());
       }
     }
   }
 
   private void sign(Generated fact, byte[] document) {
     OriginStatement statement =
-        new OriginStatement(author.chainId().get(), author.kmsRegistry(), fact.hash(), fact.generation(), fact.previous());
+        new OriginStatement(
+            author.chainId().get(),
+            author.kmsRegistry(),
+            fact.hash(),
+            fact.generation(),
+            fact.previous());
     String signature = author.tee().sign(statement.text());
-    known.put(fact.hash(), new OriginRecord(statement, signature, Base64.getEncoder().encodeToString(document)));
+    known.put(
+        fact.hash(),
+        new OriginRecord(statement, signature, Base64.getEncoder().encodeToString(document)));
     unsigned.remove(fact);
-    LOG.log(Level.INFO, "signed the origin record of generation {0}, {1}", fact.generation(), fact.hash());
+    LOG.log(
+        Level.INFO,
+        "signed the origin record of generation {0}, {1}",
+        fact.generation(),
+        fact.hash());
   }
 
   /** Keeps the valid ones of {@code records} that are about a generation of {@code secret}. */
@@ -145,12 +162,17 @@ public final class OriginRecords {
 
   /** Returns the known records of the generations of {@code secret}, the newest first. */
   public List<OriginRecord> of(MasterSecret secret) {
-    return known.isEmpty() ? List.of() : hashesOf(secret).stream().flatMap(hash -> find(hash).stream()).toList();
+    return known.isEmpty()
+        ? List.of()
+        : hashesOf(secret).stream().flatMap(hash -> find(hash).stream()).toList();
   }
 
   /** Returns the records that lead back from {@code newest} without a gap, the newest first. */
   public List<OriginRecord> from(SecretHash newest) {
-    return Stream.iterate(find(newest), Optional::isPresent, last -> last.flatMap(origin -> origin.statement().previous()).flatMap(this::find))
+    return Stream.iterate(
+            find(newest),
+            Optional::isPresent,
+            last -> last.flatMap(origin -> origin.statement().previous()).flatMap(this::find))
         .limit(MasterSecret.MAX_GENERATION + 1)
         .flatMap(Optional::stream)
         .toList();

@@ -1,6 +1,5 @@
 package io.novakms.http;
 
-import io.novakms.http.api.SecretOriginResource;
 import io.novakms.http.api.AdminResource;
 import io.novakms.http.api.AppsResource;
 import io.novakms.http.api.AttestationResource;
@@ -15,6 +14,7 @@ import io.novakms.http.api.NodesResource;
 import io.novakms.http.api.NonceResource;
 import io.novakms.http.api.PrometheusResource;
 import io.novakms.http.api.PublicKeyResource;
+import io.novakms.http.api.SecretOriginResource;
 import io.novakms.http.api.SignResource;
 import io.novakms.http.api.StatusResource;
 import io.novakms.http.api.SyncResource;
@@ -43,7 +43,8 @@ public class NovaKmsApplication extends Application {
         StatusResource.class,
         IdentityResource.class,
         AttestationResource.class,
-        ClusterKeyResource.class, SecretOriginResource.class,
+        ClusterKeyResource.class,
+        SecretOriginResource.class,
         NonceResource.class,
         NodesResource.class,
         DeriveResource.class,

@@ -28,7 +28,11 @@ public record OverviewResponse(
           new Endpoint(
               "POST", "/.well-known/attestation", "anyone", "attestation of this node's image"),
           new Endpoint("GET", "/.well-known/cluster-key", "anyone", "the signer of key proofs"),
-new Endpoint("GET", "/.well-known/secret-origin?hash=<hash>", "anyone", "which image generated a secret"),
+          new Endpoint(
+              "GET",
+              "/.well-known/secret-origin?hash=<hash>",
+              "anyone",
+              "which image generated a secret"),
           new Endpoint("POST", "/kms/derive", "app", "derives a key for the app"),
           new Endpoint("POST", "/kms/public-key", "app", "a signing key's address"),
           new Endpoint(
@@ -48,7 +52,7 @@ new Endpoint("GET", "/.well-known/secret-origin?hash=<hash>", "anyone", "which i
           new Endpoint("POST", "/admin/<operation>", "operator", "drain, backup, restore and more"),
           new Endpoint("POST", "/sync", "peer", "replication between nodes"),
           new Endpoint("GET", "/custody", "anyone", "the custody file, if custodians are set"),
-new Endpoint("GET", "/custody/copy", "anyone", "the same with its origin records"),
+          new Endpoint("GET", "/custody/copy", "anyone", "the same with its origin records"),
           new Endpoint("POST", "/custody/shares", "custodian", "takes a share of the secret"),
           new Endpoint("GET", "/prometheus", "operator", "metrics, if they are enabled"),
           new Endpoint("GET", "/openapi.json", "anyone", "this interface in OpenAPI 3.1"),

@@ -1,9 +1,10 @@
 package io.novakms.message;
 
-import java.util.List;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Optional;
 import io.novakms.attestation.OriginRecord;
+import java.util.List;
+import java.util.Optional;
+
 /** Asks a member for the origin records of its master secret, and answers that request. */
 public final class OriginRequest {
   /** The value of {@code type}, and the name of the extension under {@code node.protocol}. */

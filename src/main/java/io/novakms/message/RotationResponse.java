@@ -45,7 +45,8 @@ public record RotationResponse(
 
   /** Returns this response with {@code why} as its refusal, unless it has one. */
   public RotationResponse refusing(RotationRefusal why) {
-    return new RotationResponse(custodians, candidate, state, refusal.or(() -> Optional.of(why)), missingBytes);
+    return new RotationResponse(
+        custodians, candidate, state, refusal.or(() -> Optional.of(why)), missingBytes);
   }
 
   /** Returns why the member refused, as the rest of a sentence that starts with its name. */

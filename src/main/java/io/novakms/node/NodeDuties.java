@@ -7,12 +7,12 @@ import static io.novakms.node.Duty.When.SECRET_VERIFIED;
 import static io.novakms.node.Duty.When.TICK_BEGINS;
 import static io.novakms.node.Duty.When.TICK_ENDED;
 
-import io.novakms.secret.OriginExchange;
 import io.novakms.budget.LedgerSweeper;
 import io.novakms.handover.Handovers;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHealthMonitor;
+import io.novakms.secret.OriginExchange;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.rotation.RotationTicks;
 import io.novakms.sync.ExpirySweeper;
@@ -53,7 +53,8 @@ public record NodeDuties(
     Custody custody,
     RotationTicks rotation,
     CreateOnlyKeys writeOnce,
-    Handovers handovers, OriginExchange origins,
+    Handovers handovers,
+    OriginExchange origins,
     DrainSwitch drainSwitch,
     Supplier<Maintenance> maintenance,
     Runnable handOver,

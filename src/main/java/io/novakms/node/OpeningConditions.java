@@ -52,7 +52,8 @@ public final class OpeningConditions {
         .or(
             () ->
                 journal.flatMap(
-                    own -> own.missing(secret.secret(), () -> stale.withUnreadJournal(secret, peers))))
+                    own ->
+                        own.missing(secret.secret(), () -> stale.withUnreadJournal(secret, peers))))
         .or(() -> second.missing(secret, peers))
         .or(() -> pull.missing(secret, peers))
         .or(warmUp::missing);

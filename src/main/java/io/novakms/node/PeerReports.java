@@ -1,11 +1,11 @@
 package io.novakms.node;
 
-import java.util.List;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -31,10 +31,18 @@ record PeerReports(PeerSet members, Function<Wallet, Optional<Probe>> probes) {
 
   /** Returns those that serve and do not say that they lack something; legacy members never do. */
   List<Peer> servingAll() {
-    return members.peers().stream().filter(peer -> reports(peer, status -> status.servesPeers() && status.details().isCaughtUp().orElse(true))).toList();
+    return members.peers().stream()
+        .filter(
+            peer ->
+                reports(
+                    peer,
+                    status -> status.servesPeers() && status.details().isCaughtUp().orElse(true)))
+        .toList();
   }
 
-  /** Returns which of {@code those} report that they have everything that a majority acknowledged. */
+  /**
+   * Returns which of {@code those} report that they have everything that a majority acknowledged.
+   */
   List<Peer> caughtUp(Set<Wallet> those) {
     return members.peers().stream()
         .filter(peer -> those.contains(peer.wallet()))

@@ -1,6 +1,5 @@
 package io.novakms.node;
 
-import java.util.List;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Disk;
 import io.novakms.journal.NodeJournal;
@@ -23,10 +22,11 @@ import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.ToLongBiFunction;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
 
 /**
  * Keeps a node from bringing deleted values back. Members remember a deletion until every member
@@ -77,13 +77,16 @@ public final class StaleData {
    * @param pull gets the data of the others
    * @param catchUp knows of which members an operator said that what they held is lost
    * @param probes the last status of a peer; empty where none came yet
-   * @param confirmations returns how many of the given peers confirm, in sealed responses, that they have caught up
- */ public record Parts(
+   * @param confirmations returns how many of the given peers confirm, in sealed responses, that
+   *     they have caught up
+   */
+  public record Parts(
       DataStore store,
       Optional<NodeJournal> journal,
       SnapshotPull pull,
       CatchUp catchUp,
-      Function<Wallet, Optional<Probe>> probes, ToLongBiFunction<VerifiedSecret, List<Peer>> confirmations) {}
+      Function<Wallet, Optional<Probe>> probes,
+      ToLongBiFunction<VerifiedSecret, List<Peer>> confirmations) {}
 
   /**
    * What is known of the node's membership before its first tick.
@@ -179,7 +182,9 @@ public final class StaleData {
       return awaiting(since + ": this node first asks whether the other members have caught up");
     }
     List<Peer> complete = others.servingAll();
-if (!complete.isEmpty()) { return unconfirmed(secret, complete, 1, since).or(() -> beginEmpty(secret, since)); }
+    if (!complete.isEmpty()) {
+      return unconfirmed(secret, complete, 1, since).or(() -> beginEmpty(secret, since));
+    }
     return others.anyServes()
         ? keep(since + "; this node keeps its data, because no other member has caught up")
         : awaiting(since + ": this node needs the data of another member, but none serves yet");
@@ -206,7 +211,8 @@ if (!complete.isEmpty()) { return unconfirmed(secret, complete, 1, since).or(() 
     if (!others.areAsked()) {
       return awaiting(unread + ": this node first asks whether the other members have caught up");
     }
-    if (areEnoughCaughtUp(others)) { return unconfirmed(secret, others, unread);
+    if (areEnoughCaughtUp(others)) {
+      return unconfirmed(secret, others, unread);
     }
     return Optional.of(
         new NotReady(
@@ -236,10 +242,12 @@ if (!complete.isEmpty()) { return unconfirmed(secret, complete, 1, since).or(() 
   }
 
   /** A front can forge a status, so no data is set aside before sealed responses confirm it. */
-  private Optional<NotReady> unconfirmed(VerifiedSecret secret, List<Peer> claimants, int needed, String why) {
+  private Optional<NotReady> unconfirmed(
+      VerifiedSecret secret, List<Peer> claimants, int needed, String why) {
     return parts.confirmations().applyAsLong(secret, claimants) >= needed
         ? Optional.empty()
-        : awaiting(why + ": this node waits for the other members to confirm that they have caught up");
+        : awaiting(
+            why + ": this node waits for the other members to confirm that they have caught up");
   }
 
   private Optional<NotReady> beginEmpty(VerifiedSecret secret, String why) {

@@ -28,19 +28,26 @@ public final class HolderStatement {
 
   private HolderStatement() {}
 
-  /** What a member states about itself: whether it keeps a journal, and whether it has caught up. */
+  /**
+   * What a member states about itself: whether it keeps a journal, and whether it has caught up.
+   */
   public record State(boolean keepsJournal, boolean isCaughtUp) {}
 
   /** Adds {@code state} to the statement that {@link #write} has added to {@code response}. */
   public static void add(ObjectNode response, State state) {
-    response.withObjectProperty(FIELD).put(JOURNAL, state.keepsJournal()).put(VOUCHES, state.isCaughtUp());
+    response
+        .withObjectProperty(FIELD)
+        .put(JOURNAL, state.keepsJournal())
+        .put(VOUCHES, state.isCaughtUp());
   }
 
   /** Returns the state in {@code response}; empty if its sender is older than release 1.4.0. */
   public static Optional<State> state(JsonNode response) {
     JsonNode journal = response.path(FIELD).path(JOURNAL);
     JsonNode vouches = response.path(FIELD).path(VOUCHES);
-    return journal.isBoolean() && vouches.isBoolean() ? Optional.of(new State(journal.booleanValue(), vouches.booleanValue())) : Optional.empty();
+    return journal.isBoolean() && vouches.isBoolean()
+        ? Optional.of(new State(journal.booleanValue(), vouches.booleanValue()))
+        : Optional.empty();
   }
 
   /**

@@ -143,7 +143,9 @@ public final class PeerClient implements PeerTransport {
       return Removal.AFTER_THE_BLOCK;
     }
     String identity = ProofOfPossession.identityMessage(nonce, peer.publicKey());
-    return proof.isBy(peer.wallet(), identity, signature) ? Removal.AT_SOME_BLOCK : Removal.UNSIGNED;
+    return proof.isBy(peer.wallet(), identity, signature)
+        ? Removal.AT_SOME_BLOCK
+        : Removal.UNSIGNED;
   }
 
   private CompletableFuture<JsonNode> document(Peer peer, String route) {

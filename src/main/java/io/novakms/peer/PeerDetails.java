@@ -50,7 +50,8 @@ public record PeerDetails(
           Optional.empty(),
           OptionalLong.empty(),
           false,
-          Optional.empty(), false);
+          Optional.empty(),
+          false);
 
   /** Takes a copy that can't change. */
   public PeerDetails {

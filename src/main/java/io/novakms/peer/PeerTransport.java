@@ -36,7 +36,8 @@ public interface PeerTransport {
    *
    * @return fails with a {@link PeerException} if the peer refuses or does not respond
    */
-  default CompletableFuture<Removal> removal(Peer peer, long block) { return CompletableFuture.completedFuture(Removal.UNSIGNED);
+  default CompletableFuture<Removal> removal(Peer peer, long block) {
+    return CompletableFuture.completedFuture(Removal.UNSIGNED);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.novakms.secret;
 
-import io.novakms.model.Measurement;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.MasterSecret;
@@ -8,7 +7,7 @@ import io.novakms.crypto.SecretSealing;
 import io.novakms.crypto.SigningKey;
 import io.novakms.handover.HandoverSnapshot;
 import io.novakms.handover.Handovers;
-import io.novakms.handover.ProvenImage;
+import io.novakms.model.Measurement;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;

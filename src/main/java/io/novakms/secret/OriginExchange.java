@@ -1,24 +1,25 @@
 package io.novakms.secret;
 
-import java.time.Duration;
-import java.util.function.Function;
-import java.util.HashMap;
-import java.lang.System.Logger.Level;
-import io.novakms.diagnostics.LogContext;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import io.novakms.attestation.OriginRecord;
+import io.novakms.diagnostics.LogContext;
 import io.novakms.handover.OriginRecords;
 import io.novakms.message.OriginRequest;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.Probe;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.RejectedExecutionException;
-import io.novakms.model.Scheduler;
-import io.novakms.model.Ticker;
-import io.novakms.model.Wallet;
+import java.util.function.Function;
+
 /**
  * Completes this node's origin records in the background. Records normally come with the secret,
  * but not from a node of an older release, and not if their creation was delayed. For the tick
@@ -41,8 +42,12 @@ public final class OriginExchange {
 
   /** Creates the exchange; {@code requestTime} is the time limit of one request between nodes. */
   public OriginExchange(
-      OriginRecords records, PeerTransport transport, Function<Wallet, Optional<Probe>> lastProbe,
-      Duration requestTime, Scheduler scheduler, Ticker ticker) {
+      OriginRecords records,
+      PeerTransport transport,
+      Function<Wallet, Optional<Probe>> lastProbe,
+      Duration requestTime,
+      Scheduler scheduler,
+      Ticker ticker) {
     this.records = records;
     this.transport = transport;
     this.lastProbe = lastProbe;
@@ -54,12 +59,14 @@ public final class OriginExchange {
   /** Starts the work that is due, and returns at once. */
   public void tick(VerifiedSecret secret, PeerSet members) {
     long now = ticker.nanos();
-    if (records.hasPending() && (signedAt.isEmpty() || now - signedAt.getAsLong() >= PAUSE.toNanos())) {
+    if (records.hasPending()
+        && (signedAt.isEmpty() || now - signedAt.getAsLong() >= PAUSE.toNanos())) {
       signedAt = OptionalLong.of(now);
       try {
         scheduler.execute(records::signPending);
       } catch (RejectedExecutionException e) {
-        LOG.log(Level.DEBUG, "no thread is free to sign an origin record; a later tick tries again");
+        LOG.log(
+            Level.DEBUG, "no thread is free to sign an origin record; a later tick tries again");
       }
     }
     records.makeRoomFor(secret.secret());
@@ -71,7 +78,9 @@ public final class OriginExchange {
       if (mayHaveRecords(peer) && askedAt.putIfAbsent(peer.wallet(), now) == null) {
         transport
             .sync(peer, OriginRequest.request(), Optional.of(secret.syncMac()), requestTime)
-            .thenAcceptAsync(response -> records.learn(secret.secret(), OriginRecord.listIn(response)), scheduler);
+            .thenAcceptAsync(
+                response -> records.learn(secret.secret(), OriginRecord.listIn(response)),
+                scheduler);
       }
     }
   }

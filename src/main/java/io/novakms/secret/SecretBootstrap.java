@@ -1,8 +1,8 @@
 package io.novakms.secret;
 
-import io.novakms.handover.OriginRecords;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.handover.OriginRecords;
 import io.novakms.model.Reason;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Ticker;
@@ -63,8 +63,10 @@ public final class SecretBootstrap {
       Tee tee,
       Chain chain,
       SecretContinuity continuity,
-      Search search, OriginRecords origins, Ticker ticker) {
- this.origins = origins;
+      Search search,
+      OriginRecords origins,
+      Ticker ticker) {
+    this.origins = origins;
     this.holder = holder;
     this.tee = tee;
     this.chain = chain;

@@ -1,9 +1,8 @@
 package io.novakms.secret;
 
-import io.novakms.model.Measurement;
-import io.novakms.attestation.OriginRecord;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.P384KeyPair;
@@ -15,6 +14,7 @@ import io.novakms.handover.Handovers.Terms;
 import io.novakms.handover.ProvenImage;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MasterSecretResponse;
+import io.novakms.model.Measurement;
 import io.novakms.model.SecretHash;
 import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
@@ -90,7 +90,7 @@ final class SecretRequest {
               ? handovers.judgeCoordinator(terms, given.attestation())
               : handovers.judge(terms, given.attestation());
       provenImage = finding.image();
- if (handovers.refuses(finding)) {
+      if (handovers.refuses(finding)) {
         throw PeerException.unproven(
             "this node does not accept a secret from it: " + finding.text());
       }
@@ -103,7 +103,7 @@ final class SecretRequest {
           PeerException.Fault.TIMED_OUT, "this node could not read the chain's id", e);
     }
     secret.ifPresent(opened -> handovers.origins().learn(opened, OriginRecord.listIn(inner)));
- return secret.orElseThrow(
+    return secret.orElseThrow(
         () ->
             PeerException.unproven(
                 "it belongs to a cluster with another chain, registry or KMS_APP_ID. Sign each"

@@ -1,25 +1,27 @@
 package io.novakms.sync;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.concurrent.ExecutionException;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Wallet;
 import io.novakms.peer.HolderStatement;
-import java.util.List;
-import java.util.Optional;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerTransport;
-import io.novakms.model.Scheduler;
-import java.util.function.Supplier;
-import java.util.concurrent.TimeoutException;
 import io.novakms.secret.VerifiedSecret;
-import io.novakms.model.Wallet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
 /**
  * Has members confirm in a sealed response that they have caught up, which their unsigned status
  * only claims. Thread-safe.
  *
  * @param requestTime the time limit of one request between nodes
  */
-public record CaughtUpPoll(PeerTransport transport, Supplier<Wallet> self, Scheduler scheduler, Duration requestTime) {
+public record CaughtUpPoll(
+    PeerTransport transport, Supplier<Wallet> self, Scheduler scheduler, Duration requestTime) {
   /**
    * Asks all of {@code peers} at once, and returns how many confirm in time. A member of a release
    * before 1.4.0 can't state it, so its sealed response alone counts.
@@ -27,7 +29,8 @@ public record CaughtUpPoll(PeerTransport transport, Supplier<Wallet> self, Sched
   public long confirmations(VerifiedSecret secret, List<Peer> peers) {
     List<CompletableFuture<Boolean>> calls = peers.stream().map(peer -> ask(secret, peer)).toList();
     try {
-      scheduler.await(CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)), requestTime);
+      scheduler.await(
+          CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)), requestTime);
     } catch (ExecutionException | TimeoutException e) {
       // The members that have responded are counted below.
     } catch (InterruptedException e) {
@@ -38,7 +41,13 @@ public record CaughtUpPoll(PeerTransport transport, Supplier<Wallet> self, Sched
 
   private CompletableFuture<Boolean> ask(VerifiedSecret secret, Peer peer) {
     return transport
-        .sync(peer, ProvenTransport.emptyPush(self.get()), Optional.of(secret.syncMac()), requestTime)
-        .handle((response, failure) -> failure == null && HolderStatement.state(response).map(HolderStatement.State::isCaughtUp).orElse(true));
+        .sync(
+            peer, ProvenTransport.emptyPush(self.get()), Optional.of(secret.syncMac()), requestTime)
+        .handle(
+            (response, failure) ->
+                failure == null
+                    && HolderStatement.state(response)
+                        .map(HolderStatement.State::isCaughtUp)
+                        .orElse(true));
   }
 }

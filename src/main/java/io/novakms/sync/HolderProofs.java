@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import java.util.function.Function;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -20,6 +19,7 @@ import io.novakms.tee.Envelope;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -62,7 +62,8 @@ public final class HolderProofs {
    * @param handler must handle a type whose HMAC {@link SyncService} has checked
    * @param state returns what this node states about itself under a secret
    */
- public SyncHandler around(SyncHandler handler, Function<VerifiedSecret, HolderStatement.State> state) {
+  public SyncHandler around(
+      SyncHandler handler, Function<VerifiedSecret, HolderStatement.State> state) {
     return request -> {
       SyncMac mac = request.secret().syncMac();
       peers
@@ -73,7 +74,7 @@ public final class HolderProofs {
       ObjectNode response = handler.answer(request);
       if (Binding.coversQuery(request.inner())) {
         HolderStatement.write(response, mac, self.get(), request.proof(), SyncExtensions.NAMES);
-HolderStatement.add(response, state.apply(request.secret()));
+        HolderStatement.add(response, state.apply(request.secret()));
       }
       return response;
     };

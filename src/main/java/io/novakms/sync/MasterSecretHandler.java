@@ -1,7 +1,7 @@
 package io.novakms.sync;
 
-import io.novakms.attestation.OriginRecord;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SealedSecret;
 import io.novakms.crypto.SecretSealing;
@@ -61,7 +61,8 @@ public final class MasterSecretHandler implements SyncHandler {
                 given ->
                     handovers.prove(
                         HandoverRole.ANSWER, request.proof(), sealed.ephemeralPublicKey()));
-    return OriginRecord.addTo(new MasterSecretResponse(sealed, proof).toJson(), handovers.origins().of(secret));
+    return OriginRecord.addTo(
+        new MasterSecretResponse(sealed, proof).toJson(), handovers.origins().of(secret));
   }
 
   private ProvenImage requireAllowed(SyncRequest request, MasterSecretRequest asked) {

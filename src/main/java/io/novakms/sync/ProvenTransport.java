@@ -15,6 +15,7 @@ import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
+import io.novakms.peer.Removal;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
 import java.util.List;
@@ -76,8 +77,14 @@ public final class ProvenTransport implements PeerTransport {
   @Override
   public CompletableFuture<Removal> removal(Peer peer, long block) {
     // A front could drop the block from the request, to make the member look like an older one.
-    boolean isOlder = extensions.of(peer).filter(names -> !names.contains(SyncExtensions.SIGNED_REMOVAL)).isPresent();
-    return client.removal(peer, block).thenApply(said -> said == Removal.AT_SOME_BLOCK && !isOlder ? Removal.UNSIGNED : said);
+    boolean isOlder =
+        extensions
+            .of(peer)
+            .filter(names -> !names.contains(SyncExtensions.SIGNED_REMOVAL))
+            .isPresent();
+    return client
+        .removal(peer, block)
+        .thenApply(said -> said == Removal.AT_SOME_BLOCK && !isOlder ? Removal.UNSIGNED : said);
   }
 
   /** Sends a push without records, which every release answers. */
@@ -87,11 +94,13 @@ public final class ProvenTransport implements PeerTransport {
     if (mac.isEmpty() || !status.hasSecret() || isConfirmed) {
       return CompletableFuture.completedFuture(null);
     }
-    return sync(peer, emptyPush(self.get()), mac, requestTime); }
+    return sync(peer, emptyPush(self.get()), mac, requestTime);
+  }
 
   /** Returns a request that changes nothing, to obtain a sealed response. */
   static ObjectNode emptyPush(Wallet sender) {
-    DeltaRequest empty = new DeltaRequest(Optional.of(sender), RecordData.of(List.of()), false, Optional.empty());
+    DeltaRequest empty =
+        new DeltaRequest(Optional.of(sender), RecordData.of(List.of()), false, Optional.empty());
     return MembershipJson.withDigest(empty.toJson(), NO_DIGEST);
   }
 

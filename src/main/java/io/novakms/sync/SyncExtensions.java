@@ -1,6 +1,5 @@
 package io.novakms.sync;
 
-import io.novakms.message.OriginRequest;
 import io.novakms.handover.Handovers;
 import io.novakms.message.CallerList;
 import io.novakms.message.ClaimRequest;
@@ -8,6 +7,7 @@ import io.novakms.message.DeltaRequest;
 import io.novakms.message.LedgerJson;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MembershipJson;
+import io.novakms.message.OriginRequest;
 import io.novakms.message.OutageReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.RotationRequest;
@@ -62,9 +62,9 @@ public final class SyncExtensions {
   public static final long MOST_BYTES_OF_OTHERS = 2 << 20;
 
   /** The parameter {@code after_block} of {@code GET /identity}. */
- public static final String SIGNED_REMOVAL = "signed_removal";
+  public static final String SIGNED_REMOVAL = "signed_removal";
 
-/** All of them, for {@code node.protocol} in {@code /status}. */
+  /** All of them, for {@code node.protocol} in {@code /status}. */
   public static final List<String> NAMES =
       List.of(
           SNAPSHOT_PAGE,
@@ -80,7 +80,9 @@ public final class SyncExtensions {
           OutageReport.EXTENSION,
           RotationRequest.EXTENSION,
           LedgerJson.EXTENSION,
-          CallerList.EXTENSION, OriginRequest.TYPE, SIGNED_REMOVAL);
+          CallerList.EXTENSION,
+          OriginRequest.TYPE,
+          SIGNED_REMOVAL);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -1,8 +1,5 @@
 package io.novakms.wiring;
 
-import io.novakms.sync.CaughtUpPoll;
-import io.novakms.secret.OriginExchange;
-import io.novakms.handover.OriginRecords;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.AttestedCallers;
 import io.novakms.auth.CallerAuthentication;
@@ -21,6 +18,7 @@ import io.novakms.crypto.SecretSharing;
 import io.novakms.crypto.StoredValues;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.handover.Handovers;
+import io.novakms.handover.OriginRecords;
 import io.novakms.journal.BackupTransfers;
 import io.novakms.journal.Backups;
 import io.novakms.journal.Disk;
@@ -57,11 +55,13 @@ import io.novakms.registry.AppOwners;
 import io.novakms.registry.AppStatuses;
 import io.novakms.registry.ChainFacts;
 import io.novakms.secret.MasterSecretHolder;
+import io.novakms.secret.OriginExchange;
 import io.novakms.secret.SecretChoice;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFileMaker;
 import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
+import io.novakms.sync.CaughtUpPoll;
 import io.novakms.sync.ExpirySweeper;
 import io.novakms.sync.SyncService;
 import io.novakms.sync.claim.ConditionalWrites;
@@ -207,14 +207,19 @@ public final class NodeGraph implements AutoCloseable {
                 handovers,
                 custody,
                 access.audit,
-                registry.chain, transport, health, this::tickSoon), config.peers().requestTimeout());
+                registry.chain,
+                transport,
+                health,
+                this::tickSoon),
+            config.peers().requestTimeout());
 
     this.gate = new Gate(clock, ticker, config.store().maxClockSkew());
     this.secrets =
         new SecretGraph(
             config.secret(),
             world,
-            new SecretGraph.Local(tee, secret, custody, handovers.origins(), disk, storage.journal, gate),
+            new SecretGraph.Local(
+                tee, secret, custody, handovers.origins(), disk, storage.journal, gate),
             new SecretGraph.Cluster(registry.chain, peers, transport, health),
             rotation);
     this.grace =
@@ -246,8 +251,13 @@ public final class NodeGraph implements AutoCloseable {
     this.stale =
         new StaleData(
             new StaleData.Parts(
-                storage.store, storage.journal, replication.pull, replication.catchUp, health::of,
- new CaughtUpPoll(transport, tee::wallet, scheduler, config.peers().requestTimeout())::confirmations),
+                storage.store,
+                storage.journal,
+                replication.pull,
+                replication.catchUp,
+                health::of,
+                new CaughtUpPoll(transport, tee::wallet, scheduler, config.peers().requestTimeout())
+                    ::confirmations),
             config.writes().concern(),
             config.store().tombstoneRetention(),
             storage.forgetting,
@@ -358,7 +368,8 @@ public final class NodeGraph implements AutoCloseable {
         rotation.ticks,
         replication.createOnly,
         handovers,
-        new OriginExchange(origins(), transport, health::of, config.peers().requestTimeout(), scheduler, ticker),
+        new OriginExchange(
+            origins(), transport, health::of, config.peers().requestTimeout(), scheduler, ticker),
         new DrainSwitch(world::drainSetting, access.audit::write),
         this::maintenance,
         () -> maintenance.removed(FLUSH),

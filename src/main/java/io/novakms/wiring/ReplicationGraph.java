@@ -1,9 +1,5 @@
 package io.novakms.wiring;
 
-import java.util.function.Function;
-import io.novakms.peer.HolderStatement;
-import io.novakms.sync.claim.MemberJournals;
-import io.novakms.secret.VerifiedSecret;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.journal.DurableLog;
@@ -20,6 +16,7 @@ import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.Gate;
 import io.novakms.node.ReplicationSnapshot;
+import io.novakms.peer.HolderStatement;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerTransport;
@@ -27,6 +24,7 @@ import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.RegisteredApps;
 import io.novakms.secret.MasterSecretHolder;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataStore;
@@ -42,6 +40,7 @@ import io.novakms.sync.claim.ClaimedWrites;
 import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.CreateOnlyKeys;
 import io.novakms.sync.claim.LedgerRegisters;
+import io.novakms.sync.claim.MemberJournals;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.LookupHandler;
@@ -61,6 +60,7 @@ import io.novakms.sync.snapshot.SnapshotPull;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -145,7 +145,7 @@ public final class ReplicationGraph {
             config.tick().lease());
     ClaimCapableMembers capable = new ClaimCapableMembers(health::confirmed);
     MemberJournals journals = new MemberJournals(cluster.peers()::current, health::confirmed);
-MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capable, journals);
+    MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capable, journals);
     this.context =
         new SyncContext(
             local.wallet(),
@@ -175,7 +175,12 @@ MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capab
             intake,
             push,
             new Claims.Surroundings(
-                cluster.peers()::current, health::confirmed, capable, journals, clock, world.random()),
+                cluster.peers()::current,
+                health::confirmed,
+                capable,
+                journals,
+                clock,
+                world.random()),
             config);
     this.claims = new ClaimedWrites(keptClaims, writes, local.hasDisk(), config.writes());
     this.createOnly = new CreateOnlyKeys(config.writes(), claims);
@@ -222,11 +227,15 @@ MembershipGossip gossip = new MembershipGossip(cluster.transport(), known, capab
     handlers.replaceAll((type, handler) -> gossip.around(handler));
     handlers.putAll(secretHandlers);
     Function<VerifiedSecret, HolderStatement.State> state =
-        secret -> new HolderStatement.State(local.hasDisk(), catchUp.caughtUpView(secret.hash()).isPresent());
+        secret ->
+            new HolderStatement.State(
+                local.hasDisk(), catchUp.caughtUpView(secret.hash()).isPresent());
     // Only the request for the secret comes without an HMAC, so it proves nothing.
     handlers.replaceAll(
         (type, handler) ->
-            type.equals(MasterSecretRequest.TYPE) ? handler : cluster.proofs().around(handler, state));
+            type.equals(MasterSecretRequest.TYPE)
+                ? handler
+                : cluster.proofs().around(handler, state));
     this.sync = new SyncService(world.substitutes().handlers(handlers));
   }
 

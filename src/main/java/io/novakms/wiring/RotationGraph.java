@@ -1,17 +1,16 @@
 package io.novakms.wiring;
 
-import io.novakms.peer.PeerHealthMonitor;
-import io.novakms.peer.Probe;
-import io.novakms.message.RotationRefusal;
-import io.novakms.message.RotationResponse;
-import io.novakms.sync.SyncRequest;
-import io.novakms.message.OriginRequest;
 import io.novakms.audit.AuditLog;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.Handovers;
 import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.OriginRequest;
+import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
+import io.novakms.message.RotationResponse;
+import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerTransport;
+import io.novakms.peer.Probe;
 import io.novakms.registry.Web3Chain;
 import io.novakms.secret.SecretFetch;
 import io.novakms.secret.custody.Custody;
@@ -22,6 +21,7 @@ import io.novakms.secret.rotation.RotationTicks;
 import io.novakms.secret.rotation.Rotations;
 import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.SyncHandler;
+import io.novakms.sync.SyncRequest;
 import io.novakms.tee.Tee;
 import java.time.Duration;
 import java.util.Map;
@@ -45,7 +45,9 @@ final class RotationGraph {
       Custody custody,
       AuditLog audit,
       Web3Chain chain,
-      PeerTransport transport, PeerHealthMonitor health, Runnable tickNow) {}
+      PeerTransport transport,
+      PeerHealthMonitor health,
+      Runnable tickNow) {}
 
   RotationGraph(World world, Parts node, Duration requestTime) {
     this.fetch =
@@ -62,16 +64,29 @@ final class RotationGraph {
             candidates, node.tee()::wallet, node.tickNow(), world.scheduler(), world.ticker());
     this.member = new RotationMember(candidates, ticks, fetch, node.custody()::custodiansDigest);
     MemberPoll poll =
-        new MemberPoll(member, node.transport(), node.handovers()::excludes, world.scheduler(), world.ticker(), requestTime);
+        new MemberPoll(
+            member,
+            node.transport(),
+            node.handovers()::excludes,
+            world.scheduler(),
+            world.ticker(),
+            requestTime);
     this.rotations =
         new Rotations(
-            candidates, ticks, poll, node.custody(), node.handovers().origins(), node.tee(), node.chain()::whyUnpayable);
+            candidates,
+            ticks,
+            poll,
+            node.custody(),
+            node.handovers().origins(),
+            node.tee(),
+            node.chain()::whyUnpayable);
     this.handlers =
         Map.of(
             MasterSecretRequest.TYPE,
             new MasterSecretHandler(node.sealing(), node.handovers(), candidates::secretFor),
             OriginRequest.TYPE,
-            request -> OriginRequest.response(node.handovers().origins().of(request.secret().secret())),
+            request ->
+                OriginRequest.response(node.handovers().origins().of(request.secret().secret())),
             RotationRequest.TYPE,
             request -> answer(node, request).toJson());
   }
@@ -81,7 +96,14 @@ final class RotationGraph {
     RotationRequest step = RotationRequest.of(request.inner());
     RotationResponse response = member.answer(request.secret(), request.caller(), step);
     boolean isExcluded =
-        node.health().of(request.caller()).flatMap(Probe::status).flatMap(status -> status.details().image()).filter(node.handovers()::excludes).isPresent();
-    return step.action() == RotationRequest.Action.STATUS && isExcluded ? response.refusing(RotationRefusal.HANDOVER_REFUSED) : response;
+        node.health()
+            .of(request.caller())
+            .flatMap(Probe::status)
+            .flatMap(status -> status.details().image())
+            .filter(node.handovers()::excludes)
+            .isPresent();
+    return step.action() == RotationRequest.Action.STATUS && isExcluded
+        ? response.refusing(RotationRefusal.HANDOVER_REFUSED)
+        : response;
   }
 }

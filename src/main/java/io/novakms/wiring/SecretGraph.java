@@ -1,7 +1,7 @@
 package io.novakms.wiring;
 
-import io.novakms.handover.OriginRecords;
 import io.novakms.config.KmsConfig;
+import io.novakms.handover.OriginRecords;
 import io.novakms.journal.Disk;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Reason;
@@ -47,7 +47,9 @@ final class SecretGraph {
   record Local(
       Tee tee,
       MasterSecretHolder holder,
-      Custody custody, OriginRecords origins, Optional<Disk> disk,
+      Custody custody,
+      OriginRecords origins,
+      Optional<Disk> disk,
       Optional<NodeJournal> journal,
       Gate gate) {}
 
@@ -69,7 +71,13 @@ final class SecretGraph {
         new MasterSecretReconciler(
             node.holder(),
             new SecretBootstrap(
-                node.holder(), node.tee(), cluster.chain(), continuity, holders, node.origins(), world.ticker()),
+                node.holder(),
+                node.tee(),
+                cluster.chain(),
+                continuity,
+                holders,
+                node.origins(),
+                world.ticker()),
             continuity,
             rotation.fetch,
             this::reportsSecret,

@@ -53,7 +53,7 @@ class AttestedEndorserTest {
 
     assertThat(verified.get("attested_node")).isEqualTo(ProofCases.FILE.at("/wallets/c"));
     assertThat(verified.get("origin").asText()).startsWith("NOT PROVEN");
-assertThat(verified.get("cluster_key"))
+    assertThat(verified.get("cluster_key"))
         .isEqualTo(ProofCases.proofOf(known).at("/proof/signer"));
   }
 
@@ -63,10 +63,20 @@ assertThat(verified.get("cluster_key"))
     known.withObject("/members/2").put("image", "genuine");
     cluster.arrange(known, servers::serve);
 
-    assertInvalid(cluster.command(known, "--measurement", GENUINE, "--origin-measurement", GENUINE, "--root", MemberServers.AUTHORITY.root()), "NOT PROVEN");
+    assertInvalid(
+        cluster.command(
+            known,
+            "--measurement",
+            GENUINE,
+            "--origin-measurement",
+            GENUINE,
+            "--root",
+            MemberServers.AUTHORITY.root()),
+        "NOT PROVEN");
   }
 
-  @Test void rejectsAnEndorserOutsideAnEnclave() {
+  @Test
+  void rejectsAnEndorserOutsideAnEnclave() {
     assertInvalid(verify(ProofCases.named(FORGERY)), "not in an enclave");
   }
 

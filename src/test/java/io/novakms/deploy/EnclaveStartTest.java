@@ -60,7 +60,8 @@ class EnclaveStartTest {
     assertThat(started(Map.of())).contains("-Dkms.exit.on.invalid.settings=true");
   }
 
-  @Test void environmentSaysPortAndHeap() throws Exception {
+  @Test
+  void environmentSaysPortAndHeap() throws Exception {
     assertThat(started(Map.of())).contains("HTTP_PORT=8000", "-Xmx1g", "-Dkms.https.port=0");
     assertThat(started(Map.of("HTTP_PORT", "8100", "JAVA_MAX_HEAP", "2g")))
         .contains("HTTP_PORT=8100", "-Xmx2g");

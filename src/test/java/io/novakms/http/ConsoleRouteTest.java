@@ -300,7 +300,8 @@ class ConsoleRouteTest extends ServedNode {
             Optional.of(true),
             OptionalLong.empty(),
             false,
-            Optional.empty(), false);
+            Optional.empty(),
+            false);
     Optional<Wallet> wallet = Optional.of(peer.wallet());
     PeerStatus closed =
         new PeerStatus(

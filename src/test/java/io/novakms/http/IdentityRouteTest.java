@@ -3,11 +3,11 @@ package io.novakms.http;
 import static io.novakms.http.ErrorShape.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.testing.Members;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
+import io.novakms.testing.Members;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,7 +36,10 @@ class IdentityRouteTest extends ServedNode {
 
     String signature = get(route + 41).path("signature").asText();
 
-    assertThat(new Eip191(CryptoProviders.available()).recover("NovaKMS:Removed:" + NONCE + ":41", signature)).isEqualTo(node.tee.wallet());
+    assertThat(
+            new Eip191(CryptoProviders.available())
+                .recover("NovaKMS:Removed:" + NONCE + ":41", signature))
+        .isEqualTo(node.tee.wallet());
     assertRefused(http.send("GET", route + 42), 403, "forbidden");
     assertRefused(http.send("GET", route + "-1"), 400, "bad_request");
   }

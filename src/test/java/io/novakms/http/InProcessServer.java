@@ -1,6 +1,5 @@
 package io.novakms.http;
 
-import io.novakms.handover.OriginRecords;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.ClientAddressResolver;
@@ -10,6 +9,7 @@ import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.dev.EmbeddedServer;
 import io.novakms.dev.capsule.ListenAddress;
+import io.novakms.handover.OriginRecords;
 import io.novakms.http.api.AppAdmins;
 import io.novakms.http.api.AppData;
 import io.novakms.http.api.AppSecrets;
@@ -153,7 +153,7 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
               protected void configure() {
                 bindFactory(() -> node.config).to(KmsConfig.class);
                 bindFactory(() -> node.custody).to(Custody.class);
-bindFactory(() -> node.graph.origins()).to(OriginRecords.class);
+                bindFactory(() -> node.graph.origins()).to(OriginRecords.class);
                 bindFactory(() -> node.envelopes).to(Envelopes.class);
                 bindFactory(() -> node.audit).to(AuditLog.class);
                 bindFactory(() -> node.heart.gate()).to(Gate.class);

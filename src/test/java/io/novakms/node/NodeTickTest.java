@@ -6,7 +6,6 @@ import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.testing.TestHandovers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -49,6 +48,7 @@ import io.novakms.testing.Members;
 import io.novakms.testing.NoRotation;
 import io.novakms.testing.ReportedStatus;
 import io.novakms.testing.ScriptedPeers;
+import io.novakms.testing.TestHandovers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -713,7 +713,13 @@ class NodeTickTest {
         TestSecrets.continuity(holder, tee.sealedSecrets(), mayGenerate, time);
     SecretBootstrap bootstrap =
         new SecretBootstrap(
-            holder, tee, chain, continuity, members -> Map.of(OTHER, statusOfOther()), TestHandovers.off().origins(), time);
+            holder,
+            tee,
+            chain,
+            continuity,
+            members -> Map.of(OTHER, statusOfOther()),
+            TestHandovers.off().origins(),
+            time);
     SecretFetch fetch =
         TestSecrets.fetch(
             ScriptedPeers.answering((peer, body, mac, deadline) -> answer(body)),

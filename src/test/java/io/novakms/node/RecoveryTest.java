@@ -3,7 +3,6 @@ package io.novakms.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.testing.TestHandovers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
@@ -44,6 +43,7 @@ import io.novakms.testing.Members;
 import io.novakms.testing.NoRotation;
 import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestCustodians;
+import io.novakms.testing.TestHandovers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -269,7 +269,14 @@ class RecoveryTest {
               new PeerCache(tee::wallet, Members.KMS, new UrlPolicy(true, true), time, time, LEASE),
               new MasterSecretReconciler(
                   holder,
-                  new SecretBootstrap(holder, tee, chain, continuity, peers -> Map.of(), TestHandovers.off().origins(), time),
+                  new SecretBootstrap(
+                      holder,
+                      tee,
+                      chain,
+                      continuity,
+                      peers -> Map.of(),
+                      TestHandovers.off().origins(),
+                      time),
                   continuity,
                   TestSecrets.fetch(
                       ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),

@@ -46,7 +46,7 @@ class StaleDataTest {
   private final Replica c = cluster.get(2);
   private StaleData stale;
   private boolean areStatusesForged;
-private boolean isAsked = true;
+  private boolean isAsked = true;
   private WriteConcern concern = WriteConcern.MAJORITY;
 
   @BeforeEach
@@ -377,8 +377,7 @@ private boolean isAsked = true;
     assertThat(comeBack().orElseThrow().detail()).contains("to confirm that they have caught up");
 
     areStatusesForged = false;
-    assertThat(comeBack()).isEmpty();
-    assertThat(c.contents()).isEmpty();
+    assertBeginsEmpty(cluster.peersOf(c));
   }
 
   private void assertComesBackWithWhatItHas() {
@@ -399,7 +398,13 @@ private boolean isAsked = true;
   }
 
   private StaleData.Parts parts() {
-    return new StaleData.Parts(c.store, Optional.empty(), c.pull, c.catchUp, this::probe, (secret, peers) -> areStatusesForged ? 0 : peers.size());
+    return new StaleData.Parts(
+        c.store,
+        Optional.empty(),
+        c.pull,
+        c.catchUp,
+        this::probe,
+        (secret, peers) -> areStatusesForged ? 0 : peers.size());
   }
 
   private Optional<Probe> probe(Wallet peer) {

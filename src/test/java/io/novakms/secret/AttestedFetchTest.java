@@ -3,13 +3,11 @@ package io.novakms.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.attestation.AttestationVerifier;
-import java.time.Clock;
-import io.novakms.config.KmsConfig;
-import io.novakms.testing.TestSettings;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.AttestationVerifier;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.crypto.SealedSecret;
@@ -38,7 +36,9 @@ import io.novakms.tee.TeeKeys;
 import io.novakms.testing.Members;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
+import io.novakms.testing.TestSettings;
 import io.novakms.wiring.server.ExecutorScheduler;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -103,9 +103,21 @@ class AttestedFetchTest {
   void strictNodeTakesNoSecretFromAPredecessorThatDoesNotSignItsKey() {
     KmsConfig strict =
         TestSettings.with(
-            Map.of("IN_ENCLAVE", "true", "KMS_TRUST", "strict", "KMS_PEER_ATTESTATION", "require", "KMS_PEER_SIGNER", NEXT.pcr8().hex(),
-                "KMS_SECRET_ORIGIN", TestSecrets.secret(3).hash().toString(), "KMS_PEER_PREDECESSORS", NEXT.measurement().toString()));
-    Handovers taker = TestHandovers.of(strict, new AttestationVerifier(AUTHORITY.root()), tee, Clock.systemUTC());
+            Map.of(
+                "IN_ENCLAVE",
+                "true",
+                "KMS_TRUST",
+                "strict",
+                "KMS_PEER_ATTESTATION",
+                "require",
+                "KMS_PEER_SIGNER",
+                NEXT.pcr8().hex(),
+                "KMS_SECRET_ORIGIN",
+                TestSecrets.secret(3).hash().toString(),
+                "KMS_PEER_PREDECESSORS",
+                NEXT.measurement().toString()));
+    Handovers taker =
+        TestHandovers.of(strict, new AttestationVerifier(AUTHORITY.root()), tee, Clock.systemUTC());
     Wire wire = new Wire(giver("observe", NEXT));
     assertThat(fetch(wire, taker).fetched()).isPresent();
 
@@ -123,14 +135,17 @@ class AttestedFetchTest {
     giver.origins().generatedHere(TestSecrets.secret(4));
 
     fetch(new Wire(giver), taker);
-    assertThat(taker.origins().of(TestSecrets.secret(3))).hasSize(1).isEqualTo(giver.origins().of(TestSecrets.secret(3)));
+    assertThat(taker.origins().of(TestSecrets.secret(3)))
+        .hasSize(1)
+        .isEqualTo(giver.origins().of(TestSecrets.secret(3)));
     assertThat(taker.origins().of(TestSecrets.secret(4))).isEmpty();
 
     candidate(new Wire(giver), taker);
     assertThat(taker.origins().of(TestSecrets.secret(4))).hasSize(1);
   }
 
-  @Test void predecessorGivesTheSecretButNoCandidate() throws InterruptedException {
+  @Test
+  void predecessorGivesTheSecretButNoCandidate() throws InterruptedException {
     Wire wire = new Wire(giver("observe", NEXT));
     Handovers successor = naming("KMS_PEER_PREDECESSORS");
 

@@ -2,37 +2,42 @@ package io.novakms.secret;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.dev.capsule.AttestationAuthority;
-import java.util.concurrent.CompletableFuture;
-import io.novakms.crypto.CryptoProviders;
-import java.time.Duration;
-import io.novakms.dev.capsule.EnclaveImage;
-import io.novakms.wiring.server.ExecutorScheduler;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.util.List;
-import io.novakms.testing.ManualTime;
-import io.novakms.testing.Members;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Optional;
-import java.util.OptionalInt;
 import io.novakms.attestation.OriginRecord;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.handover.OriginRecords;
 import io.novakms.message.OriginRequest;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
-import io.novakms.testing.ScriptedPeers;
 import io.novakms.tee.TeeKeys;
-import org.junit.jupiter.api.Test;
+import io.novakms.testing.ManualTime;
+import io.novakms.testing.Members;
+import io.novakms.testing.ScriptedPeers;
 import io.novakms.testing.TestEnclave;
 import io.novakms.testing.TestHandovers;
 import io.novakms.testing.TestOrigins;
+import io.novakms.wiring.server.ExecutorScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
 /** How a node gets the origin records that did not come with the secret. */
 class OriginExchangeTest {
   private static final AttestationAuthority NITRO = AttestationAuthority.create();
   private static final EnclaveImage IMAGE = EnclaveImage.named("image");
-  private static final Peer PEER = Members.peer(Members.wallet(2), TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey(), "https://kms-2.example");
+  private static final Peer PEER =
+      Members.peer(
+          Members.wallet(2),
+          TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey(),
+          "https://kms-2.example");
 
   private final ManualTime time = new ManualTime();
   private final VerifiedSecret secret = TestSecrets.verified(3);
@@ -92,7 +97,8 @@ class OriginExchangeTest {
   void invalidRecordDoesNotTakeThePlaceOfTheValidOne() {
     peers.generatedHere(secret.secret());
     OriginRecord valid = peers.find(secret.hash()).orElseThrow();
-    OriginRecord foreign = TestOrigins.record(AttestationAuthority.create(), IMAGE, valid.statement());
+    OriginRecord foreign =
+        TestOrigins.record(AttestationAuthority.create(), IMAGE, valid.statement());
 
     own.learn(secret.secret(), List.of(foreign, valid));
 
@@ -112,7 +118,12 @@ class OriginExchangeTest {
     ObjectNode status = JsonNodeFactory.instance.objectNode();
     status.withObject("/node").putArray("protocol").add(protocol);
     status.withObject("/node/attestation").put("measurement", IMAGE.measurement().toString());
-    return new Probe(OptionalInt.of(200), Duration.ZERO, time.instant(), Optional.of(PeerStatus.of(status)), Optional.empty());
+    return new Probe(
+        OptionalInt.of(200),
+        Duration.ZERO,
+        time.instant(),
+        Optional.of(PeerStatus.of(status)),
+        Optional.empty());
   }
 
   private static TestEnclave enclave() {

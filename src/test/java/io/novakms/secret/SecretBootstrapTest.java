@@ -4,7 +4,6 @@ import static io.novakms.testing.Members.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.novakms.testing.TestHandovers;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig.Continuity;
@@ -22,6 +21,7 @@ import io.novakms.testing.FakeTee;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.ReportedStatus;
+import io.novakms.testing.TestHandovers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,7 +197,9 @@ class SecretBootstrapTest {
             new SecretHistory(holder, Optional.empty(), Optional.of(new FileDisk(data))),
             new SecretChoice(true, settings, time));
     FakeTee tee = new FakeTee(Members.wallet(1), KEY);
-    bootstrap = new SecretBootstrap(holder, tee, chain, continuity, this::search, TestHandovers.off().origins(), time);
+    bootstrap =
+        new SecretBootstrap(
+            holder, tee, chain, continuity, this::search, TestHandovers.off().origins(), time);
   }
 
   private Reason advance() {

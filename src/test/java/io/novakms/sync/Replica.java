@@ -326,7 +326,8 @@ public final class Replica implements FakeNetwork.Host {
         Optional.empty(),
         OptionalLong.empty(),
         false,
-        Optional.empty(), false);
+        Optional.empty(),
+        false);
   }
 
   private List<String> protocol() {

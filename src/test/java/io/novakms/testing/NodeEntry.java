@@ -115,8 +115,10 @@ public final class NodeEntry {
       return Response.ok(clusterKey.clusterKey()).build();
     }
     if (path.equals("/identity")) {
-      String[] values = request.url().getQuery().substring("nonce=".length()).split("&after_block=");
-      return Response.ok(identity.identity(values[0], values.length > 1 ? values[1] : null)).build();
+      String[] values =
+          request.url().getQuery().substring("nonce=".length()).split("&after_block=");
+      return Response.ok(identity.identity(values[0], values.length > 1 ? values[1] : null))
+          .build();
     }
     if (path.equals("/sync")) {
       return sync.sync(received);

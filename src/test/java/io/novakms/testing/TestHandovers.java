@@ -44,17 +44,27 @@ public final class TestHandovers {
 
   /** Those of a node with {@code config} whose {@code tee} proves what it runs. */
   public static Handovers of(KmsConfig config, Tee tee, Clock clock) {
-    return of(config, config
+    return of(
+        config,
+        config
             .secret()
             .attestation()
             .root()
             .map(AttestationVerifier::new)
-            .orElseGet(AttestationVerifier::new), tee, clock);
+            .orElseGet(AttestationVerifier::new),
+        tee,
+        clock);
   }
 
-  /** As above, with a verifier that the settings could not name, as under {@code KMS_TRUST=strict}. */
+  /**
+   * As above, with a verifier that the settings could not name, as under {@code KMS_TRUST=strict}.
+   */
   public static Handovers of(KmsConfig config, AttestationVerifier verifier, Tee tee, Clock clock) {
-    return new Handovers(config, tee, verifier, new Eip191(CryptoProviders.available()),
+    return new Handovers(
+        config,
+        tee,
+        verifier,
+        new Eip191(CryptoProviders.available()),
         new AuditLog(true, clock, System::nanoTime),
         clock,
         () -> BigInteger.ONE);

@@ -2,25 +2,25 @@ package io.novakms.tool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.dev.capsule.AttestationAuthority;
 import io.novakms.attestation.AttestationVerifier;
-import java.math.BigInteger;
-import java.time.Clock;
-import io.novakms.dev.capsule.EnclaveImage;
-import java.time.Instant;
-import java.util.List;
-import io.novakms.testing.Members;
-import java.util.Optional;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.attestation.OriginStatement;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.SecretHash;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import io.novakms.testing.TestOrigins;
 import io.novakms.model.Wallet;
-import java.time.ZoneOffset;
+import io.novakms.testing.Members;
+import io.novakms.testing.TestOrigins;
 import io.novakms.tool.OriginCheck.Finding;
 import io.novakms.tool.OriginCheck.Source;
+import java.math.BigInteger;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** Which origin records prove that a named image generated a secret. */
 class OriginCheckTest {
@@ -30,8 +30,10 @@ class OriginCheckTest {
   private static final Wallet REGISTRY = Members.wallet(7);
   private static final SecretHash FIRST = new SecretHash("11".repeat(32));
   private static final SecretHash SECOND = new SecretHash("22".repeat(32));
-  private static final OriginStatement CREATED = new OriginStatement(BigInteger.ONE, REGISTRY, FIRST, 0, Optional.empty());
-  private static final OriginStatement ROTATED = new OriginStatement(BigInteger.ONE, REGISTRY, SECOND, 1, Optional.of(FIRST));
+  private static final OriginStatement CREATED =
+      new OriginStatement(BigInteger.ONE, REGISTRY, FIRST, 0, Optional.empty());
+  private static final OriginStatement ROTATED =
+      new OriginStatement(BigInteger.ONE, REGISTRY, SECOND, 1, Optional.of(FIRST));
   private static final OriginRecord GENUINE = TestOrigins.record(NITRO, REVIEWED, CREATED);
 
   @Test
@@ -45,8 +47,10 @@ class OriginCheckTest {
   @Test
   void recordStaysValidAfterItsCertificatesHaveExpired() {
     Instant then = Instant.parse("2020-01-01T00:00:00Z");
-    AttestationAuthority expired = AttestationAuthority.create(then.minusSeconds(60), then.plusSeconds(60));
-    OriginRecord old = TestOrigins.record(expired, REVIEWED, CREATED, Clock.fixed(then, ZoneOffset.UTC));
+    AttestationAuthority expired =
+        AttestationAuthority.create(then.minusSeconds(60), then.plusSeconds(60));
+    OriginRecord old =
+        TestOrigins.record(expired, REVIEWED, CREATED, Clock.fixed(then, ZoneOffset.UTC));
 
     assertThat(trusting(expired).newest(subject(FIRST), List.of(with(old))).isProven()).isTrue();
   }
@@ -61,7 +65,9 @@ class OriginCheckTest {
 
   @Test
   void genuineDocumentDoesNotCoverTheSignatureOfAnotherWallet() {
-    OriginRecord forged = new OriginRecord(CREATED, TestOrigins.record(NITRO, HOSTILE, CREATED).signature(), GENUINE.document());
+    OriginRecord forged =
+        new OriginRecord(
+            CREATED, TestOrigins.record(NITRO, HOSTILE, CREATED).signature(), GENUINE.document());
 
     assertNotProven(forged, "the attested wallet did not sign");
   }
@@ -69,7 +75,9 @@ class OriginCheckTest {
   @Test
   void recordOfAnotherImageRootOrClusterProvesNothing() {
     assertNotProven(TestOrigins.record(NITRO, HOSTILE, CREATED), "which you did not name");
-    assertNotProven(TestOrigins.record(AttestationAuthority.create(), REVIEWED, CREATED), "does not come from an AWS");
+    assertNotProven(
+        TestOrigins.record(AttestationAuthority.create(), REVIEWED, CREATED),
+        "does not come from an AWS");
     for (OriginStatement other :
         List.of(
             ROTATED,
@@ -85,23 +93,41 @@ class OriginCheckTest {
     OriginCheck check = trusting(NITRO);
 
     assertThat(check.backTo(1, subject(SECOND), List.of(with(rotation))).isProven()).isTrue();
-    assertThat(check.backTo(0, subject(SECOND), List.of(with(rotation))).text()).contains("NOT PROVEN", FIRST.toString());
-    assertThat(check.backTo(0, subject(SECOND), List.of(with(rotation, GENUINE))).isProven()).isTrue();
+    assertThat(check.backTo(0, subject(SECOND), List.of(with(rotation))).text())
+        .contains("NOT PROVEN", FIRST.toString());
+    assertThat(check.backTo(0, subject(SECOND), List.of(with(rotation, GENUINE))).isProven())
+        .isTrue();
   }
 
   @Test
   void silentOrLyingSourceDoesNotHideAnotherSourcesRecord() {
-    Source silent = hash -> { throw new ToolException("no answer"); };
+    Source silent =
+        hash -> {
+          throw new ToolException("no answer");
+        };
     Source lying = with(TestOrigins.record(NITRO, HOSTILE, CREATED));
 
-    assertThat(trusting(NITRO).newest(subject(FIRST), List.of(silent, lying)).isUndecided()).isTrue();
-    assertThat(trusting(NITRO).newest(subject(FIRST), List.of(silent, lying, with(GENUINE))).isProven()).isTrue();
+    assertThat(trusting(NITRO).newest(subject(FIRST), List.of(silent, lying)).isUndecided())
+        .isTrue();
+    assertThat(
+            trusting(NITRO)
+                .newest(subject(FIRST), List.of(silent, lying, with(GENUINE)))
+                .isProven())
+        .isTrue();
   }
 
   @Test
   void recordWithAMissingOrMistypedFieldIsMalformed() {
     assertThat(OriginRecord.parse(GENUINE.toJson())).contains(GENUINE);
-    for (String field : List.of("chain_id", "kms_registry", "master_secret_hash", "generation", "signature", "attestation", "previous_hash")) {
+    for (String field :
+        List.of(
+            "chain_id",
+            "kms_registry",
+            "master_secret_hash",
+            "generation",
+            "signature",
+            "attestation",
+            "previous_hash")) {
       assertThat(OriginRecord.parse(GENUINE.toJson().put(field, "?"))).as(field).isEmpty();
     }
   }
@@ -114,7 +140,8 @@ class OriginCheckTest {
   }
 
   private static OriginCheck trusting(AttestationAuthority authority) {
-    return new OriginCheck(new AttestationVerifier(authority.root()), List.of(REVIEWED.measurement()));
+    return new OriginCheck(
+        new AttestationVerifier(authority.root()), List.of(REVIEWED.measurement()));
   }
 
   private static OriginCheck.Subject subject(SecretHash hash) {

@@ -37,7 +37,8 @@ import java.util.Optional;
  * @param latestGeneration the latest generation that all supporters have
  * @param objection why a member that endorses the signer does not support the key's generation
  */
-record Endorsements(SecretHash hash,
+record Endorsements(
+    SecretHash hash,
     List<NodeAddress> supporters,
     int silent,
     int members,
@@ -73,7 +74,8 @@ record Endorsements(SecretHash hash,
             .ifPresentOrElse(objections::add, () -> supporters.put(node.get(), latest));
       }
     }
-    return new Endorsements(hash,
+    return new Endorsements(
+        hash,
         List.copyOf(supporters.keySet()),
         silent,
         members.size() + cluster.unknown().size(),

@@ -1,7 +1,5 @@
 package io.novakms.cli.keys;
 
-import io.novakms.tool.OriginCheck;
-import java.util.stream.Stream;
 import io.novakms.attestation.Attestation;
 import io.novakms.attestation.AttestationVerifier;
 import io.novakms.caller.NodeAddress;
@@ -11,11 +9,13 @@ import io.novakms.model.Measurement;
 import io.novakms.tool.AttestationCheck;
 import io.novakms.tool.Measurements;
 import io.novakms.tool.NodeClient;
+import io.novakms.tool.OriginCheck;
 import io.novakms.tool.ToolException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Requires that a member which endorses a proof's signer runs a certain enclave image. The owner of
@@ -26,7 +26,10 @@ import java.util.Optional;
  * @param authorities additional certificate authorities for TLS
  */
 record ImageRequirement(
-    List<Measurement> images, AttestationCheck check, OriginCheck origin, Optional<Path> authorities) {
+    List<Measurement> images,
+    AttestationCheck check,
+    OriginCheck origin,
+    Optional<Path> authorities) {
   /** A member and the accepted image that it has proven. */
   record Witness(NodeAddress node, Measurement image) {}
 
@@ -36,17 +39,26 @@ record ImageRequirement(
    * @throws ToolException if one is invalid
    */
   static ImageRequirement parse(
-      List<String> measurements, List<String> earlier, Optional<String> root, Optional<Path> authorities) {
+      List<String> measurements,
+      List<String> earlier,
+      Optional<String> root,
+      Optional<Path> authorities) {
     try {
       AttestationVerifier verifier =
           root.map(AttestationVerifier::new).orElseGet(AttestationVerifier::new);
       List<Measurement> running = measurements.stream().map(Measurements::image).toList();
-      List<Measurement> all = Stream.concat(running.stream(), earlier.stream().map(Measurements::image)).toList();
-      return new ImageRequirement(running,
-          new AttestationCheck(verifier, CryptoProviders.available().random()), new OriginCheck(verifier, all),
+      List<Measurement> all =
+          Stream.concat(running.stream(), earlier.stream().map(Measurements::image)).toList();
+      return new ImageRequirement(
+          running,
+          new AttestationCheck(verifier, CryptoProviders.available().random()),
+          new OriginCheck(verifier, all),
           authorities);
     } catch (IllegalArgumentException e) {
-      throw new ToolException((earlier.isEmpty() ? "--measurement" : "--measurement, " + OriginCheck.IMAGES) + " or --root is invalid: " + e.getMessage());
+      throw new ToolException(
+          (earlier.isEmpty() ? "--measurement" : "--measurement, " + OriginCheck.IMAGES)
+              + " or --root is invalid: "
+              + e.getMessage());
     }
   }
 
@@ -55,7 +67,9 @@ record ImageRequirement(
     return origin.backTo(
         key.statement().generation(),
         new OriginCheck.Subject(key.chainId(), key.kmsRegistry(), endorsements.hash()),
-        endorsements.supporters().stream().map(node -> OriginCheck.at(new NodeClient(node.url(), authorities))).toList());
+        endorsements.supporters().stream()
+            .map(node -> OriginCheck.at(new NodeClient(node.url(), authorities)))
+            .toList());
   }
 
   /**

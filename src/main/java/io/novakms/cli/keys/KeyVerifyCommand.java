@@ -1,6 +1,5 @@
 package io.novakms.cli.keys;
 
-import io.novakms.tool.OriginCheck;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
@@ -12,6 +11,7 @@ import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.policy.Policy;
 import io.novakms.proof.AppKeyStatement;
+import io.novakms.tool.OriginCheck;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.UnnamedImage;
 import java.nio.file.Path;
@@ -64,7 +64,10 @@ final class KeyVerifyCommand extends Subcommand {
               + " with the output of capsule-cli build. Repeat the option to accept several images.")
   private List<String> measurements = List.of();
 
-  @Option(names = OriginCheck.IMAGES, paramLabel = "PCRS", description = OriginCheck.IMAGES_HELP + " Repeat the option for several images.")
+  @Option(
+      names = OriginCheck.IMAGES,
+      paramLabel = "PCRS",
+      description = OriginCheck.IMAGES_HELP + " Repeat the option for several images.")
   private List<String> originMeasurements = List.of();
 
   @Option(names = OriginCheck.WAIVER, description = OriginCheck.WAIVER_HELP)
@@ -85,9 +88,11 @@ final class KeyVerifyCommand extends Subcommand {
       throw new ToolException("--root has no effect without --measurement");
     }
     if (!originMeasurements.isEmpty() && measurements.isEmpty()) {
-      throw new ToolException(OriginCheck.IMAGES + " requires --measurement with the running image");
+      throw new ToolException(
+          OriginCheck.IMAGES + " requires --measurement with the running image");
     }
-    if (measurements.isEmpty()) { output().progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
+    if (measurements.isEmpty()) {
+      output().progress("Warning: " + UnnamedImage.PROOF.warningUnder(cluster.settings()) + ".");
     }
     PublishedKey key = PublishedKey.parse(JsonFile.read(input(), file));
     AppKeyStatement statement = key.statement();
@@ -160,7 +165,10 @@ final class KeyVerifyCommand extends Subcommand {
             .map(
                 given ->
                     ImageRequirement.parse(
-                        given, originMeasurements, Optional.ofNullable(root), cluster.authorities()));
+                        given,
+                        originMeasurements,
+                        Optional.ofNullable(root),
+                        cluster.authorities()));
     Endorsements endorsements;
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       endorsements = ProofVerifier.verify(key, generations, cluster, nodes);
@@ -187,7 +195,9 @@ final class KeyVerifyCommand extends Subcommand {
       String reason = "the master secret's origin is " + origin.text() + ".\n" + OriginCheck.ADVICE;
       throw origin.isUndecided() ? Endorsements.undecided(reason) : PublishedKey.invalid(reason);
     }
-    output().progress("Warning: the master secret's origin is NOT PROVEN, so someone may know this key and the cluster key.");
+    output()
+        .progress(
+            "Warning: the master secret's origin is NOT PROVEN, so someone may know this key and the cluster key.");
   }
 
   /** Contains only what was verified, and no other member of the file. */

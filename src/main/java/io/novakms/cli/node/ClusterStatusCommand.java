@@ -79,7 +79,7 @@ final class ClusterStatusCommand extends Subcommand {
     json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
     json.set("version", status.path("node").get("version"));
     json.set("trust", status.at("/node/attestation").get("trust"));
-json.put("generation", RotationView.generationOf(member).orElse(null));
+    json.put("generation", RotationView.generationOf(member).orElse(null));
     json.set("rotation", RotationView.rotationOf(member));
     json.set("values", status.path("data_store").get("total_keys"));
     return json.set("caught_up", status.path("node").get("vouches"));

@@ -1,15 +1,13 @@
 package io.novakms.http.api;
 
-import io.novakms.secret.custody.CustodyFile;
-import io.novakms.secret.custody.CustodyOrigins;
-import io.novakms.attestation.OriginRecord;
-import io.novakms.handover.OriginRecords;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.OriginRecord;
 import io.novakms.audit.Actor;
 import io.novakms.audit.AuditLog;
 import io.novakms.auth.Binding;
 import io.novakms.auth.RateLimits;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.handover.OriginRecords;
 import io.novakms.http.guard.Bindings;
 import io.novakms.http.guard.BodyLimit;
 import io.novakms.http.guard.InboundRequest;
@@ -19,7 +17,9 @@ import io.novakms.http.message.Etags;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.secret.custody.Custody;
+import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
+import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.secret.custody.ShareOffer;
 import io.novakms.secret.custody.ShareVerdict;
 import io.novakms.secret.custody.ShareVerdict.Result;
@@ -50,7 +50,7 @@ public class CustodyResource {
 
   private final Custody custody;
   private final OriginRecords origins;
-private final Envelopes envelopes;
+  private final Envelopes envelopes;
   private final Bindings bindings;
   private final RateLimits limits;
   private final AuditLog log;
@@ -64,8 +64,13 @@ private final Envelopes envelopes;
   /** A resource over {@code custody}. */
   @Inject
   public CustodyResource(
-      Custody custody, OriginRecords origins, Envelopes envelopes, Bindings bindings, RateLimits limits, AuditLog log) {
-this.origins = origins;
+      Custody custody,
+      OriginRecords origins,
+      Envelopes envelopes,
+      Bindings bindings,
+      RateLimits limits,
+      AuditLog log) {
+    this.origins = origins;
     this.custody = custody;
     this.envelopes = envelopes;
     this.bindings = bindings;
@@ -82,7 +87,9 @@ this.origins = origins;
         request, response, Etags.of(file), Response.ok(file, MediaType.APPLICATION_JSON_TYPE));
   }
 
-  /** Returns the custody file with the origin records of its secret, as custodians should keep it. */
+  /**
+   * Returns the custody file with the origin records of its secret, as custodians should keep it.
+   */
   @GET
   @Path("copy")
   @PubliclyLimited
@@ -122,7 +129,7 @@ this.origins = origins;
       ShareOffer offer = ShareOffer.parse(opened.body(), files);
       verdict = custody.give(giver, offer);
       origins.learn(offer.file().cluster().secretHash(), OriginRecord.listIn(opened.body()));
-audit(audit, offer, verdict);
+      audit(audit, offer, verdict);
     } catch (KmsException e) {
       audit.refused(e);
       return bindings.refusal(binding, giver, opened.field(), e).build();

@@ -1,12 +1,12 @@
 package io.novakms.http.api;
 
-import io.novakms.node.NodeSnapshot;
 import io.novakms.auth.ResponseSigner.ProvenIdentity;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.node.NodeObserver;
+import io.novakms.node.NodeSnapshot;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -30,7 +30,7 @@ public class IdentityResource {
 
   private static final Pattern BLOCKS = Pattern.compile("[0-9]{1,18}");
 
-private final RequestGuard guard;
+  private final RequestGuard guard;
   private final NodeObserver observer;
 
   /** Who this node is, proven by its wallet. */
@@ -50,20 +50,23 @@ private final RequestGuard guard;
 
   /** The node's keys, signed for just this question. */
   @GET
-  public IdentityResponse identity(@QueryParam("nonce") String nonce, @QueryParam("after_block") String afterBlock) {
+  public IdentityResponse identity(
+      @QueryParam("nonce") String nonce, @QueryParam("after_block") String afterBlock) {
     if (nonce == null || !NONCES.matcher(nonce).matches()) {
       throw new KmsException(Kind.BAD_REQUEST, "'nonce' has to be 16 to 64 bytes in hex");
     }
     NodeSnapshot now = observer.snapshot();
-if (now.isOperator()) {
+    if (now.isOperator()) {
       throw new KmsException(
           Kind.FORBIDDEN, "this node is registered: the registry has its wallet and teePubkey");
     }
-    ProvenIdentity proven = afterBlock == null ? guard.identity(nonce) : guard.removal(nonce, passed(afterBlock, now));
+    ProvenIdentity proven =
+        afterBlock == null ? guard.identity(nonce) : guard.removal(nonce, passed(afterBlock, now));
     return new IdentityResponse(
         proven.identity().wallet().address(),
         proven.identity().publicKey().hex(),
-        proven.signature()); }
+        proven.signature());
+  }
 
   /** Returns the number {@code block}, if this node has read the registry at a later block. */
   private static long passed(String block, NodeSnapshot now) {
@@ -72,7 +75,8 @@ if (now.isOperator()) {
     }
     long number = Long.parseLong(block);
     if (now.members().block().filter(read -> read.number() > number).isEmpty()) {
-      throw new KmsException(Kind.FORBIDDEN, "this node has not read the registry after block " + number);
+      throw new KmsException(
+          Kind.FORBIDDEN, "this node has not read the registry after block " + number);
     }
     return number;
   }

@@ -1,20 +1,22 @@
 package io.novakms.http.api;
 
-import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.ws.rs.GET;
-import jakarta.inject.Inject;
-import io.novakms.model.KmsException;
-import jakarta.ws.rs.core.MediaType;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.handover.OriginRecords;
 import io.novakms.http.guard.PubliclyLimited;
+import io.novakms.model.KmsException;
 import io.novakms.model.SecretHash;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 
-/** {@code GET /.well-known/secret-origin}: the origin record of one generation of the master secret. */
+/**
+ * {@code GET /.well-known/secret-origin}: the origin record of one generation of the master secret.
+ */
 @ApplicationScoped
 @Path("/.well-known/secret-origin")
 @Produces(MediaType.APPLICATION_JSON)
@@ -37,7 +39,13 @@ public class SecretOriginResource {
   @GET
   public Response record(@QueryParam("hash") String hash) {
     OriginRecord origin =
-        origins.find(parse(hash)).orElseThrow(() -> new KmsException(KmsException.Kind.NOT_FOUND, "this node has no origin record for that hash"));
+        origins
+            .find(parse(hash))
+            .orElseThrow(
+                () ->
+                    new KmsException(
+                        KmsException.Kind.NOT_FOUND,
+                        "this node has no origin record for that hash"));
     return Response.ok(origin.toJson()).build();
   }
 
@@ -45,7 +53,9 @@ public class SecretOriginResource {
     try {
       return new SecretHash(String.valueOf(hash));
     } catch (IllegalArgumentException e) {
-      throw new KmsException(KmsException.Kind.BAD_REQUEST, "'hash' must be the hash of a master secret: 0x and 64 hex digits");
+      throw new KmsException(
+          KmsException.Kind.BAD_REQUEST,
+          "'hash' must be the hash of a master secret: 0x and 64 hex digits");
     }
   }
 }

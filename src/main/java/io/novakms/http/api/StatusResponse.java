@@ -107,7 +107,7 @@ public final class StatusResponse {
     return new Facts()
         .with("policy", policy.required() ? "require" : "observe")
         .with("trust", policy.older().tiedOnly() ? "strict" : "default")
-.with("measurement", handover.image().map(Measurement::toString))
+        .with("measurement", handover.image().map(Measurement::toString))
         .with("problem", handover.problem())
         .with("allowed_measurements", texts(policy.images()))
         .with("allowed_signer", policy.signer().map(Pcr::hex))

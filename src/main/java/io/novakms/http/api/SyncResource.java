@@ -1,6 +1,5 @@
 package io.novakms.http.api;
 
-import io.novakms.message.OriginRequest;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.auth.CallerKind;
 import io.novakms.http.guard.AuthenticatedRequest;
@@ -12,6 +11,7 @@ import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MasterSecretRequest;
+import io.novakms.message.OriginRequest;
 import io.novakms.message.OutageReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
@@ -52,7 +52,8 @@ public class SyncResource {
           ClaimRequest.LEDGER_CLAIM,
           ClaimRequest.LEDGER_ACCEPT,
           ClaimPageRequest.TYPE,
-          CallerList.TYPE, OriginRequest.TYPE,
+          CallerList.TYPE,
+          OriginRequest.TYPE,
           OutageReport.TYPE);
 
   private final RequestGuard guard;

@@ -1,9 +1,8 @@
 package io.novakms.secret.custody;
 
-import java.util.List;
 import io.novakms.attestation.OriginRecord;
-import io.novakms.handover.OriginRecords;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.handover.OriginRecords;
 import io.novakms.journal.Disk;
 import io.novakms.journal.SmallFile;
 import io.novakms.model.SecretHash;
@@ -11,6 +10,7 @@ import io.novakms.secret.SecretListener;
 import io.novakms.secret.VerifiedSecret;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.util.List;
 
 /**
  * Keeps the custody file on the node's disk, so that it outlives the node without an operator who
@@ -25,14 +25,14 @@ public final class CustodyCopy implements SecretListener {
 
   private final Custody custody;
   private final OriginRecords origins;
-private final Disk disk;
+  private final Disk disk;
   private CustodyFile kept;
-private List<OriginRecord> keptRecords = List.of();
+  private List<OriginRecord> keptRecords = List.of();
   private boolean isReported;
 
   /** Copies the file of {@code custody} to {@code disk}, and tells it everything. */
   public CustodyCopy(Custody custody, OriginRecords origins, Disk disk) {
-this.origins = origins;
+    this.origins = origins;
     this.custody = custody;
     this.disk = disk;
   }
@@ -41,7 +41,10 @@ this.origins = origins;
   public void verified(VerifiedSecret secret) {
     custody.verified(secret);
     List<OriginRecord> records = origins.from(secret.hash());
-    custody.file().filter(file -> file != kept || !records.equals(keptRecords)).ifPresent(file -> keep(file, records));
+    custody
+        .file()
+        .filter(file -> file != kept || !records.equals(keptRecords))
+        .ifPresent(file -> keep(file, records));
   }
 
   @Override
@@ -58,7 +61,7 @@ this.origins = origins;
     String name = name(file.cluster().secretHash());
     try {
       new SmallFile(disk, name).write(CustodyOrigins.copyOf(file, records));
-keptRecords = records;
+      keptRecords = records;
       kept = file;
       isReported = false;
       LOG.log(Level.INFO, "wrote custody file {0} to {1} in KMS_DATA_DIR", file.digest(), name);

@@ -1,17 +1,18 @@
 package io.novakms.secret.custody;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.util.Base64;
-import io.novakms.crypto.CanonicalJson;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.novakms.attestation.OriginRecord;
+import io.novakms.config.TypedText;
+import io.novakms.crypto.CanonicalJson;
+import io.novakms.crypto.StrictJson;
 import io.novakms.model.KmsException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import io.novakms.attestation.OriginRecord;
 import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
-import io.novakms.crypto.StrictJson;
-import io.novakms.config.TypedText;
+
 /**
  * The origin records in a saved copy of a custody file.
  *
@@ -33,7 +34,8 @@ public final class CustodyOrigins {
     if (records.isEmpty()) {
       return file.bytes();
     }
-    return CanonicalJson.encode(JsonNodeFactory.instance.arrayNode().add(file.toJson()).addAll(strings(records)));
+    return CanonicalJson.encode(
+        JsonNodeFactory.instance.arrayNode().add(file.toJson()).addAll(strings(records)));
   }
 
   /** Returns the records alone, in a form that {@link #in} reads. */
@@ -41,15 +43,19 @@ public final class CustodyOrigins {
     return CanonicalJson.encode(strings(records));
   }
 
-  /** Returns the records in a copy. A damaged one is left out, so that it can't prevent a recovery. */
+  /**
+   * Returns the records in a copy. A damaged one is left out, so that it can't prevent a recovery.
+   */
   public static List<OriginRecord> in(byte[] copy) {
     String text = CustodyFileReader.LAYOUT.matcher(TypedText.of(copy)).replaceAll("");
-    return newest(RECORD.matcher(text).results().flatMap(match -> decode(match.group(1)).stream()).toList());
+    return newest(
+        RECORD.matcher(text).results().flatMap(match -> decode(match.group(1)).stream()).toList());
   }
 
   private static Optional<OriginRecord> decode(String base64) {
     try {
-      return OriginRecord.parse(StrictJson.value(new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8)));
+      return OriginRecord.parse(
+          StrictJson.value(new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8)));
     } catch (IllegalArgumentException | KmsException e) {
       return Optional.empty();
     }

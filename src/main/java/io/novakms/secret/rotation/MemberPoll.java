@@ -1,16 +1,15 @@
 package io.novakms.secret.rotation;
 
-import io.novakms.model.Measurement;
-import io.novakms.peer.PeerStatus;
-import java.util.function.Predicate;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
+import io.novakms.model.Measurement;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
+import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 
 /** Sends one step of a rotation to all members at once, including this node. Thread-safe. */
 public final class MemberPoll {
@@ -31,7 +31,7 @@ public final class MemberPoll {
   private final RotationMember self;
   private final PeerTransport transport;
   private final Predicate<Measurement> isExcluded;
-private final Scheduler scheduler;
+  private final Scheduler scheduler;
   private final Ticker ticker;
   private final Duration time;
 
@@ -60,12 +60,15 @@ private final Scheduler scheduler;
    */
   public MemberPoll(
       RotationMember self,
-      PeerTransport transport, Predicate<Measurement> isExcluded, Scheduler scheduler,
+      PeerTransport transport,
+      Predicate<Measurement> isExcluded,
+      Scheduler scheduler,
       Ticker ticker,
       Duration requestTime) {
     this.self = self;
     this.transport = transport;
-    this.isExcluded = isExcluded; this.scheduler = scheduler;
+    this.isExcluded = isExcluded;
+    this.scheduler = scheduler;
     this.ticker = ticker;
     this.time = requestTime.multipliedBy(REQUESTS_PER_STEP);
   }
@@ -102,7 +105,8 @@ private final Scheduler scheduler;
                 status.protocol().contains(RotationRequest.EXTENSION)
                     ? transport
                         .sync(peer, request.toJson(), Optional.of(secret.syncMac()), time)
-                        .thenApply(answer -> reply(peer, status, request, RotationResponse.of(answer)))
+                        .thenApply(
+                            answer -> reply(peer, status, request, RotationResponse.of(answer)))
                     : CompletableFuture.completedFuture(
                         Reply.none(
                             peer.wallet(),
@@ -111,10 +115,14 @@ private final Scheduler scheduler;
   }
 
   /** The reported image is not signed. It only warns early of what the handover enforces. */
-  private Reply reply(Peer peer, PeerStatus status, RotationRequest request, RotationResponse response) {
-    if (request.action() == RotationRequest.Action.STATUS && status.details().image().filter(isExcluded).isPresent()) {
-      String why = "runs an image in KMS_PEER_PREDECESSORS or KMS_PEER_REFUSED, which must not get the new generation: replace it first";
-      return new Reply(peer.wallet(), Optional.of(response), Optional.of(about(peer.wallet(), why)));
+  private Reply reply(
+      Peer peer, PeerStatus status, RotationRequest request, RotationResponse response) {
+    if (request.action() == RotationRequest.Action.STATUS
+        && status.details().image().filter(isExcluded).isPresent()) {
+      String why =
+          "runs an image in KMS_PEER_PREDECESSORS or KMS_PEER_REFUSED, which must not get the new generation: replace it first";
+      return new Reply(
+          peer.wallet(), Optional.of(response), Optional.of(about(peer.wallet(), why)));
     }
     return Reply.of(peer.wallet(), response);
   }

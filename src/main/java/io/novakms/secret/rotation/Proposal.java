@@ -1,8 +1,8 @@
 package io.novakms.secret.rotation;
 
-import java.util.List;
 import io.novakms.attestation.OriginRecord;
 import io.novakms.secret.custody.CustodyFile;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -13,4 +13,5 @@ import java.util.Optional;
  *     the cluster has no custodians
  * @param origins the origin records that belong into a saved copy of that file
  */
-public record Proposal(Candidate candidate, Optional<CustodyFile> custodyFile, List<OriginRecord> origins) {}
+public record Proposal(
+    Candidate candidate, Optional<CustodyFile> custodyFile, List<OriginRecord> origins) {}

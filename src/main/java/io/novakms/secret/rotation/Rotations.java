@@ -1,7 +1,7 @@
 package io.novakms.secret.rotation;
 
-import io.novakms.handover.OriginRecords;
 import io.novakms.crypto.MasterSecret;
+import io.novakms.handover.OriginRecords;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationRequest.Action;
@@ -40,14 +40,16 @@ public final class Rotations {
       Candidates candidates,
       RotationTicks ticks,
       MemberPoll members,
-      Custody custody, OriginRecords origins, Tee tee,
+      Custody custody,
+      OriginRecords origins,
+      Tee tee,
       Function<Wallet, Optional<String>> whyUnpayable) {
     this.candidates = candidates;
     this.ticks = ticks;
     this.members = members;
     this.custody = custody;
     this.origins = origins;
-this.tee = tee;
+    this.tee = tee;
     this.whyUnpayable = whyUnpayable;
   }
 
@@ -81,7 +83,10 @@ this.tee = tee;
       requireNone(
           problems(view, new RotationRequest(Action.HOLD, hash, candidate.facts().recipients())));
       Proposal proposal =
-          new Proposal(candidate.facts(), custody.fileForCandidate(candidate.secret()), origins.from(hash.get()));
+          new Proposal(
+              candidate.facts(),
+              custody.fileForCandidate(candidate.secret()),
+              origins.from(hash.get()));
       proposed = hash.get();
       return proposal;
     } catch (KmsException e) {
@@ -95,7 +100,7 @@ this.tee = tee;
   private KeptCandidate create(ChainView view) {
     MasterSecret secret = view.secret().secret().rotated(tee.random(MasterSecret.BYTES));
     origins.generatedHere(secret);
-Optional<RotationRefusal> refusal = candidates.hold(secret, view.members(), view.self());
+    Optional<RotationRefusal> refusal = candidates.hold(secret, view.members(), view.self());
     if (refusal.isPresent()) {
       throw new RotationRefusedException(MemberPoll.about(view.self(), refusal.get().advice()));
     }

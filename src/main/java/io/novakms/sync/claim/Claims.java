@@ -80,7 +80,9 @@ public final class Claims {
   public record Surroundings(
       Supplier<PeerSet> peers,
       Function<Wallet, Optional<Probe>> lastProbe,
-      ClaimCapableMembers capable, MemberJournals journals, Clock clock,
+      ClaimCapableMembers capable,
+      MemberJournals journals,
+      Clock clock,
       RandomGenerator random) {}
 
   /**

@@ -1,9 +1,9 @@
 package io.novakms.sync.claim;
 
-import io.novakms.peer.HolderStatement;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.Reason;
 import io.novakms.model.Wallet;
+import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerDetails;
 import io.novakms.peer.PeerSet;
@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * What the other members say about their journals. That a member keeps none lets writes skip a wait,
- * so it counts only in a sealed response. The unsigned status supplies only advice. Thread-safe.
+ * What the other members say about their journals. That a member keeps none lets writes skip a
+ * wait, so it counts only in a sealed response. The unsigned status supplies only advice.
+ * Thread-safe.
  */
 public final class MemberJournals {
   private final Supplier<PeerSet> peers;
@@ -28,7 +29,7 @@ public final class MemberJournals {
   private final Set<Wallet> withoutJournal = ConcurrentHashMap.newKeySet();
 
   /** Creates the knowledge of a node that no member has answered yet. */
- public MemberJournals(Supplier<PeerSet> peers, Function<Wallet, Optional<Probe>> lastProbe) {
+  public MemberJournals(Supplier<PeerSet> peers, Function<Wallet, Optional<Probe>> lastProbe) {
     this.peers = peers;
     this.lastProbe = lastProbe;
   }
@@ -37,12 +38,19 @@ public final class MemberJournals {
   boolean mayExist() {
     Set<Wallet> members = peers.get().wallets();
     withoutJournal.retainAll(members);
-    
+
     return !withoutJournal.containsAll(members);
   }
 
-  /** Notes a sealed response. A member of an older release states nothing, and may keep a journal. */
- public void told(Peer peer, JsonNode response) { if (HolderStatement.state(response).filter(state -> !state.keepsJournal()).isPresent()) { withoutJournal.add(peer.wallet()); } else { withoutJournal.remove(peer.wallet()); }
+  /**
+   * Notes a sealed response. A member of an older release states nothing, and may keep a journal.
+   */
+  public void told(Peer peer, JsonNode response) {
+    if (HolderStatement.state(response).filter(state -> !state.keepsJournal()).isPresent()) {
+      withoutJournal.add(peer.wallet());
+    } else {
+      withoutJournal.remove(peer.wallet());
+    }
   }
 
   /** See {@link io.novakms.sync.ClaimedKeys#awaitedConsent}. */

@@ -1,6 +1,5 @@
 package io.novakms.sync.membership;
 
-import io.novakms.peer.Removal;
 import io.novakms.message.MembershipJson;
 import io.novakms.message.MembershipReport;
 import io.novakms.model.Reason;
@@ -10,6 +9,7 @@ import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
+import io.novakms.peer.Removal;
 import io.novakms.quorum.Memberships;
 import io.novakms.secret.VerifiedSecret;
 import java.time.Duration;
@@ -122,11 +122,16 @@ public final class Departures {
 
   /** Nobody signs a status, so the member's wallet must confirm it. */
   private CompletableFuture<Boolean> confirmsRemoval(Peer peer, MembershipReport report) {
-    long lastListed = report.log().former().stream().mapToLong(old -> old.seenAt().block()).max().orElse(0);
-    return transport.status(peer)
+    long lastListed =
+        report.log().former().stream().mapToLong(old -> old.seenAt().block()).max().orElse(0);
+    return transport
+        .status(peer)
         .thenCompose(
             status ->
-                hasLeft(status, lastListed) ? transport.removal(peer, lastListed).thenApply(said -> said != Removal.UNSIGNED)
+                hasLeft(status, lastListed)
+                    ? transport
+                        .removal(peer, lastListed)
+                        .thenApply(said -> said != Removal.UNSIGNED)
                     : CompletableFuture.completedFuture(false));
   }
 

@@ -1,7 +1,5 @@
 package io.novakms.sync.membership;
 
-import io.novakms.peer.Removal;
-import io.novakms.sync.claim.MemberJournals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
@@ -12,8 +10,10 @@ import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
+import io.novakms.peer.Removal;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.claim.ClaimCapableMembers;
+import io.novakms.sync.claim.MemberJournals;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -29,12 +29,15 @@ public final class MembershipGossip implements PeerTransport {
   private final PeerTransport transport;
   private final KnownMemberships known;
   private final ClaimCapableMembers capable;
-private final MemberJournals journals;
+  private final MemberJournals journals;
 
   /** Wraps {@code transport}. */
   public MembershipGossip(
-      PeerTransport transport, KnownMemberships known, ClaimCapableMembers capable, MemberJournals journals) {
-this.journals = journals;
+      PeerTransport transport,
+      KnownMemberships known,
+      ClaimCapableMembers capable,
+      MemberJournals journals) {
+    this.journals = journals;
     this.transport = transport;
     this.known = known;
     this.capable = capable;
@@ -70,7 +73,8 @@ this.journals = journals;
   }
 
   @Override
-  public CompletableFuture<Removal> removal(Peer peer, long block) { return transport.removal(peer, block);
+  public CompletableFuture<Removal> removal(Peer peer, long block) {
+    return transport.removal(peer, block);
   }
 
   @Override
@@ -107,7 +111,7 @@ this.journals = journals;
   private JsonNode learn(Peer peer, JsonNode response) {
     boolean hasDigest = MembershipJson.digest(response).isPresent();
     known.older().responded(peer, hasDigest);
-journals.told(peer, response);
+    journals.told(peer, response);
     if (hasDigest) {
       try {
         Set<Wallet> withoutClaims = MembershipJson.withoutClaims(response);

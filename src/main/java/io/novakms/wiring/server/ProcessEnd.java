@@ -1,12 +1,12 @@
 package io.novakms.wiring.server;
 
-import java.util.logging.LogManager;
-import java.util.stream.Stream;
 import io.novakms.wiring.NodeGraph;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.logging.Handler;
 import java.util.Optional;
+import java.util.logging.Handler;
+import java.util.logging.LogManager;
+import java.util.stream.Stream;
 
 /** Ends this process, so that whatever started it starts it again. */
 final class ProcessEnd implements Runnable {
@@ -56,7 +56,8 @@ final class ProcessEnd implements Runnable {
     }
   }
 
-  @Override public void run() {
+  @Override
+  public void run() {
     Thread atLast = new Thread(ProcessEnd::halt, "ends the process");
     atLast.setDaemon(true);
     atLast.start();

@@ -24,7 +24,7 @@ public class SettingsCheck implements Extension {
       loaded = KmsConfigLoader.load(ConfigProvider.getConfig());
     } catch (ConfigException e) {
       LOG.log(Level.ERROR, e.getMessage());
-ProcessEnd.afterInvalidSettings();
+      ProcessEnd.afterInvalidSettings();
       deployment.addDeploymentProblem(e);
     }
   }

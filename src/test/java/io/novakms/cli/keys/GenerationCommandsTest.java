@@ -136,7 +136,14 @@ class GenerationCommandsTest {
       assertThat(Endorsements.collect(key, latest, chainOf(before), replaying).supporters())
           .hasSize(1);
       assertThat(Endorsements.collect(key, latest, chainOf(after), replaying))
-          .isEqualTo(new Endorsements(chainOf(after).masterSecretHash().orElseThrow(), List.of(), 1, 1, 0, Optional.empty()));
+          .isEqualTo(
+              new Endorsements(
+                  chainOf(after).masterSecretHash().orElseThrow(),
+                  List.of(),
+                  1,
+                  1,
+                  0,
+                  Optional.empty()));
     }
   }
 

@@ -2,7 +2,6 @@ package io.novakms.secret.custody;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.testing.TestHandovers;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.journal.FileDisk;
 import io.novakms.model.SecretHash;
@@ -11,6 +10,7 @@ import io.novakms.secret.TestSecrets;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.TestCustodians;
+import io.novakms.testing.TestHandovers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,28 +2,28 @@ package io.novakms.secret.custody;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.dev.capsule.AttestationAuthority;
-import java.math.BigInteger;
-import io.novakms.dev.capsule.EnclaveImage;
-import net.jqwik.api.Example;
-import java.util.Optional;
-import io.novakms.attestation.OriginRecord;
-import io.novakms.attestation.OriginStatement;
-import io.novakms.testing.TestOrigins;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.attestation.OriginRecord;
+import io.novakms.attestation.OriginStatement;
+import io.novakms.dev.capsule.AttestationAuthority;
+import io.novakms.dev.capsule.EnclaveImage;
 import io.novakms.model.KmsException;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.SavedText;
 import io.novakms.testing.TestCustodians;
+import io.novakms.testing.TestOrigins;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -36,8 +36,15 @@ class SavedCustodyFileTest {
       CustodyFiles.make(new TestCustodians().twoOfThree(), TestSecrets.verified(1));
 
   private static final OriginRecord ORIGIN =
-      TestOrigins.record(AttestationAuthority.create(), EnclaveImage.named("first"),
-          new OriginStatement(BigInteger.ONE, FILE.cluster().kmsRegistry(), FILE.cluster().secretHash(), 0, Optional.empty()));
+      TestOrigins.record(
+          AttestationAuthority.create(),
+          EnclaveImage.named("first"),
+          new OriginStatement(
+              BigInteger.ONE,
+              FILE.cluster().kmsRegistry(),
+              FILE.cluster().secretHash(),
+              0,
+              Optional.empty()));
 
   private final CustodyFileReader reader = new CustodyFileReader(CustodyFiles.CRYPTO);
 
@@ -61,7 +68,8 @@ class SavedCustodyFileTest {
   }
 
   @Property(tries = 30)
-  void copyKeepsItsFileAndItsOriginRecords(@ForAll Set<SavedText.Change> changes, @ForAll SavedText.Encoding encoding) throws Exception {
+  void copyKeepsItsFileAndItsOriginRecords(
+      @ForAll Set<SavedText.Change> changes, @ForAll SavedText.Encoding encoding) throws Exception {
     JsonNode saved = JSON.readTree(CustodyOrigins.copyOf(FILE, List.of(ORIGIN, ORIGIN)));
     byte[] copy = SavedText.of("Here it is:\n" + saved.toPrettyString() + "\n", changes, encoding);
 

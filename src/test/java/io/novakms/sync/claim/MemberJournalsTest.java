@@ -2,28 +2,39 @@ package io.novakms.sync.claim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.novakms.crypto.CryptoProviders;
-import java.time.Duration;
-import io.novakms.peer.HolderStatement;
-import java.time.Instant;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.novakms.testing.Members;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.Optional;
-import java.util.OptionalInt;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.StrictJson;
+import io.novakms.peer.HolderStatement;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerStatus;
 import io.novakms.peer.Probe;
-import io.novakms.crypto.StrictJson;
 import io.novakms.tee.TeeKeys;
+import io.novakms.testing.Members;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
+
 /** When a node without a journal may skip the wait for the other members' journals. */
 class MemberJournalsTest {
-  private static final Peer PEER = Members.peer(Members.wallet(2), TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey(), "https://kms-2.example");
+  private static final Peer PEER =
+      Members.peer(
+          Members.wallet(2),
+          TeeKeys.generate(CryptoProviders.available()).envelopeKeys().publicKey(),
+          "https://kms-2.example");
   private static final Probe FORGED =
-      new Probe(OptionalInt.of(200), Duration.ZERO, Instant.EPOCH, Optional.of(PeerStatus.of(StrictJson.object("{\"node\":{\"journal_state\":\"off\"}}"))), Optional.empty());
+      new Probe(
+          OptionalInt.of(200),
+          Duration.ZERO,
+          Instant.EPOCH,
+          Optional.of(PeerStatus.of(StrictJson.object("{\"node\":{\"journal_state\":\"off\"}}"))),
+          Optional.empty());
 
-  private final MemberJournals journals = new MemberJournals(() -> Members.peers(PEER), wallet -> Optional.of(FORGED));
+  private final MemberJournals journals =
+      new MemberJournals(() -> Members.peers(PEER), wallet -> Optional.of(FORGED));
 
   @Test
   void unsignedStatusDoesNotRuleOutAJournal() {

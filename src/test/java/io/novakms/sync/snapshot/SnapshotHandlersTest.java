@@ -239,7 +239,9 @@ class SnapshotHandlersTest {
             "chain_grace",
             "generations",
             "budgets",
-            "recent_callers", "secret_origin", "signed_removal");
+            "recent_callers",
+            "secret_origin",
+            "signed_removal");
   }
 
   private void assertBadRequest(ObjectNode fields) {
