@@ -1,6 +1,7 @@
 package io.novakms.cli;
 
 import io.novakms.model.Wallet;
+import io.novakms.tool.Safeguards.Pin;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -11,11 +12,37 @@ public final class PinOption {
       paramLabel = "ADDRESS",
       description =
           "Trust only the cluster with this cluster key, whatever the registry says. Default:"
-              + " NOVA_KMS_CLIENT_CLUSTER_KEY of the settings.")
+              + " NOVA_KMS_CLIENT_CLUSTER_KEY of the environment or the settings file, which must agree.")
   private Wallet clusterKey;
 
-  /** Returns the key that the option or the settings of {@code cluster} pin. */
+  /**
+   * Returns the key that the option or the settings of {@code cluster} pin, and warns of misspelled
+   * settings.
+   *
+   * @throws io.novakms.tool.ToolException if it is unclear which key the user meant to pin
+   */
   public Optional<Wallet> of(ClusterOptions cluster) {
-    return Optional.ofNullable(clusterKey).or(() -> cluster.settings().clusterKey());
+    Optional<Wallet> pinned = pin(cluster).map(Pin::clusterKey);
+    Output output = new Output(cluster.shell(), false);
+    cluster
+        .settings()
+        .safeguards()
+        .unknownNames()
+        .forEach(problem -> output.progress("Warning: " + problem + "."));
+    return pinned;
+  }
+
+  /** Names the pinned key in a result. A pin from a file is only as trustworthy as that file. */
+  public String describe(ClusterOptions cluster) {
+    return pin(cluster)
+        .flatMap(Pin::file)
+        .map(file -> "the cluster key that " + file + " pins")
+        .orElse("the pinned cluster key");
+  }
+
+  private Optional<Pin> pin(ClusterOptions cluster) {
+    return Optional.ofNullable(clusterKey)
+        .map(chosen -> new Pin(chosen, Optional.empty()))
+        .or(() -> cluster.settings().safeguards().pin());
   }
 }

@@ -82,7 +82,7 @@ final class UnknownSettings {
   }
 
   private static boolean isWithin(int letters, String a, String b) {
-    return Math.abs(a.length() - b.length()) <= letters && distance(a, b) <= letters;
+    return Spelling.isWithin(letters, a, b);
   }
 
   /** Names count only as they are written, though shells and editors of files have other habits. */
@@ -99,8 +99,8 @@ final class UnknownSettings {
   // Some settings carry the prefix and some do not, so its presence counts for nothing.
   private Optional<String> nearest(String name) {
     return known.stream()
-        .min(Comparator.comparingInt(candidate -> distance(bare(name), bare(candidate))))
-        .filter(near -> distance(bare(name), bare(near)) <= bare(name).length() / 3)
+        .min(Comparator.comparingInt(candidate -> Spelling.distance(bare(name), bare(candidate))))
+        .filter(near -> Spelling.distance(bare(name), bare(near)) <= bare(name).length() / 3)
         .or(() -> sharingWords(name));
   }
 
@@ -109,7 +109,7 @@ final class UnknownSettings {
         .filter(candidate -> sharedWords(name, candidate) > 0)
         .max(
             Comparator.<String>comparingLong(candidate -> sharedWords(name, candidate))
-                .thenComparing(candidate -> -distance(bare(name), bare(candidate))));
+                .thenComparing(candidate -> -Spelling.distance(bare(name), bare(candidate))));
   }
 
   private static long sharedWords(String a, String b) {
@@ -126,23 +126,5 @@ final class UnknownSettings {
         || KUBERNETES_PORT.matcher(name).matches()
             && Stream.ofNullable(config.getConfigValue(name).getRawValue())
                 .anyMatch(value -> SERVICE_URL.matcher(value).matches());
-  }
-
-  /** How many letters have to be put in, taken out or changed (Levenshtein). */
-  private static int distance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int changed = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(changed, 1 + Math.min(row[j], row[j - 1]));
-      }
-    }
-    return row[b.length()];
   }
 }

@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * The chain, contracts and app of a cluster, under the names that these settings have on a node.
- * They come from a settings file, else from the environment.
+ * They come from a settings file, else from the environment, except for the {@link Safeguards}.
  */
 public final class ClusterSettings {
   private static final String RPC = "NODE_URL";
@@ -24,14 +24,15 @@ public final class ClusterSettings {
   private static final String KMS_REGISTRY = "KMS_REGISTRY_ADDRESS";
   private static final String APP = "KMS_APP_ID";
   private static final String CA_FILE = "KMS_CA_FILE";
-  private static final String CLUSTER_KEY = "NOVA_KMS_CLIENT_CLUSTER_KEY";
-  private static final String TRUST = "KMS_TRUST";
 
   private final Map<String, String> values;
+  private final Safeguards safeguards;
   private final Path directory;
   private final String source;
 
-  private ClusterSettings(Map<String, String> values, Path directory, String source) {
+  private ClusterSettings(
+      Map<String, String> values, Safeguards safeguards, Path directory, String source) {
+    this.safeguards = safeguards;
     this.values = values;
     this.directory = directory;
     this.source = source;
@@ -48,13 +49,10 @@ public final class ClusterSettings {
     Map<String, String> saved = file.map(SettingsFile::read).orElse(Map.of());
     Map<String, String> values = new HashMap<>(environment);
     values.putAll(saved);
-    if (isStrictIn(environment)) {
-      // A file from someone else must not lower the level that the user chose.
-      values.put(TRUST, environment.get(TRUST));
-    }
     rpc.ifPresent(url -> values.put(RPC, url.toString()));
     return new ClusterSettings(
         values,
+        new Safeguards(environment, file, saved),
         saved.containsKey(CA_FILE) ? file.orElseThrow().toAbsolutePath().getParent() : Path.of(""),
         file.map(path -> "it is not in " + path)
             .orElse("name the cluster's settings file with --settings FILE"));
@@ -113,11 +111,9 @@ public final class ClusterSettings {
         : Optional.of(directory.resolve(get(CA_FILE, TypedPath::parse)));
   }
 
-  /** Returns the pinned cluster key. This is a setting of the clients, not of the nodes. */
-  public Optional<Wallet> clusterKey() {
-    return values.getOrDefault(CLUSTER_KEY, "").isBlank()
-        ? Optional.empty()
-        : Optional.of(get(CLUSTER_KEY, TypedAddress::parse));
+  /** Returns the settings that a file can add to those of the environment, but not override. */
+  public Safeguards safeguards() {
+    return safeguards;
   }
 
   /**
@@ -126,15 +122,7 @@ public final class ClusterSettings {
    * @throws ToolException if either has an unknown level
    */
   public boolean isStrict() {
-    return isStrictIn(values);
-  }
-
-  private static boolean isStrictIn(Map<String, String> settings) {
-    String level = TypedText.unquoted(settings.getOrDefault(TRUST, ""));
-    if (!level.isEmpty() && !level.matches("(?i)default|strict")) {
-      throw new ToolException(TRUST + " must be `default` or `strict`, not " + level);
-    }
-    return level.equalsIgnoreCase("strict");
+    return safeguards.isStrict();
   }
 
   /**

@@ -116,7 +116,7 @@ final class KeyVerifyCommand extends Subcommand {
 
     ObjectNode json = json(key);
     List<String> grounds = new ArrayList<>();
-    pinned.ifPresent(clusterKey -> grounds.add("the pinned cluster key signed it"));
+    pinned.ifPresent(clusterKey -> grounds.add(pin.describe(cluster) + " signed it"));
     // With a pin, only the latest generation and the image are left for the members to tell.
     if (pinned.isEmpty() || minGeneration == null || !measurements.isEmpty()) {
       grounds.addAll(askMembers(key, generations, json));

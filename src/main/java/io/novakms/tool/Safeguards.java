@@ -1,0 +1,190 @@
+package io.novakms.tool;
+
+import io.novakms.config.Spelling;
+import io.novakms.config.TypedAddress;
+import io.novakms.config.TypedText;
+import io.novakms.model.Wallet;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The settings that protect the user from a cluster's operator: the pin and the level of trust. The
+ * settings file often comes from that operator. So the file may add a safeguard, but it can't
+ * remove or replace one that the environment has.
+ */
+public final class Safeguards {
+  private static final String CLIENT = "NOVA_KMS_CLIENT_";
+  private static final String PIN = CLIENT + "CLUSTER_KEY";
+  private static final String TRUST = "KMS_TRUST";
+  private static final String STRICT = "strict";
+  private static final int MAX_TYPOS = 2;
+
+  /** The variables of all clients (docs/reference/clients.md). */
+  private static final List<String> CLIENT_VARIABLES =
+      Stream.of(
+              "CAPSULE_URL",
+              "CA_FILE",
+              "CLUSTER_KEY",
+              "DEADLINE",
+              "FALLBACK_NODES",
+              "KMS_APP_ID",
+              "OLDER_NODES",
+              "REGISTRY",
+              "RPC_URL",
+              "TEE_KEY_FILE",
+              "TRUSTS_ABSENCE",
+              "VIA",
+              "WALLET_KEY_FILE")
+          .map(name -> CLIENT + name)
+          .toList();
+
+  private final Source environment;
+  private final Source file;
+
+  /**
+   * A pinned cluster key.
+   *
+   * @param file the settings file, if only that file pins the key
+   */
+  public record Pin(Wallet clusterKey, Optional<Path> file) {}
+
+  Safeguards(Map<String, String> environment, Optional<Path> path, Map<String, String> saved) {
+    this.environment = new Source(Optional.empty(), environment);
+    this.file = new Source(path, saved);
+  }
+
+  /**
+   * Returns the pin of the environment, or else that of the file.
+   *
+   * @throws ToolException if they differ, if one is invalid, or if a misspelled name loses a pin
+   */
+  public Optional<Pin> pin() {
+    Optional<Pin> own = environment.pin();
+    Optional<Pin> saved = file.pin();
+    if (own.isEmpty()) {
+      // The file's pin does not make up for the one that the user meant to set.
+      environment.refuseMisspelledPin();
+      if (saved.isEmpty()) {
+        file.refuseMisspelledPin();
+      }
+      return saved;
+    }
+    if (saved.isPresent() && !saved.get().clusterKey().equals(own.get().clusterKey())) {
+      throw new ToolException(
+          ("%s is %s in the environment, but %s in %s. A settings file can't replace your pin."
+                  + " Remove the wrong one, or choose with --cluster-key")
+              .formatted(PIN, own.get().clusterKey(), saved.get().clusterKey(), file));
+    }
+    return own;
+  }
+
+  /** Returns a warning for each name that looks like a client's variable, but is not one. */
+  public List<String> unknownNames() {
+    return Stream.concat(environment.unknownNames(), file.unknownNames()).toList();
+  }
+
+  /**
+   * Returns whether the file or the environment has {@code KMS_TRUST=strict}.
+   *
+   * @throws ToolException if a level is unknown, or if a misspelled name loses {@code strict}
+   */
+  boolean isStrict() {
+    if (environment.isStrict() || file.isStrict()) {
+      return true;
+    }
+    environment.refuseMisspelledTrust();
+    file.refuseMisspelledTrust();
+    return false;
+  }
+
+  /** The variables of the environment, or of the file at {@code path}. */
+  private record Source(Optional<Path> path, Map<String, String> values) {
+    Optional<Pin> pin() {
+      try {
+        return Optional.of(value(PIN))
+            .filter(text -> !text.isBlank())
+            .map(text -> new Pin(TypedAddress.parse(text), path));
+      } catch (IllegalArgumentException e) {
+        throw new ToolException(PIN + " is invalid in " + this + ": " + e.getMessage());
+      }
+    }
+
+    boolean isStrict() {
+      String level = value(TRUST);
+      if (!level.isEmpty() && !level.matches("(?i)default|strict")) {
+        throw new ToolException(TRUST + " must be `default` or `strict`, not " + level);
+      }
+      return level.equalsIgnoreCase(STRICT);
+    }
+
+    void refuseMisspelledPin() {
+      refuse(misspellings(PIN), PIN, "a pin");
+    }
+
+    void refuseMisspelledTrust() {
+      // This name is so short that the variables of other programs can resemble it.
+      Stream<String> strict =
+          misspellings(TRUST).filter(name -> value(name).equalsIgnoreCase(STRICT));
+      refuse(strict, TRUST, "the strict checks");
+    }
+
+    Stream<String> unknownNames() {
+      return names()
+          .filter(name -> !CLIENT_VARIABLES.contains(name))
+          .filter(name -> plain(name).startsWith(CLIENT) || resembles(name, PIN))
+          .map(name -> notASetting(name) + " and is ignored; the closest one is " + closest(name));
+    }
+
+    private void refuse(Stream<String> misspelled, String meant, String safeguard) {
+      Optional<String> name = misspelled.findFirst();
+      if (name.isPresent()) {
+        throw new ToolException(
+            "%s, so the command would run without %s. Rename it to %s, or remove it"
+                .formatted(notASetting(name.get()), safeguard, meant));
+      }
+    }
+
+    private Stream<String> misspellings(String setting) {
+      return names().filter(name -> !name.equals(setting) && resembles(name, setting));
+    }
+
+    private String notASetting(String name) {
+      String visible = name.replace("\ufeff", "<byte order mark>");
+      return "'" + visible + "' in " + this + " is not a setting";
+    }
+
+    private Stream<String> names() {
+      return values.keySet().stream().sorted();
+    }
+
+    private String value(String name) {
+      return TypedText.unquoted(values.getOrDefault(name, ""));
+    }
+
+    /** Names the place, and leaves out the values, which may be passwords. */
+    @Override
+    public String toString() {
+      return path.map(Path::toString).orElse("the environment");
+    }
+  }
+
+  private static boolean resembles(String name, String setting) {
+    return Spelling.isWithin(MAX_TYPOS, plain(name), setting);
+  }
+
+  private static String closest(String name) {
+    return CLIENT_VARIABLES.stream()
+        .min(Comparator.comparingInt(known -> Spelling.distance(plain(name), known)))
+        .orElseThrow();
+  }
+
+  /** An editor's byte order mark ends up in the name of the first variable that a shell reads. */
+  private static String plain(String name) {
+    return name.replace("\ufeff", "").strip().replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
+  }
+}

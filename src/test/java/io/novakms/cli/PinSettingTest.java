@@ -1,0 +1,123 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.dev.DevCluster;
+import io.novakms.dev.DevOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An operator's settings file can add a pin, but can't remove or replace the user's. */
+class PinSettingTest {
+  private static final String PIN = "NOVA_KMS_CLIENT_CLUSTER_KEY";
+  private static final String OTHER_KEY = "0x" + "ab".repeat(20);
+
+  @AutoClose private static final DevCluster CLUSTER = DevCluster.start(DevOptions.defaults());
+  private static final JsonNode PROOF =
+      DevApps.ownerShell(CLUSTER).run("key", "show", "k", "--app", 2, "--json").json();
+  private static final String SIGNER = PROOF.at("/proof/signer").asText();
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " ", "''", "\" \"", "\r"})
+  void blankPinInTheFileLeavesTheExportedPinInForce(String blank) throws IOException {
+    TestShell shell = withFile(PIN + "=" + blank).with(PIN, OTHER_KEY);
+
+    assertThat(verify(shell).err()).contains("not by the pinned cluster key " + OTHER_KEY);
+    assertThat(shell.run("derive", "disk").err()).contains("no certificate from the pinned");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"key verify -", "key show k --app 2", "derive disk", "secret list --app 2"})
+  void differentPinsAreRefused(String command) throws IOException {
+    TestShell shell = withFile(PIN + "=" + SIGNER).with(PIN, OTHER_KEY);
+
+    Result result = shell.run((Object[]) command.split(" "));
+
+    assertThat(result.status()).isEqualTo(ExitCode.FAILED.number());
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).contains(OTHER_KEY + " in the environment", SIGNER, "cluster.env");
+  }
+
+  @Test
+  void samePinInAnotherSpellingIsNoConflict() throws IOException {
+    String upper = "0x" + SIGNER.substring(2).toUpperCase(Locale.ROOT);
+
+    Result result = verify(withFile("export " + PIN + "='" + upper + "'").with(PIN, SIGNER));
+
+    assertThat(result.ok().out()).contains("the pinned cluster key signed it");
+  }
+
+  @Test
+  void optionDecidesBetweenDifferentPins() throws IOException {
+    TestShell shell = withFile(PIN + "=" + OTHER_KEY).with(PIN, SIGNER);
+
+    assertThat(shell.run("key", "verify", "-", "--cluster-key", SIGNER).ok().out())
+        .contains("the pinned cluster key signed it");
+  }
+
+  @Test
+  void fileCanAddAPinAndIsNamedAsItsSource() throws IOException {
+    assertThat(verify(withFile(PIN + "=" + OTHER_KEY).with(PIN, "")).status()).isOne();
+    assertThat(verify(withFile(PIN + "=" + SIGNER)).ok().out())
+        .contains("cluster.env pins signed it")
+        .doesNotContain("the pinned cluster key");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "NOVA_KMS_CLIENT_CLUSTERKEY",
+        "NOVA_KMS_CLIENT_CLUSTER_KYE",
+        "nova-kms.client.cluster-key",
+        "\ufeff" + PIN
+      })
+  void misspelledPinIsRefusedUnlessThePinIsSet(String name) throws IOException {
+    Result exported = verify(withFile(PIN + "=" + SIGNER).with(name, OTHER_KEY));
+    Result saved = verify(withFile(name + "=" + OTHER_KEY));
+    Result harmless = verify(withFile(name + "=" + OTHER_KEY).with(PIN, SIGNER));
+
+    assertThat(exported.status()).isEqualTo(ExitCode.FAILED.number());
+    assertThat(exported.err()).contains("in the environment is not a setting", "without a pin");
+    assertThat(saved.status()).isEqualTo(ExitCode.FAILED.number());
+    assertThat(saved.err()).contains("cluster.env is not a setting", "Rename it to " + PIN);
+    assertThat(harmless.ok().err()).contains("is ignored; the closest one is " + PIN);
+  }
+
+  @Test
+  void otherUnknownVariablesOfClientsOnlyWarn() throws IOException {
+    assertThat(verify(withFile("").with("NOVA_KMS_CLIENT_RPC_ULR", "secret")).ok().err())
+        .contains("the closest one is NOVA_KMS_CLIENT_RPC_URL")
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void misspelledStrictTrustIsRefused() throws IOException {
+    assertThat(verify(withFile("").with("KMS_TRSUT", "strict")).err())
+        .contains("'KMS_TRSUT' in the environment is not a setting", "Rename it to KMS_TRUST");
+    verify(withFile("").with("KMS_RUST", "1")).ok();
+  }
+
+  private TestShell withFile(String line) throws IOException {
+    String settings = Files.readString(CLUSTER.settingsFile()) + line + "\n";
+    return DevApps.ownerShell(CLUSTER)
+        .with("NOVA_KMS_SETTINGS", Files.writeString(directory.resolve("cluster.env"), settings))
+        .with("NOVA_KMS_APP_KEYS", CLUSTER.apps().get(0).files().directory())
+        .piping(PROOF.toString());
+  }
+
+  private static Result verify(TestShell shell) {
+    return shell.run("key", "verify", "-");
+  }
+}
