@@ -158,7 +158,7 @@ public final class NodeCaller {
         transport.send(PeerHttp.Request.get(URI.create(node.url() + "/nonce")), limit);
     JsonNode body = ResponseCheck.json(response.body());
     if (response.status() != PeerHttp.Head.OK) {
-      throw CallException.refused(response.status(), body, false);
+      throw ResponseCheck.nonceFailure(response.status(), body);
     }
     String nonce = body.path("nonce").asText();
     if (!isNonce(nonce)) {

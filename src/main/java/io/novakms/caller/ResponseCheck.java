@@ -47,6 +47,19 @@ record ResponseCheck(NodeAddress node, CallerKeys keys, Binding binding, String 
     }
   }
 
+  /** Returns the error for a response to {@code GET /nonce}, which nodes neither sign nor seal. */
+  static CallException nonceFailure(int status, JsonNode body) {
+    return UNSEALED.contains(status)
+        ? CallException.refused(status, body, false)
+        : CallException.untrusted(
+            status,
+            "GET /nonce returned HTTP "
+                + status
+                + ", so another server answers at this URL. Check that the node is deployed, and"
+                + " that its URL includes the context root",
+            null);
+  }
+
   /**
    * Returns whether the node signed the response. Only an error may come without a signature.
    *

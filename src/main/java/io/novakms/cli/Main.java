@@ -155,7 +155,11 @@ public final class Main {
     if (!call.isRefusal()) {
       return ExitCode.UNAVAILABLE;
     }
-    return call.status() == 404 ? ExitCode.NOT_FOUND : ExitCode.REFUSED;
+    if (call.status() != 404) {
+      return ExitCode.REFUSED;
+    }
+    // Any server can send a 404. Only the node's seal proves that there is no value.
+    return call.sealed().isMissingNode() ? ExitCode.UNAVAILABLE : ExitCode.NOT_FOUND;
   }
 
   private static ExitCode codeOf(Exception e) {
