@@ -12,7 +12,8 @@ import { proxyFor } from './proxies.js';
 const MAX_RESPONSE_BYTES = 64 << 20;
 // Shorter than the servers' own limits, so that no request meets a connection that is closing.
 const IDLE_MS = 4000;
-const BAD_CERTIFICATE = /CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA/;
+// An alert is the server's complaint, and says nothing about its own certificate.
+const BAD_CERTIFICATE = /^(?!.*ALERT).*(CERT|UNABLE_TO_VERIFY|UNABLE_TO_GET_ISSUER|INVALID_CA)/;
 
 /** No trustworthy response came from one server. */
 export class NoAnswer extends Error {
@@ -150,6 +151,8 @@ function readAuthorities(file: string): string[] {
 function failure(error: NodeJS.ErrnoException): NoAnswer {
   if (error instanceof NoAnswer) return error;
   const { code = 'unknown', message } = error;
+  // Only the phase shows that no byte was written. The other side can cause any error code.
+  const mayHaveActed = !(error instanceof NotConnected);
   const proxyStatus = error instanceof NotConnected ? error.proxyStatus : undefined;
   if (proxyStatus === 407) {
     return new NoAnswer(
@@ -167,9 +170,9 @@ function failure(error: NodeJS.ErrnoException): NoAnswer {
   if (BAD_CERTIFICATE.test(code)) {
     const advice =
       "check the URL, or name the certificate authority with 'caFile' or NOVA_KMS_CLIENT_CA_FILE";
-    return new NoAnswer(`its TLS certificate was rejected (${message}); ${advice}`, false, true);
+    const reason = `its TLS certificate was rejected (${message}); ${advice}`;
+    return new NoAnswer(reason, mayHaveActed, true);
   }
-  return error instanceof NotConnected
-    ? new NoAnswer(`can't connect (${code})`, false)
-    : new NoAnswer(`the exchange failed (${code})`);
+  const reason = mayHaveActed ? 'the exchange failed' : "can't connect";
+  return new NoAnswer(`${reason} (${code})`, mayHaveActed);
 }

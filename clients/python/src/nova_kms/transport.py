@@ -168,7 +168,9 @@ class Http:
             return self._send_blocking(origin(url), request)
         except httpcore.TimeoutException:
             raise TimeUp from None
-        except (httpcore.ConnectError, ssl.SSLCertVerificationError) as e:
+        except httpcore.ConnectError as e:
+            # Only this error precedes the request's first byte. A certificate can also be rejected
+            # later, if the server renegotiates.
             raise _connect_failure(e) from None
         except httpcore.ProxyError as e:
             raise _proxy_failure(str(e)) from None
@@ -289,8 +291,8 @@ def _response(status: int, headers: Iterable[tuple[bytes, bytes]], body: bytearr
     return Response(status, named, bytes(body))
 
 
-def _connect_failure(error: BaseException) -> NoAnswer:
-    cause = error.args[0] if isinstance(error, httpcore.ConnectError) and error.args else error
+def _connect_failure(error: httpcore.ConnectError) -> NoAnswer:
+    cause = error.args[0] if error.args else error
     if isinstance(cause, ssl.SSLCertVerificationError):
         message = (
             f"its TLS certificate was rejected ({cause.verify_message}); check the URL, or name "
