@@ -5,15 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,35 +24,30 @@ class CapsuleKmsTest {
   private volatile int status = 200;
   private volatile String answer = "{}";
   private final AtomicInteger requests = new AtomicInteger();
-  private HttpServer runtime;
+  private LocalServer runtime;
   private CapsuleApi api;
   private NovaKms kms;
 
   @BeforeEach
-  void start() throws IOException {
-    runtime = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    runtime.createContext(
-        "/v1/",
-        exchange -> {
-          try (exchange) {
-            requests.incrementAndGet();
-            asked.put(
-                exchange.getRequestURI().getPath(),
-                new ObjectMapper().readTree(exchange.getRequestBody()));
-            byte[] body = answer.getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(status, body.length);
-            exchange.getResponseBody().write(body);
-          }
-        });
-    runtime.start();
-    URI url = URI.create("http://127.0.0.1:" + runtime.getAddress().getPort());
-    api = new CapsuleApi(url);
+  void start() {
+    runtime =
+        LocalServer.http()
+            .route(
+                "/v1/",
+                exchange -> {
+                  requests.incrementAndGet();
+                  asked.put(
+                      exchange.getRequestURI().getPath(),
+                      new ObjectMapper().readTree(exchange.getRequestBody()));
+                  LocalServer.send(exchange, status, answer);
+                });
+    api = new CapsuleApi(runtime.url());
     kms = new CapsuleKms(api, false, NovaKms.DEADLINE, FewRounds::new);
   }
 
   @AfterEach
   void stop() {
-    runtime.stop(0);
+    runtime.close();
   }
 
   @Test

@@ -4,15 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -77,28 +74,24 @@ class ConnectionErrorsTest {
 
   @Test
   void untrustedCertificateIsNamed() throws Exception {
-    HttpsServer node = startServer(selfSigned());
-    try {
-      NovaKms kms = clientOf("https://127.0.0.1:" + node.getAddress().getPort());
+    try (LocalServer node = startServer(selfSigned())) {
+      NovaKms kms = clientOf(node.url().toString());
 
       assertThatThrownBy(() -> kms.derive("p"))
           .isInstanceOf(Unavailable.class)
           .hasMessageContainingAll("TLS certificate", "nova-kms.client.ca-file");
-    } finally {
-      node.stop(0);
     }
   }
 
   @Test
   void trustedCertificateCarriesLargeConcurrentExchanges() throws Exception {
     SSLContext tls = selfSigned();
-    HttpsServer node = startServer(tls);
-    try {
+    try (LocalServer node = startServer(tls)) {
       Http http = new Http(Http.client().sslContext(tls).build());
       byte[] body = new byte[500_000];
       new Random(1).nextBytes(body);
       HttpRequest request =
-          HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + node.getAddress().getPort()))
+          HttpRequest.newBuilder(node.url())
               .POST(HttpRequest.BodyPublishers.ofByteArray(body))
               .build();
       Supplier<byte[]> exchange = () -> http.send(request, Duration.ofMinutes(2)).body();
@@ -108,8 +101,6 @@ class ConnectionErrorsTest {
         assertThat(Stream.generate(() -> Background.call(exchange)).limit(Slots.COUNT).toList())
             .allSatisfy(echo -> assertThat(echo.join()).isEqualTo(body));
       }
-    } finally {
-      node.stop(0);
     }
   }
 
@@ -132,20 +123,11 @@ class ConnectionErrorsTest {
   }
 
   /** Starts a server that echoes each request's body. */
-  private static HttpsServer startServer(SSLContext tls) throws IOException {
-    HttpsServer server = HttpsServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
-    server.setHttpsConfigurator(new HttpsConfigurator(tls));
-    server.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            byte[] body = exchange.getRequestBody().readAllBytes();
-            exchange.sendResponseHeaders(200, body.length);
-            exchange.getResponseBody().write(body);
-          }
-        });
-    server.start();
-    return server;
+  private static LocalServer startServer(SSLContext tls) throws IOException {
+    return LocalServer.https(tls)
+        .route(
+            "/",
+            exchange -> LocalServer.send(exchange, 200, exchange.getRequestBody().readAllBytes()));
   }
 
   private static NovaKms clientOf(String url) {

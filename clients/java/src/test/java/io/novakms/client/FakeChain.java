@@ -3,11 +3,8 @@ package io.novakms.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -53,7 +50,7 @@ final class FakeChain implements AutoCloseable {
 
   private final Map<String, String> results = new ConcurrentHashMap<>();
   private final Map<Long, Address> wallets = new ConcurrentSkipListMap<>();
-  private final HttpServer server;
+  private final LocalServer server;
 
   FakeChain() throws IOException {
     answer(new Address(CONTRACT), "novaAppRegistry()");
@@ -63,36 +60,14 @@ final class FakeChain implements AutoCloseable {
         "getActiveInstances(uint256)",
         BigInteger.ONE);
     version(0);
-    server = serve(this::respond, () -> status);
-  }
-
-  /** A handler that returns the body of a 200. */
-  interface Responder {
-    String respond(HttpExchange exchange) throws IOException;
-  }
-
-  static HttpServer serve(Responder responder) throws IOException {
-    return serve(responder, () -> 200);
-  }
-
-  private static HttpServer serve(Responder responder, IntSupplier status) throws IOException {
-    HttpServer server =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext(
-        "/",
-        exchange -> {
-          try (exchange) {
-            byte[] body = responder.respond(exchange).getBytes(StandardCharsets.UTF_8);
-            exchange.sendResponseHeaders(status.getAsInt(), body.length);
-            exchange.getResponseBody().write(body);
-          }
-        });
-    server.start();
-    return server;
+    server = LocalServer.http().route("/", exchange -> {
+      String body = respond(exchange);
+      LocalServer.send(exchange, status, body);
+    });
   }
 
   URI url() {
-    return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/v2/" + API_KEY);
+    return URI.create(server.url() + "/v2/" + API_KEY);
   }
 
   /** Registers or changes an instance of version 1 of app 1. Status 0 is ACTIVE. */
@@ -202,6 +177,6 @@ final class FakeChain implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    server.close();
   }
 }

@@ -1,24 +1,19 @@
 package io.novakms.client;
 
+import static io.novakms.client.LocalServer.send;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.bouncycastle.crypto.digests.SHA256Digest;
@@ -69,36 +64,28 @@ final class FakeNode implements AutoCloseable {
   volatile UnaryOperator<JsonNode> answer = UnaryOperator.identity();
 
   private final String app;
-  private final HttpServer server;
+  private final LocalServer server;
   private final Set<String> nonces = ConcurrentHashMap.newKeySet();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger counter = new AtomicInteger();
 
   /** A node for the app whose public key is {@code app}. */
   FakeNode(String app) {
     this.app = app;
-    try {
-      server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    server.createContext("/nonce", exchange -> send(exchange, 200, nonceAnswer()));
-    server.createContext("/kms/", this::kms);
-    server.createContext("/status", exchange -> send(exchange, 200, status));
-    server.createContext(ClusterKeyPin.ROUTE, exchange -> send(exchange, 200, certificates));
-    server.setExecutor(threads);
-    server.start();
+    server =
+        LocalServer.http()
+            .route("/nonce", exchange -> send(exchange, 200, nonceAnswer()))
+            .route("/kms/", this::kms)
+            .route("/status", exchange -> send(exchange, 200, status))
+            .route(ClusterKeyPin.ROUTE, exchange -> send(exchange, 200, certificates));
   }
 
   Node node() {
-    URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    return new Node(url, keys.wallet(), keys.teePubkey(), binds);
+    return new Node(server.url(), keys.wallet(), keys.teePubkey(), binds);
   }
 
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdown();
+    server.close();
   }
 
   private String nonceAnswer() {
@@ -215,13 +202,5 @@ final class FakeNode implements AutoCloseable {
       exchange.getResponseHeaders().set("X-KMS-Response-Signature", wallet.sign(message));
     }
     exchange.getResponseHeaders().set("X-KMS-Next-Nonce", newNonce());
-  }
-
-  private static void send(HttpExchange exchange, int status, String body) throws IOException {
-    try (exchange) {
-      byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-      exchange.sendResponseHeaders(status, bytes.length);
-      exchange.getResponseBody().write(bytes);
-    }
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
@@ -34,13 +33,13 @@ class KeyProofVerifierTest {
 
   private final class Member {
     final InstanceKeys keys = TestKeys.random();
-    final HttpServer server = FakeChain.serve(exchange -> endorsement());
+    final LocalServer server = LocalServer.answering(exchange -> endorsement());
     volatile InstanceKeys signer = keys;
     volatile String text = ENDORSEMENTS.get(0);
 
     Member() throws IOException {
       members.add(this);
-      register("http://127.0.0.1:" + server.getAddress().getPort());
+      register(server.url().toString());
     }
 
     void register(String url) {
@@ -73,7 +72,7 @@ class KeyProofVerifierTest {
   @AfterEach
   void stop() {
     chain.close();
-    members.forEach(member -> member.server.stop(0));
+    members.forEach(member -> member.server.close());
   }
 
   @ParameterizedTest
@@ -85,7 +84,7 @@ class KeyProofVerifierTest {
 
   @Test
   void returnsWhatTheProofStatesIfAMajorityEndorsesItsSigner() {
-    members.get(0).server.stop(0);
+    members.get(0).server.close();
 
     VerifiedKey key = verify(published(PROOFS.get(1)));
 

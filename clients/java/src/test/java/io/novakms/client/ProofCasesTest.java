@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.client.NovaKmsException.InvalidProof;
 import io.novakms.client.NovaKmsException.Unavailable;
 import java.io.IOException;
@@ -25,7 +24,7 @@ class ProofCasesTest {
   private static final JsonNode FILE = Json.object(Vectors.text("/vectors/proofs.json"));
   private static final String KMS_REGISTRY = FILE.get("kms_registry").asText();
 
-  private final List<HttpServer> servers = new ArrayList<>();
+  private final List<LocalServer> servers = new ArrayList<>();
   private FakeChain chain;
   private FakeChain ofOwner;
 
@@ -45,7 +44,7 @@ class ProofCasesTest {
   void stop() {
     chain.close();
     ofOwner.close();
-    servers.forEach(server -> server.stop(0));
+    servers.forEach(LocalServer::close);
   }
 
   @ParameterizedTest
@@ -118,13 +117,13 @@ class ProofCasesTest {
     long id = 0;
     for (JsonNode member : members) {
       String said = FILE.get("endorsements").path(member.path("says").asText()).toString();
-      HttpServer server = FakeChain.serve(exchange -> said);
+      LocalServer server = LocalServer.answering(exchange -> said);
       servers.add(server);
       registry.instance(
           ++id,
           FILE.get("wallets").get(member.get("node").asText()).asText(),
           member.path("tee_pubkey").asText(FILE.get("tee_pubkey").asText()),
-          member.path("url").asText("http://127.0.0.1:" + server.getAddress().getPort()),
+          member.path("url").asText(server.url().toString()),
           member.path("verified").asBoolean(true),
           0);
     }
