@@ -1,8 +1,10 @@
-"""The manual's recipe for a lock runs as written, and its token fences a former holder."""
+"""The manual's recipes for a lock and for a large file run as written, and keep their promises."""
 
 from __future__ import annotations
 
+import os
 import re
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -13,10 +15,14 @@ from nova_kms.testing import FakeKms
 
 
 def run_lock_recipe(kms: NovaKms) -> dict[str, Any]:
-    """Returns the names that the recipe defines."""
+    return run_recipe(kms, "def acquire")
+
+
+def run_recipe(kms: NovaKms, marker: str) -> dict[str, Any]:
+    """Runs the example that contains ``marker``, and returns the names that it defines."""
     page = (REPOSITORY / "docs" / "guide" / "keys-and-values.md").read_text(encoding="utf-8")
     examples = re.findall(r"```python\n(.*?)```", page, re.DOTALL)
-    (recipe,) = (example for example in examples if "def acquire" in example)
+    (recipe,) = (example for example in examples if marker in example)
     names: dict[str, Any] = {"kms": kms}
     exec(recipe, names)
     return names
@@ -54,3 +60,23 @@ def test_lock_recipe_survives_lost_responses() -> None:
     run_lock_recipe(kms)
 
     assert kms.get("ledger") == b"entry 17\n"
+
+
+def test_file_recipe_round_trips_and_notices_truncation(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tink = pytest.importorskip("tink")
+    monkeypatch.chdir(tmp_path)
+    content = os.urandom(3 << 20)
+    Path("model").write_bytes(content)
+
+    cipher = run_recipe(FakeKms(), "tink")["cipher"]
+
+    assert Path("model.copy").read_bytes() == content
+    assert content[:32] not in Path("model.enc").read_bytes()
+    os.truncate("model.enc", 2 << 20)
+    with (
+        pytest.raises(tink.TinkError),
+        cipher.new_decrypting_stream(Path("model.enc").open("rb"), b"models/7") as source,
+    ):
+        source.read()
