@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import json
+import subprocess
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
 from mock_node import MockNode, Refusal
-from programs import client_of, dev_cluster
+from programs import client_of, dev_cluster, nova_kms
 
 from nova_kms import AppKeys, Derive, NovaKms, PolicyDenied, Put, Refused
 
@@ -21,7 +24,7 @@ def policy(measurement: str) -> dict[str, Any]:
 @pytest.fixture(scope="module")
 def fresh() -> Iterator[Any]:
     """A node that remembers no attestation. Each test uses another of its apps."""
-    with dev_cluster("--apps", "2") as description:
+    with dev_cluster("--apps", "3") as description:
         yield description
 
 
@@ -36,6 +39,23 @@ def test_only_keys_in_the_listed_image_get_the_key(fresh: Any) -> None:
             inside.derive("p", policy=policy(OTHER_IMAGE))
 
     assert refusal.value.code == "attestation_required"
+
+
+def test_only_the_listed_image_reads_a_secret_with_a_policy(fresh: Any, tmp_path: Path) -> None:
+    app = fresh["apps"][2]
+    listed = policy(app["attested_measurement"])
+    (tmp_path / "policy.json").write_text(json.dumps(listed))
+    command = [*nova_kms(), "secret", "set", "api.key", "--policy", "policy.json"]
+    command += ["--app", str(app["app_id"]), "--settings", fresh["settings_file"]]
+    command += ["--key", fresh["owner"]["key_file"]]
+    subprocess.run(command, input=b"sk-1", cwd=tmp_path, timeout=300, check=True)
+
+    with client_of({**fresh, "apps": [app]}) as outside:
+        assert b"sk-1" not in outside.secret("api.key")
+        with pytest.raises(Refused, match="in an enclave"):
+            outside.secret("api.key", policy=listed)
+    with NovaKms.configured({**fresh["env"], **app["env"]}) as inside:
+        assert inside.secret("api.key", policy=listed).decode() == "sk-1"
 
 
 def test_batch_is_attested_too(fresh: Any) -> None:

@@ -35,7 +35,7 @@ import {
 import { checkOptions, milliseconds } from './options.js';
 import { asPolicy, type PolicyLike } from './policy.js';
 import { PROBE_PATH, type Way } from './request.js';
-import { ADMINS, awaitSecret, secretKey } from './secrets.js';
+import { ADMINS, awaitSecret, openSecret, secretKey } from './secrets.js';
 import { capsuleWay, clusterWay, configuredWay, type ClusterOptions } from './settings.js';
 import { base58 } from './solana.js';
 import type {
@@ -79,6 +79,13 @@ export interface EncryptOptions extends CallOptions {
 export interface DecryptOptions extends Omit<EncryptOptions, 'generation'> {
   /** The oldest generation to accept. A thief of a generation can forge its ciphertexts. */
   minGeneration?: number;
+}
+
+export interface SecretOptions extends CallOptions {
+  /** How long to keep asking until the secret is set. */
+  waitMs?: number;
+  /** The policy of `nova-kms secret set --policy`. Without it, such a secret stays a ciphertext. */
+  policy?: PolicyLike;
 }
 
 export interface AccountOptions extends PolicyOptions, CallOptions {
@@ -270,17 +277,25 @@ export class NovaKms {
   /**
    * Returns a secret that an admin set with `nova-kms secret set`. It keeps asking for `waitMs`,
    * and then rejects with `SecretNotSet`, or with `Undecided` if the absence is not proven. The
-   * time limit applies to each read.
+   * time limit applies to each read. With `policy`, it rejects with `PolicyDenied` if that does not
+   * allow this instance, and with `InvalidCiphertext` if the secret was not set with it.
    */
-  async secret(name: string, options?: { waitMs?: number } & CallOptions): Promise<Value> {
-    checkOptions(options, 'waitMs');
+  async secret(name: string, options?: SecretOptions): Promise<Value> {
+    checkOptions(options, 'waitMs', 'policy');
     const get = op.get(secretKey(name));
+    const policy = asPolicy(options?.policy);
     const waitMs = milliseconds('waitMs', options?.waitMs ?? 0);
     return awaitSecret(
       name,
       waitMs,
       () => this.#deadline(options),
-      (deadline) => this.#perform(get, deadline),
+      async (deadline) => {
+        const stored = await this.#perform(get, deadline);
+        if (!stored || !policy) return stored;
+        return openSecret(name, stored, (generation) =>
+          this.#perform(op.derive(ROOT_KEY_PATH, { policy, generation }), deadline),
+        );
+      },
     );
   }
 

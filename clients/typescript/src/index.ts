@@ -9,6 +9,7 @@ export {
   type DecryptOptions,
   type EncryptOptions,
   type NodesOptions,
+  type SecretOptions,
 } from './client.js';
 export type { Deadline } from './deadline.js';
 export type { Directory, Node } from './directory.js';

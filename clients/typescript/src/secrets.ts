@@ -1,6 +1,7 @@
 import { Deadline } from './deadline.js';
-import { SecretNotSet, Unavailable, Undecided } from './errors.js';
-import type { Value } from './values.js';
+import { ciphertextGeneration, opener } from './encryption.js';
+import { InvalidCiphertext, SecretNotSet, Unavailable, Undecided } from './errors.js';
+import { Value } from './values.js';
 
 const NAME = /^\w[\w.-]{0,127}$/;
 const FIRST_POLL_MS = 250;
@@ -17,6 +18,24 @@ export function secretKey(name: string): string {
     );
   }
   return `nova-kms/secrets/${name}`;
+}
+
+/** Decrypts a secret that was set with a policy. `rootKey` derives that policy's key. */
+export async function openSecret(
+  name: string,
+  stored: Value,
+  rootKey: (generation: number) => Promise<Uint8Array>,
+): Promise<Value> {
+  try {
+    const key = await rootKey(ciphertextGeneration(stored));
+    const opened = new Value(opener(stored, Buffer.from(secretKey(name)))(key));
+    return Object.assign(opened, { version: stored.version, updatedAtMs: stored.updatedAtMs });
+  } catch (error) {
+    if (!(error instanceof InvalidCiphertext)) throw error;
+    throw new InvalidCiphertext(
+      `the secret '${name}' was not set with this policy, or was changed since; set it with 'nova-kms secret set --policy'`,
+    );
+  }
 }
 
 /** Reads a secret until it is set or `waitMs` has passed. `next` returns each read's deadline. */

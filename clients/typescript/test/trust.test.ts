@@ -1,8 +1,13 @@
 // A pinned client uses only certified nodes, and an enclave proves its image when a node asks.
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { promisify } from 'node:util';
 import { AppKeys, NovaKms, op, PolicyDenied, type Node } from 'nova-kms';
-import { serve, startDev, type Dev } from './programs.js';
+import { novaKms, serve, startDev, type Dev } from './programs.js';
 
 const ROUTE = '/.well-known/cluster-key';
 const OTHER = `0x${'11'.repeat(20)}`;
@@ -100,6 +105,26 @@ async function attestations(t: TestContext, dev: Dev): Promise<void> {
       kms.derive('p', { policy: attested(`0x${'11'.repeat(32)}`) }),
       PolicyDenied,
     );
+  });
+
+  await t.test('the listed image reads a secret that the command stored for it', async () => {
+    const { kms, policy } = first;
+    const directory = mkdtempSync(join(tmpdir(), 'nova-kms-'));
+    t.after(() => rmSync(directory, { recursive: true }));
+    writeFileSync(join(directory, 'policy.json'), JSON.stringify(policy));
+    const [program = '', ...words] = novaKms();
+    words.push('secret', 'set', 'api.key', '--policy', join(directory, 'policy.json'));
+    words.push('--app', String(dev.apps[0].app_id));
+    const setting = promisify(execFile)(program, words, { env: { ...process.env, ...dev.env } });
+    setting.child.stdin?.end('sk-1');
+
+    const [secret] = await Promise.all([
+      kms.secret('api.key', { policy, waitMs: timeoutMs }),
+      setting,
+    ]);
+
+    assert.equal(secret.text(), 'sk-1');
+    assert.doesNotMatch((await kms.secret('api.key')).toString('latin1'), /sk-1/);
   });
 
   await t.test('a batch is attested too', async () => {

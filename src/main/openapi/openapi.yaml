@@ -2838,6 +2838,16 @@ components:
         value:
           description: Base64 of the value to store.
           type: string
+        plaintext:
+          description: >-
+            Instead of `value`, and only with `policy`: Base64 of a value that the node encrypts
+            before it stores it. A node without the extension `secret_policies` refuses the request.
+          type: string
+        policy:
+          description: >-
+            A policy with only `callers`. The stored value is what the clients' `encrypt` returns for
+            this policy and the latest generation, with `nova-kms/secrets/<name>` as associated data.
+          type: object
         bound:
           description: The request and its signer.
           $ref: "#/components/schemas/BoundRequest"
@@ -2852,6 +2862,9 @@ components:
           type: integer
         name:
           description: The name of the secret.
+          type: string
+        policy_hash:
+          description: The hash of the policy under which the secret was stored, if it has one.
           type: string
         bound:
           description: The request that this answers.

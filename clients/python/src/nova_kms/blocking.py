@@ -370,20 +370,29 @@ class NovaKms:
         return self._run(self._client.put_many(values, ttl=ttl, timeout=timeout))
 
     def secret(
-        self, name: str, *, wait: timedelta | float | None = None, timeout: float | None = None
+        self,
+        name: str,
+        *,
+        policy: PolicyLike | None = None,
+        wait: timedelta | float | None = None,
+        timeout: float | None = None,
     ) -> Value:
         """Returns a secret that an admin has set. Its ``decode()`` gives the text.
 
         Args:
             name: The secret's name.
+            policy: The policy of ``nova-kms secret set --policy``. Without it, the result for
+                such a secret is its ciphertext.
             wait: How long to keep asking until it is set, as a timedelta or in seconds.
             timeout: Seconds for each read.
 
         Raises:
             SecretNotSet: If it is proven that the secret has no value.
             Undecided: If that is unknown, as in Capsule mode without ``trusts_absence``.
+            PolicyDenied: If the policy does not allow this instance.
+            InvalidCiphertext: If the secret was not set with this policy.
         """
-        return self._run(self._client.secret(name, wait=wait, timeout=timeout))
+        return self._run(self._client.secret(name, policy=policy, wait=wait, timeout=timeout))
 
     def set_admins(self, addresses: Iterable[str], *, timeout: float | None = None) -> Written:
         """Names the wallets that may manage the app's secrets, in place of the app's owner.

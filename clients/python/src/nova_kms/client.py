@@ -308,14 +308,21 @@ class AsyncNovaKms:
         return dict(zip((put.key for put in puts), results, strict=True))
 
     async def secret(
-        self, name: str, *, wait: timedelta | float | None = None, timeout: float | None = None
+        self,
+        name: str,
+        *,
+        policy: PolicyLike | None = None,
+        wait: timedelta | float | None = None,
+        timeout: float | None = None,
     ) -> Value:
         """As :meth:`nova_kms.NovaKms.secret`."""
-        key, session = secret_key(name), self._sessions.get()
+        key, session, readers = secret_key(name), self._sessions.get(), as_policy(policy)
         end, pause = Deadline(0 if wait is None else seconds("wait", wait)), _FIRST_POLL
         while True:
             try:
                 value = await self.get(key, timeout=timeout)
+                if value is not None and readers is not None:
+                    value = await self._open_secret(name, value, readers, timeout)
             except (Undecided, Unavailable):
                 if end.remaining() <= 0:
                     raise
@@ -327,6 +334,21 @@ class AsyncNovaKms:
             with session.joined():
                 await sleep(max(min(pause, end.remaining()), 0))
             pause = min(2 * pause, _LONGEST_POLL)
+
+    async def _open_secret(
+        self, name: str, stored: Value, policy: Policy, timeout: float | None
+    ) -> Value:
+        try:
+            opened = Value(
+                await self.decrypt(stored, secret_key(name), policy=policy, timeout=timeout)
+            )
+        except InvalidCiphertext:
+            raise InvalidCiphertext(
+                f"the secret '{name}' was not set with this policy, or was changed since; set it "
+                "with 'nova-kms secret set --policy'"
+            ) from None
+        opened.version, opened.updated_at_ms = stored.version, stored.updated_at_ms
+        return opened
 
     async def set_admins(
         self, addresses: Iterable[str], *, timeout: float | None = None

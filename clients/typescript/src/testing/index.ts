@@ -3,6 +3,8 @@ import { sha256 } from '@noble/hashes/sha2';
 import { NovaKms } from '../client.js';
 import { Undecided, type NovaKmsError } from '../errors.js';
 import { readBytes, toHex } from '../ethereum.js';
+import { checkOptions } from '../options.js';
+import { asPolicy, type PolicyLike } from '../policy.js';
 import { secretKey } from '../secrets.js';
 import { FakeNode } from './node.js';
 
@@ -43,9 +45,13 @@ export class FakeKms extends NovaKms {
     this.#node.faults.push(...Array.from({ length: times }, () => ({ error, afterEffect })));
   }
 
-  /** Sets a secret, as an admin does with `nova-kms secret set`. */
-  setSecret(name: string, value: Uint8Array | string): void {
-    this.#node.store.write({ key: secretKey(name), value: Buffer.from(value).toString('base64') });
+  /** Sets a secret, as an admin does with `nova-kms secret set` and its `--policy`. */
+  setSecret(name: string, value: Uint8Array | string, options?: { policy?: PolicyLike }): void {
+    checkOptions(options, 'policy');
+    const key = secretKey(name);
+    const policy = asPolicy(options?.policy);
+    const stored = policy ? this.#node.keyring.encrypt(policy, value, key) : value;
+    this.#node.store.write({ key, value: Buffer.from(stored).toString('base64') });
   }
 
   /** Rotates the master secret, as an operator does, and returns the new generation. */

@@ -5,6 +5,7 @@ import { secp256k1 } from '@noble/curves/secp256k1';
 import { hkdf } from '@noble/hashes/hkdf';
 import { sha256 } from '@noble/hashes/sha2';
 import { UNKNOWN_GENERATION } from '../answer.js';
+import { ROOT_KEY_PATH, sealer } from '../encryption.js';
 import { Refused } from '../errors.js';
 import {
   addressOf,
@@ -18,7 +19,7 @@ import {
 } from '../ethereum.js';
 import { MAX_GENERATION } from '../generations.js';
 import type { Json } from '../json.js';
-import { asPolicy } from '../policy.js';
+import { asPolicy, type Policy } from '../policy.js';
 import { proofDigest } from '../proofs.js';
 import type { Delegation, WireTransaction } from '../transactions.js';
 import { typedDataDigest, type WireTypedData } from '../typed-data.js';
@@ -104,6 +105,13 @@ export class Keyring {
       length,
     );
     return { key: Buffer.from(key).toString('base64') };
+  }
+
+  /** Encrypts for a policy's callers with the latest generation, whoever the caller is. */
+  encrypt(policy: Policy, plaintext: Uint8Array | string, associatedData: string): Uint8Array {
+    const salt = this.#salt('app', policy.toJSON());
+    const rootKey = expand(this.#secret(this.#latest), salt, ROOT_KEY_PATH, GENERATION_BYTES);
+    return sealer(plaintext, Buffer.from(associatedData))(rootKey, this.#latest);
   }
 
   /** Its proofs name a cluster that does not exist. */

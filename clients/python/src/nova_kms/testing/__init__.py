@@ -11,6 +11,7 @@ from ..errors import NovaKmsError, Undecided
 from ..ethereum import WORD_BYTES, read_bytes, to_hex
 from ..generations import MAX_GENERATION
 from ..operations import seconds
+from ..policy import PolicyLike, as_policy
 from .node import FakeNode, Fault
 from .rules import Caller
 
@@ -35,9 +36,12 @@ class _Controls:
         fault = Fault(error or Undecided("the test injected this failure"), after_effect)
         self._node.faults.extend([fault] * times)
 
-    def set_secret(self, name: str, value: str | bytes) -> None:
-        """Sets a secret, as an admin does with ``nova-kms secret set``."""
-        self._node.set(secret_key(name), value.encode() if isinstance(value, str) else value)
+    def set_secret(
+        self, name: str, value: str | bytes, *, policy: PolicyLike | None = None
+    ) -> None:
+        """Sets a secret, as an admin does with ``nova-kms secret set`` and its ``--policy``."""
+        data = value.encode() if isinstance(value, str) else value
+        self._node.set(secret_key(name), data, as_policy(policy))
 
     def rotate(self) -> int:
         """Rotates the master secret, as an operator does, and returns the new generation."""

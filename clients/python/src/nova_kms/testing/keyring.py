@@ -14,6 +14,7 @@ from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from .. import eip191, secp256k1
 from ..answer import UNKNOWN_GENERATION
+from ..encryption import ROOT_KEY_PATH, seal
 from ..errors import Refused
 from ..ethereum import WORD_BYTES, to_hex, word
 from ..generations import MAX_GENERATION
@@ -75,6 +76,12 @@ class Keyring:
         check_caller(fields.get("policy", {}), caller, now)
         key = _hkdf(self._secret(fields), salt, f"{path}:{context}" if context else path, length)
         return {"key": base64.b64encode(key).decode()}
+
+    def encrypt(self, policy: Policy, plaintext: bytes, associated_data: bytes) -> bytes:
+        """Encrypts for a policy's callers with the latest generation, whoever the caller is."""
+        salt = self._salt("app", {"policy": policy.to_dict()})
+        root_key = _hkdf(self._generations[-1], salt, ROOT_KEY_PATH, WORD_BYTES)
+        return seal(root_key, len(self._generations) - 1, memoryview(plaintext), associated_data)
 
     def public_key(self, fields: Mapping[str, Any]) -> dict[str, Any]:
         """Answers ``/kms/public-key``. Its proofs name a cluster that does not exist."""

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from ..errors import NovaKmsError, Refused
+from ..policy import Policy
 from ..request import BATCH, DATA, Deadline, NoBatches, Request
 from .keyring import Keyring
 from .rules import Caller, check_supported
@@ -35,9 +36,11 @@ class FakeNode:
         self._keyring = Keyring(master_secret, app_id)
         self._lock = threading.Lock()
 
-    def set(self, key: str, value: bytes) -> None:
-        """Stores a value from outside the app."""
+    def set(self, key: str, value: bytes, policy: Policy | None) -> None:
+        """Stores a value from outside the app, encrypted for a policy's callers if it has one."""
         with self._lock:
+            if policy is not None:
+                value = self._keyring.encrypt(policy, value, key.encode())
             self.store.write({"key": key, "value": base64.b64encode(value).decode()})
 
     def rotate(self) -> int:

@@ -45,6 +45,11 @@ public final class CallException extends RuntimeException {
     return new CallException(403, "not_certified", reason, MissingNode.getInstance(), null);
   }
 
+  /** Reports that a node is too old for a request, which was therefore not sent. */
+  static CallException unsupported(String reason) {
+    return new CallException(400, "unsupported", reason, MissingNode.getInstance(), null);
+  }
+
   static CallException refused(int status, JsonNode error, boolean isSealed) {
     return new CallException(
         status,

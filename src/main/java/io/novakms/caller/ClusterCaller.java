@@ -55,6 +55,11 @@ public final class ClusterCaller {
     return new ClusterCaller(nodes, check, Optional.of(proof));
   }
 
+  /** Returns a caller that also skips the nodes that lack {@code extension}. */
+  public ClusterCaller requiring(RequiredExtension extension) {
+    return new ClusterCaller(nodes, check.andThen(extension::require), attestation);
+  }
+
   /**
    * Sends a request that changes nothing to one node after another.
    *

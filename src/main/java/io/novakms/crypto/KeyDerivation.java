@@ -78,6 +78,24 @@ public final class KeyDerivation {
     return expand(extract(APP_SALT + app + POLICY_SALT + policy.hex()), path, context, length);
   }
 
+  /**
+   * Encrypts as a client's {@code encrypt} does with {@code policy}, so that only the policy's
+   * callers can decrypt. The same arguments give the same ciphertext at every node.
+   *
+   * @param request makes the ciphertext differ from that of an equal plaintext
+   */
+  public byte[] encrypt(
+      AppId app, PolicyHash policy, byte[] plaintext, byte[] associatedData, byte[] request) {
+    ClientCiphertexts ciphertexts = new ClientCiphertexts(providers);
+    byte[] rootKey = derive(app, policy, ClientCiphertexts.PATH, "", KEY_BYTES);
+    try {
+      byte[] salt = ciphertexts.syntheticSalt(rootKey, request, plaintext, associatedData);
+      return ciphertexts.encrypt(rootKey, generation, salt, plaintext, associatedData);
+    } finally {
+      Arrays.fill(rootKey, (byte) 0);
+    }
+  }
+
   private byte[] expand(SecretKey extract, String path, String context, int length) {
     if (length < 1 || length > MAX_BYTES) {
       throw new IllegalArgumentException(

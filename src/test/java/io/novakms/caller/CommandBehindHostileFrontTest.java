@@ -37,6 +37,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Behind a seeded hostile front, each command returns its own result or an error that is true. */
 @Tag("ci")
@@ -157,6 +159,44 @@ class CommandBehindHostileFrontTest {
         .extracting(Result::status)
         .containsOnly(ExitCode.REFUSED.number());
     assertThat(targets).isNotEmpty().noneMatch(target -> target.matches("PUT.*|.*/(set|drain).*"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/", "/nonce", "/kms/data?key=", "/apps/"})
+  void unsignedNotFoundNeverMeansThatThereIsNoValue(String prefix) {
+    front.does(
+        (node, asked) ->
+            asked.target().startsWith(prefix)
+                ? new TlsEnd.Told(404, Map.of(), "{\"code\": \"not_found\"}")
+                : node.ask(asked));
+
+    Result result =
+        prefix.equals("/apps/")
+            ? behindFront("secret", "delete", "absent", "--app", APP)
+            : behindFront("kv", "get", "absent");
+
+    assertThat(result.status()).isEqualTo(ExitCode.UNAVAILABLE.number());
+    assertThat(result.err()).contains("HTTP 404");
+    assertThat(direct("kv", "get", "absent").status()).isEqualTo(ExitCode.NOT_FOUND.number());
+  }
+
+  @Test
+  void secretUnderAPolicyIsNotSentToAnOlderNode() throws IOException {
+    List<String> targets = new ArrayList<>();
+    front.does(
+        (node, asked) -> {
+          targets.add(asked.target());
+          TlsEnd.Told truth = node.ask(asked);
+          return truth.saying(truth.status(), truth.body().replace("secret_policies", "other"));
+        });
+    String callers = "{\"policy\": 1, \"callers\": {\"min_version\": 1}}";
+    Path policy = Files.writeString(directory.resolve("policy"), callers);
+
+    Result result = behindFront("secret", "set", "token", "--app", APP, "--policy", policy);
+
+    assertThat(result.status()).isEqualTo(ExitCode.REFUSED.number());
+    assertThat(result.err()).contains("too old for --policy");
+    assertThat(targets).containsExactly("/status");
   }
 
   /** Runs changes, of which some must succeed and some must end with an unknown outcome. */

@@ -14,6 +14,7 @@ import io.novakms.crypto.Sha256;
 import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
+import io.novakms.policy.Policy;
 import io.novakms.policy.PolicyVectors;
 import io.novakms.quorum.Members;
 import io.novakms.tee.Envelope;
@@ -108,6 +109,62 @@ class WalletRoutesTest extends ServedApp {
 
     assertThat(statuses).containsExactly(403, 403, 403, 429);
     assertThat(send(OPERATOR, "/admin/status", object()).status()).isEqualTo(200);
+  }
+
+  @Test
+  void retryOfASecretUnderAPolicyGetsTheOutcomeOfTheFirstAttempt() {
+    ObjectNode request = underPolicy("a").put("if_absent", true).put("id", "first");
+
+    JsonNode first = open(owner, send(owner, SET, request));
+    JsonNode retry = open(owner, send(owner, SET, request));
+
+    assertThat(first.path("policy_hash").asText())
+        .isEqualTo(Policy.parse(request.get("policy")).hash().toString());
+    assertThat(retry.path("version")).isEqualTo(first.path("version"));
+    assertEvent("secret.set", "ok", owner);
+    assertThat(read("nova-kms/secrets/a")).startsWith("NKE").doesNotContain("hunter2");
+  }
+
+  @Test
+  void anotherAdminCannotConfirmAGuessOfASecretByStoringIt() {
+    ObjectNode request = underPolicy("a");
+    open(owner, send(owner, SET, request));
+    String original = read("nova-kms/secrets/a");
+    write(ADMINS, "[\"" + other.wallet().address() + "\"]");
+
+    open(other, send(other, SET, request));
+
+    assertThat(read("nova-kms/secrets/a")).isNotEqualTo(original);
+  }
+
+  @Test
+  void secretIsNeverStoredWithoutThePolicyThatWasAskedFor() {
+    JsonNode policy = underPolicy("a").get("policy");
+    List<ObjectNode> requests =
+        List.of(
+            secret("a").set("policy", policy),
+            secret("a").set("Policy", policy),
+            underPolicy("a").put("value", "aGk="),
+            underPolicy("a").without("policy"),
+            underPolicy("a").putNull("policy"),
+            underPolicy("a").put("plaintext", "not Base64"),
+            underPolicy("a").set("policy", PolicyVectors.SPECIFIED.at("/policies/0/policy")));
+
+    assertThat(requests).extracting(one -> send(owner, SET, one).status()).containsOnly(400);
+    assertThat(storedKeys()).isEmpty();
+  }
+
+  @Test
+  void limitOfAValueIncludesTheOverheadOfThePolicy() {
+    restart(Map.of("MAX_KV_VALUE_SIZE_BYTES", "1025"));
+    registerOwners();
+
+    open(owner, send(owner, SET, underPolicy("a").put("plaintext", "AAAA".repeat(324))));
+
+    assertThat(
+            send(owner, SET, underPolicy("b").put("plaintext", "AAAA".repeat(324) + "AA=="))
+                .status())
+        .isEqualTo(413);
   }
 
   @Test
@@ -333,6 +390,12 @@ class WalletRoutesTest extends ServedApp {
 
   private static ObjectNode secret(String name) {
     return object().put("name", name).put("value", "aGk=");
+  }
+
+  private static ObjectNode underPolicy(String name) {
+    ObjectNode request = object().put("name", name).put("plaintext", "aHVudGVyMg==");
+    request.putObject("policy").put("policy", 1).putObject("callers").put("min_version", 2);
+    return request;
   }
 
   private List<String> storedKeys() {

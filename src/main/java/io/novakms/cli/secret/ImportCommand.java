@@ -6,13 +6,16 @@ import io.novakms.caller.CallException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.SecretName;
+import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,8 +35,11 @@ final class ImportCommand extends SecretSubcommand {
       description = "Store nothing if other .env readers would read a value differently.")
   private boolean isStrict;
 
+  @Mixin private PolicyOption policyOption;
+
   @Override
   protected ExitCode run() {
+    Optional<Policy> policy = policyOption.read(input(), output());
     List<String> ambiguities = new ArrayList<>();
     Map<SecretName, String> values =
         DotEnv.parse(input().bytes(file, SetCommand.MAX_VALUE_BYTES), ambiguities::add);
@@ -49,7 +55,7 @@ final class ImportCommand extends SecretSubcommand {
     try (RemoteSecrets secrets = openToStore()) {
       for (Map.Entry<SecretName, String> entry : values.entrySet()) {
         byte[] value = entry.getValue().getBytes(StandardCharsets.UTF_8);
-        stored.add(secrets.set(entry.getKey(), value, Output.object()));
+        stored.add(secrets.set(entry.getKey(), value, policy, Output.object()));
         output().progress("Stored " + entry.getKey() + (value.length == 0 ? " (empty)" : ""));
       }
     } catch (CallException e) {

@@ -5,11 +5,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.Change;
 import io.novakms.caller.ClusterCaller;
+import io.novakms.caller.RequiredExtension;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.Output;
 import io.novakms.crypto.WalletKey;
 import io.novakms.model.AppId;
 import io.novakms.model.SecretName;
+import io.novakms.policy.Policy;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,6 +21,7 @@ final class RemoteSecrets implements AutoCloseable {
   private final AppId app;
   private final ClusterNodes nodes;
   private final ClusterCaller caller;
+  private final ClusterCaller policyCaller;
 
   RemoteSecrets(AppId app, WalletKey wallet, ClusterNodes nodes, AllowedImages images) {
     this.app = app;
@@ -29,22 +32,31 @@ final class RemoteSecrets implements AutoCloseable {
       nodes.close();
       throw e;
     }
+    String advice = "the node is too old for --policy. Upgrade it to release 1.4.0 or later";
+    this.policyCaller =
+        caller.requiring(new RequiredExtension("secret_policies", advice, nodes.transport()));
   }
 
   /**
    * Stores a secret, and returns its name, version and time.
    *
+   * @param policy the callers that may read it; empty for all instances of the app
    * @param options further fields of the request, such as a condition
    */
-  ObjectNode set(SecretName name, byte[] value, ObjectNode options) {
+  ObjectNode set(SecretName name, byte[] value, Optional<Policy> policy, ObjectNode options) {
     ObjectNode request = options.deepCopy();
-    request.put("value", Base64.getEncoder().encodeToString(value));
-    return write("set", name, request).retain("name", "version", "updated_at_ms");
+    String encoded = Base64.getEncoder().encodeToString(value);
+    // An older node ignores 'policy'. Without 'value' it refuses, whatever its status claimed.
+    policy.ifPresentOrElse(
+        given -> request.put("plaintext", encoded).set("policy", given.json()),
+        () -> request.put("value", encoded));
+    return write(policy.isPresent() ? policyCaller : caller, "set", name, request)
+        .retain("name", "version", "updated_at_ms", "policy_hash");
   }
 
   /** Deletes a secret. */
   ObjectNode delete(SecretName name, ObjectNode options) {
-    return write("delete", name, options).retain("name", "deleted");
+    return write(caller, "delete", name, options).retain("name", "deleted");
   }
 
   /** Returns all pages of the list as one. */
@@ -64,10 +76,11 @@ final class RemoteSecrets implements AutoCloseable {
   }
 
   /** The id makes the write take effect once, at however many nodes it is tried. */
-  private ObjectNode write(String operation, SecretName name, ObjectNode fields) {
+  private ObjectNode write(
+      ClusterCaller through, String operation, SecretName name, ObjectNode fields) {
     ObjectNode request =
         fields.deepCopy().put("name", name.text()).put("id", UUID.randomUUID().toString());
-    return (ObjectNode) caller.change(Change.ofPerson(route(operation), request, route("list")));
+    return (ObjectNode) through.change(Change.ofPerson(route(operation), request, route("list")));
   }
 
   private String route(String operation) {

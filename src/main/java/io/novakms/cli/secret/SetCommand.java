@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.model.SecretName;
+import io.novakms.policy.Policy;
 import io.novakms.tool.ToolException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,7 +21,8 @@ import picocli.CommandLine.Parameters;
     description = "Store a secret. The value comes from a prompt, a file or standard input.",
     footer = {
       "  nova-kms secret set openai.key --app 2 --key owner.json",
-      "  nova-kms secret set tls.key --app 2 --key owner.json --file server.pem"
+      "  nova-kms secret set tls.key --app 2 --key owner.json --file server.pem",
+      "  nova-kms secret set openai.key --app 2 --key owner.json --policy readers.json"
     })
 final class SetCommand extends SecretSubcommand {
   /** The largest value that fits into a request at a node's default limits. */
@@ -59,6 +62,8 @@ final class SetCommand extends SecretSubcommand {
       description = "Fail unless the secret has this version, as shown by 'secret list'.")
   private String ifVersion;
 
+  @Mixin private PolicyOption policyOption;
+
   @Override
   protected ExitCode run() {
     if (misplaced != null) {
@@ -68,8 +73,9 @@ final class SetCommand extends SecretSubcommand {
     }
     SecretName secret = parseName(name);
     ObjectNode fields = fields();
+    Optional<Policy> policy = policyOption.read(input(), output());
     try (RemoteSecrets secrets = openToStore()) {
-      output().result(secrets.set(secret, value(secret), fields));
+      output().result(secrets.set(secret, value(secret), policy, fields));
     }
     return ExitCode.OK;
   }

@@ -84,6 +84,11 @@ public class AppData {
     return steps;
   }
 
+  /** Returns the size limit for one value, in bytes. */
+  int maxValueBytes() {
+    return maxValueBytes;
+  }
+
   /** Returns the size limit for the values of one batch, in bytes of JSON. */
   int maxResponseBytes() {
     return maxResponseBytes;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.audit.AuditEvent.Target;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.Fields;
 import io.novakms.metrics.NodeMetrics;
@@ -49,7 +50,21 @@ public class AppSecrets {
   }
 
   JsonNode set(AuthenticatedRequest<AppCaller> request) {
-    return underName(request, data::write, Operation.SET);
+    return underName(request, this::write, Operation.SET);
+  }
+
+  private JsonNode write(AuthenticatedRequest<AppCaller> request) {
+    ObjectNode body = (ObjectNode) request.body();
+    if (!SecretUnderPolicy.isRequested(body)) {
+      return data.write(request);
+    }
+    SecretName name = name(new Fields(body).text("name"));
+    request.audit().target(Target.key(name.key()));
+    SecretUnderPolicy asked = new SecretUnderPolicy(body);
+    String value = asked.value(request.secret(), request.caller(), name, data.maxValueBytes());
+    ObjectNode encrypted = body.objectNode().setAll(body);
+    ObjectNode response = (ObjectNode) data.write(request.withBody(encrypted.put("value", value)));
+    return response.put("policy_hash", asked.policy().hash().toString());
   }
 
   JsonNode delete(AuthenticatedRequest<AppCaller> request) {

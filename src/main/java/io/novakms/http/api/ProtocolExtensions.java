@@ -17,7 +17,8 @@ final class ProtocolExtensions {
           "nested_policies",
           "bounded_policies",
           "pinned_clusters",
-          "attested_callers");
+          "attested_callers",
+          "secret_policies");
 
   /** All extensions of this node. */
   static final List<String> NAMES =

@@ -10,9 +10,12 @@ import io.novakms.cli.TestShell.Result;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
 import io.novakms.devnet.AppClient;
+import io.novakms.policy.PolicyVectors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -32,7 +35,7 @@ class SecretCommandTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults().withApps(13));
+    cluster = DevCluster.start(DevOptions.defaults().withApps(17).withGenerations(2));
   }
 
   @AfterAll
@@ -149,6 +152,56 @@ class SecretCommandTest {
     Result result = run(owner().piping("1"), "set", "key", "--measurement", file);
 
     assertThat(result.err()).contains("No node proves an allowed image");
+  }
+
+  @Test
+  void secretsUnderAPolicyAreStoredOnlyAsCiphertextsOfTheLatestGeneration() throws IOException {
+    Path policy = policy("{\"attested\": {\"signers\": [\"0x" + "11".repeat(48) + "\"]}}");
+
+    Result set = run(owner().piping("hunter2"), "set", "a", "--policy", policy, "--json");
+    run(owner().piping("B=hunter2\n"), "import", "-", "--policy", policy).ok();
+
+    assertThat(set.json().path("policy_hash").asText()).matches("0x\\p{XDigit}{64}");
+    assertThat(set.err()).doesNotContain("callers.attested");
+    assertThat(List.of(secret("a").orElseThrow(), secret("B").orElseThrow()))
+        .allSatisfy(stored -> assertThat(stored).startsWith("NKE\1\1").doesNotContain("hunter2"));
+  }
+
+  @Test
+  void policyThatTrustsTheRegistryGivesAWarningAndTakesTheLargestValue() throws IOException {
+    TestShell shell = owner().piping("x".repeat(SetCommand.MAX_VALUE_BYTES));
+
+    Result result = run(shell, "set", "a", "--policy", policy("{\"min_version\": 1}"));
+
+    assertThat(result.ok().err()).contains("the registry's owner can still read the secret");
+  }
+
+  @Test
+  void unsuitablePolicyStoresNothing() throws IOException {
+    String rules = PolicyVectors.SPECIFIED.at("/policies/0/policy").toString();
+    Map<Object, String> causes =
+        Map.of(
+            Files.writeString(directory.resolve("rules.json"), rules),
+            "has only 'callers'",
+            policy("{\"min_versoin\": 1}"),
+            "policy.callers",
+            directory.resolve("missing.json"),
+            "missing.json",
+            "-",
+            "must name a file");
+
+    causes.forEach(
+        (file, cause) -> {
+          Result result = run(owner().piping("1"), "set", "a", "--policy", file);
+          assertThat(result.status()).isEqualTo(2);
+          assertThat(result.err()).contains(cause);
+        });
+    assertThat(app.keys()).isEmpty();
+  }
+
+  private Path policy(String callers) throws IOException {
+    String policy = "{\"policy\": 1, \"callers\": " + callers + "}";
+    return Files.writeString(directory.resolve("policy.json"), policy);
   }
 
   private TestShell owner() {

@@ -111,6 +111,16 @@ final class FakeCluster implements Requests {
     store.put(new Fields("", body), now.toEpochMilli());
   }
 
+  /** Stores {@code value} encrypted for the callers of {@code policy}, whoever the caller is. */
+  synchronized void store(String key, byte[] value, Policy policy) {
+    if (policy.json().has("allow")) {
+      throw new IllegalArgumentException("a secret's policy must have only 'callers'");
+    }
+    byte[] rootKey = keys.derive(Ciphertexts.PATH, Ciphertexts.KEY_BYTES, Optional.of(policy));
+    byte[] associatedData = key.getBytes(StandardCharsets.UTF_8);
+    store(key, Ciphertexts.encrypt(rootKey, keys.generation(), value, associatedData));
+  }
+
   synchronized int rotate() {
     keys = keys.rotated();
     return keys.generation();

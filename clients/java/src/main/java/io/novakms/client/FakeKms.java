@@ -75,6 +75,12 @@ public final class FakeKms extends ClusterKms {
     return this;
   }
 
+  /** Sets a secret, as the app's owner does with {@code nova-kms secret set --policy}. */
+  public FakeKms setSecret(String name, String value, Policy policy) {
+    cluster.store(Secrets.key(name), value.getBytes(StandardCharsets.UTF_8), policy);
+    return this;
+  }
+
   /**
    * Rotates the master secret, and returns the new generation. Existing keys and values stay. The
    * same seed always gives the same new keys.

@@ -339,7 +339,23 @@ public interface NovaKms {
    * @throws NovaKmsException the failure of the last attempt, as for {@link #secret(String)}
    */
   default Value secret(String name, Duration wait) {
-    return Secrets.await(this, name, wait);
+    return Secrets.await(this, wait, kms -> Secrets.read(kms, name));
+  }
+
+  /**
+   * Reads and decrypts a secret that was set with {@code nova-kms secret set --policy}. Without the
+   * policy, {@link #secret(String)} returns its ciphertext.
+   *
+   * @throws NovaKmsException.PolicyDenied if the policy does not allow this instance
+   * @throws NovaKmsException.InvalidCiphertext if the secret was not set with this policy
+   */
+  default Value secret(String name, Policy policy) {
+    return Secrets.read(this, name, policy);
+  }
+
+  /** As {@link #secret(String, Policy)}, and waits as {@link #secret(String, Duration)} does. */
+  default Value secret(String name, Policy policy, Duration wait) {
+    return Secrets.await(this, wait, kms -> Secrets.read(kms, name, policy));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.novakms.client;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.novakms.client.NovaKmsException.InvalidCiphertext;
 import io.novakms.client.NovaKmsException.SecretNotSet;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
@@ -9,7 +10,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** An app's secrets and admins, which are ordinary values under reserved keys. */
@@ -52,7 +55,23 @@ final class Secrets {
                         .formatted(name, name)));
   }
 
-  static Value await(NovaKms kms, String name, Duration wait) {
+  static Value read(NovaKms kms, String name, Policy policy) {
+    Objects.requireNonNull(policy, "policy");
+    Value stored = read(kms, name);
+    try {
+      byte[] opened =
+          kms.decrypt(stored.bytes(), key(name).getBytes(StandardCharsets.UTF_8), policy);
+      return new Value(opened, stored.updatedAtMs(), stored.version());
+    } catch (InvalidCiphertext e) {
+      throw new InvalidCiphertext(
+          "the secret '"
+              + name
+              + "' was not set with this policy, or was changed since; set it with 'nova-kms"
+              + " secret set --policy'");
+    }
+  }
+
+  static Value await(NovaKms kms, Duration wait, Function<NovaKms, Value> read) {
     if (wait.isNegative()) {
       throw new IllegalArgumentException("the time to wait must not be negative: " + wait);
     }
@@ -60,7 +79,7 @@ final class Secrets {
     for (Duration pause = FIRST_PAUSE; ; pause = min(pause.multipliedBy(2), MAX_PAUSE)) {
       try {
         // The last attempt gets enough time to tell "not set" from "unavailable".
-        return read(kms.within(Collections.max(List.of(end.left(), MIN_ATTEMPT))), name);
+        return read.apply(kms.within(Collections.max(List.of(end.left(), MIN_ATTEMPT))));
       } catch (SecretNotSet | Undecided | Unavailable e) {
         if (end.hasPassed() || !sleep(min(pause, end.left()))) {
           throw e;

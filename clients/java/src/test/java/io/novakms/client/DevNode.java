@@ -25,13 +25,7 @@ final class DevNode implements AutoCloseable {
   private final JsonNode description;
 
   DevNode(String... options) throws IOException {
-    String given = System.getenv("NOVA_KMS_COMMAND");
-    List<String> command =
-        new ArrayList<>(
-            given == null
-                ? List.of(ROOT.resolve("target/bin/nova-kms").toString())
-                : List.of(given.split(" ")));
-    command.addAll(List.of("dev", "--port", "0", "--json", "--exit-with-stdin"));
+    List<String> command = command("dev", "--port", "0", "--json", "--exit-with-stdin");
     // The command lifts this limit, but bursts must work with production's.
     command.addAll(List.of("--set", "NONCE_RATE_LIMIT_PER_MINUTE=30"));
     command.addAll(List.of(options));
@@ -39,6 +33,18 @@ final class DevNode implements AutoCloseable {
     process = new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
     String line = Background.call(this::readLine).orTimeout(5, TimeUnit.MINUTES).join();
     description = Json.object(Objects.requireNonNull(line, "nova-kms dev ended; see " + log));
+  }
+
+  /** Returns the command line of {@code nova-kms} with these words. */
+  static List<String> command(String... words) {
+    String given = System.getenv("NOVA_KMS_COMMAND");
+    List<String> command =
+        new ArrayList<>(
+            given == null
+                ? List.of(ROOT.resolve("target/bin/nova-kms").toString())
+                : List.of(given.split(" ")));
+    command.addAll(List.of(words));
+    return command;
   }
 
   /** Returns what the command printed about itself. */

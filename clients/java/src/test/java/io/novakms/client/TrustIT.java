@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.HttpServer;
 import io.novakms.client.NovaKmsException.PolicyDenied;
 import io.novakms.client.NovaKmsException.Refused;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A pinned client uses only certified nodes, and an enclave proves its image when a node asks. */
 class TrustIT {
@@ -31,7 +33,7 @@ class TrustIT {
 
   @BeforeAll
   static void start() throws IOException {
-    node = new DevNode("--apps", "2", "--generations", "2");
+    node = new DevNode("--apps", "3", "--generations", "2");
     URI route = URI.create(node.description().path("url").asText() + ClusterKeyPin.ROUTE);
     try (InputStream response = route.toURL().openStream()) {
       endorsement = new String(response.readAllBytes(), StandardCharsets.UTF_8);
@@ -83,13 +85,13 @@ class TrustIT {
   @Test
   void nodeThatCopiesCertificatesGetsNoRequest() throws IOException {
     Set<String> routes = ConcurrentHashMap.newKeySet();
-    HttpServer server =
-        FakeChain.serve(
+    LocalServer server =
+        LocalServer.answering(
             exchange -> {
               routes.add(exchange.getRequestURI().getPath());
               return endorsement;
             });
-    URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    URI url = server.url();
     JsonNode genuine = node.description().at("/nodes/0");
     InstanceKeys own = TestKeys.random();
     Nodes copies =
@@ -102,7 +104,7 @@ class TrustIT {
       assertThatThrownBy(() -> kms.put("k", new byte[1])).isInstanceOf(Refused.class);
       assertThat(routes).containsExactly(ClusterKeyPin.ROUTE);
     } finally {
-      server.stop(0);
+      server.close();
     }
   }
 
@@ -120,19 +122,39 @@ class TrustIT {
   }
 
   @Test
+  void listedImageReadsASecretThatTheCommandStoredForIt(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    JsonNode app = node.description().at("/apps/2");
+    Policy listed = attested(app.get("attested_measurement").asText());
+    Files.writeString(directory.resolve("policy.json"), listed.json().toString());
+    Files.writeString(directory.resolve(".env"), "API_KEY=sk-1\n");
+    List<String> command = DevNode.command("secret", "import", ".env", "--policy", "policy.json");
+    command.addAll(List.of("--app", app.get("app_id").asText()));
+
+    Programs.run(directory, node.environment(), command);
+
+    assertThat(insideOf(app).secret("API_KEY", listed).text()).isEqualTo("sk-1");
+    assertThat(insideOf(app).secret("API_KEY").text()).doesNotContain("sk-1");
+  }
+
+  @Test
   void batchIsAttestedToo() {
     JsonNode app = node.description().at("/apps/1");
-    Map<String, String> settings = new HashMap<>();
-    app.get("env")
-        .fieldNames()
-        .forEachRemaining(name -> settings.put(name, app.get("env").get(name).asText()));
-    NovaKms kms = node.client(settings);
+    NovaKms kms = insideOf(app);
     Policy listed = attested(app.get("attested_measurement").asText());
     var derive = Operation.derive("p", "", 32, listed);
 
     Results results = kms.batch(List.of(Operation.put("k", new byte[1]), derive));
 
     assertThat(results.get(derive)).isEqualTo(kms.derive("p", "", 32, listed));
+  }
+
+  private static NovaKms insideOf(JsonNode app) {
+    Map<String, String> settings = new HashMap<>();
+    app.get("env")
+        .fieldNames()
+        .forEachRemaining(name -> settings.put(name, app.get("env").get(name).asText()));
+    return node.client(settings);
   }
 
   private static Policy attested(String measurement) {

@@ -1,0 +1,49 @@
+"""A secret that was set with a policy opens only with that policy, and only for its callers."""
+
+from __future__ import annotations
+
+import pytest
+
+from nova_kms import InvalidCiphertext, PolicyDenied, SecretNotSet
+from nova_kms.testing import FakeKms
+
+KEY = "nova-kms/secrets/api.key"
+POLICY = {"policy": 1, "callers": {"min_version": 1}}
+LATER = {"policy": 1, "callers": {"min_version": 2}}
+
+
+def test_secret_keeps_its_version_and_survives_rotations() -> None:
+    kms = FakeKms()
+    kms.rotate()
+    kms.set_secret("api.key", "sk-1", policy=POLICY)
+    kms.rotate()
+
+    secret, stored = kms.secret("api.key", policy=POLICY), kms.secret("api.key")
+
+    assert secret.decode() == "sk-1"
+    assert (secret.version, secret.updated_at_ms) == (stored.version, stored.updated_at_ms)
+    assert kms.decrypt(stored, KEY, policy=POLICY, min_generation=1) == b"sk-1"
+
+
+def test_other_callers_are_denied() -> None:
+    kms = FakeKms()
+    with pytest.raises(SecretNotSet):
+        kms.secret("api.key", policy=LATER)
+    kms.set_secret("api.key", "sk-1", policy=LATER)
+
+    with pytest.raises(PolicyDenied):
+        kms.secret("api.key", policy=LATER, wait=3600)
+    kms.set_caller(version=2)
+    assert kms.secret("api.key", policy=LATER) == b"sk-1"
+
+
+def test_plain_value_other_policy_and_other_name_are_rejected() -> None:
+    kms = FakeKms()
+    kms.set_secret("plain", "sk-1")
+    kms.set_secret("other.policy", "sk-1", policy=LATER)
+    kms.set_secret("api.key", "sk-1", policy=POLICY)
+    kms.set_secret("copied", kms.secret("api.key"))
+
+    for name in ("plain", "other.policy", "copied"):
+        with pytest.raises(InvalidCiphertext, match=f"'{name}' was not set with this policy"):
+            kms.secret(name, policy=POLICY)

@@ -1,0 +1,48 @@
+package io.novakms.cli.secret;
+
+import io.novakms.cli.Input;
+import io.novakms.cli.Output;
+import io.novakms.cli.keys.JsonFile;
+import io.novakms.policy.Policy;
+import io.novakms.tool.ToolException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The option {@code --policy} of the commands that store secrets. */
+final class PolicyOption {
+  private static final int MAX_FILE_BYTES = 1 << 20;
+
+  @Option(
+      names = "--policy",
+      paramLabel = "FILE",
+      description =
+          "Store the value encrypted, so that only the callers that this policy allows can read it."
+              + " The app passes the same policy to 'secret'. Default: every instance can read it.")
+  private Path file;
+
+  /**
+   * Reads the policy, and warns if the registry's owner can satisfy it.
+   *
+   * @throws ToolException if a secret can't have this policy
+   */
+  Optional<Policy> read(Input input, Output output) {
+    if (file == null) {
+      return Optional.empty();
+    }
+    if (file.toString().equals("-")) {
+      throw new ToolException("--policy must name a file, because standard input is for values");
+    }
+    Policy policy = Policy.parse(JsonFile.read(input, file, MAX_FILE_BYTES));
+    if (!policy.rules().isEmpty()) {
+      throw new ToolException(
+          file + " has 'allow', which is for signing keys. A secret's policy has only 'callers'");
+    }
+    if (policy.attested().isEmpty()) {
+      output.progress(
+          "Warning: the policy has no callers.attested, so the registry's owner can still read the"
+              + " secret as an invented instance.");
+    }
+    return Optional.of(policy);
+  }
+}

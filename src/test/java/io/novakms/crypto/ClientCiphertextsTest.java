@@ -1,0 +1,63 @@
+package io.novakms.crypto;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.model.Hex;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node's ciphertexts are those of the clients. */
+class ClientCiphertextsTest {
+  private final ClientCiphertexts ciphertexts = new ClientCiphertexts(CryptoProviders.available());
+
+  @Test
+  void encryptionMatchesTheClientsVectors() throws IOException {
+    Path file = Path.of("src", "test", "resources", "vectors", "encryption.json");
+
+    assertThat(StrictJson.object(Files.readString(file)).path("valid"))
+        .isNotEmpty()
+        .allSatisfy(
+            vector ->
+                assertThat(
+                        ciphertexts.encrypt(
+                            bytes(vector, "root_key"),
+                            vector.path("generation").asInt(),
+                            bytes(vector, "salt"),
+                            bytes(vector, "plaintext"),
+                            bytes(vector, "associated_data")))
+                    .isEqualTo(bytes(vector, "ciphertext")));
+  }
+
+  @Test
+  void saltRepeatsOnlyIfEveryInputDoes() {
+    List<String> salts =
+        List.of(
+            salt("key", "id", "text", "name"),
+            salt("other", "id", "text", "name"),
+            salt("key", "other", "text", "name"),
+            salt("key", "id", "other", "name"),
+            salt("key", "id", "text", "other"),
+            salt("key", "id", "etext", "nam"),
+            salt("key", "idn", "text", "ame"));
+
+    assertThat(salts).doesNotHaveDuplicates().startsWith(salt("key", "id", "text", "name"));
+  }
+
+  private String salt(String key, String request, String plaintext, String associatedData) {
+    return Hex.encode(
+        ciphertexts.syntheticSalt(
+            key.getBytes(UTF_8),
+            request.getBytes(UTF_8),
+            plaintext.getBytes(UTF_8),
+            associatedData.getBytes(UTF_8)));
+  }
+
+  private static byte[] bytes(JsonNode vector, String name) {
+    return Hex.decode(vector.required(name).asText());
+  }
+}
