@@ -13,7 +13,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -60,10 +59,14 @@ final class FakeChain implements AutoCloseable {
         "getActiveInstances(uint256)",
         BigInteger.ONE);
     version(0);
-    server = LocalServer.http().route("/", exchange -> {
-      String body = respond(exchange);
-      LocalServer.send(exchange, status, body);
-    });
+    server =
+        LocalServer.http()
+            .route(
+                "/",
+                exchange -> {
+                  String body = respond(exchange);
+                  LocalServer.send(exchange, status, body);
+                });
   }
 
   URI url() {
