@@ -7,7 +7,8 @@ import {IOperatorList} from "../../main/solidity/IOperatorList.sol";
 /// @title A registry that differs from this project's in the ways that the Nova platform's does
 /// @notice getApp returns zeros for an unknown id, an app's contract is set only by createApp, and
 /// instances are stopped by updateInstanceStatus. The rules are those of
-/// app-registry/src/NovaAppRegistry.sol in sparsity-xyz/nova-stack, commit c620d8e.
+/// app-registry/src/NovaAppRegistry.sol in sparsity-xyz/nova-stack, commit c620d8e. Those for the
+/// statuses of apps and versions are from the platform's published contract LegacyNovaAppRegistryV0.
 contract PlatformAppRegistry {
     struct App {
         uint256 appId;
@@ -23,17 +24,22 @@ contract PlatformAppRegistry {
 
     event OperatorCallbackFailed(uint256 indexed appId, address indexed dappContract, string reason);
 
+    error AppNotFound();
+    error VersionNotFound();
+    error NotAppOwner();
     error InstanceNotFound();
     error NotInstanceOperator();
     error InvalidStatusTransition();
 
     uint256 private constant CALLBACK_GAS = 100_000;
+    uint8 private constant REVOKED = 2;
 
     address public immutable owner = msg.sender;
 
     uint256 private _appCount;
     uint256 private _instanceCount;
     mapping(uint256 appId => App) private _apps;
+    mapping(uint256 appId => uint8 status) private _statusOfOnlyVersion;
     mapping(uint256 appId => uint256[]) private _instancesOfApp;
     mapping(uint256 instanceId => INovaAppRegistry.Instance) private _instances;
     mapping(address wallet => uint256 instanceId) private _instanceOfWallet;
@@ -70,6 +76,36 @@ contract PlatformAppRegistry {
         _callBack(appId, abi.encodeCall(IOperatorList.removeOperator, (instance.teeWalletAddress, appId, 1, instanceId)));
     }
 
+    function updateAppStatus(uint256 appId, uint8 status) external {
+        App storage app = _known(appId);
+        bool isAllowed;
+        if (msg.sender == owner) {
+            // The platform revokes, and lifts a revocation only as far as INACTIVE.
+            isAllowed = status == REVOKED || (app.status == REVOKED && status == 1);
+        } else {
+            if (msg.sender != app.owner) revert NotAppOwner();
+            isAllowed = app.status != REVOKED && status < REVOKED;
+        }
+        if (!isAllowed) revert InvalidStatusTransition();
+        app.status = status;
+    }
+
+    function deprecateVersion(uint256 appId, uint256 versionId) external {
+        _setVersionStatus(appId, versionId, 1, false);
+    }
+
+    function revokeVersion(uint256 appId, uint256 versionId) external {
+        _setVersionStatus(appId, versionId, REVOKED, msg.sender == owner);
+    }
+
+    function getVersion(uint256 appId, uint256 versionId) external view returns (INovaAppRegistry.Version memory found) {
+        if (versionId == 1 && _apps[appId].appId != 0) {
+            found.id = 1;
+            found.versionName = "1.0.0";
+            found.status = _statusOfOnlyVersion[appId];
+        }
+    }
+
     function getApp(uint256 appId) external view returns (App memory) {
         return _apps[appId];
     }
@@ -84,6 +120,17 @@ contract PlatformAppRegistry {
 
     function getInstancesForVersion(uint256 appId, uint256) external view returns (uint256[] memory) {
         return _instancesOfApp[appId];
+    }
+
+    function _known(uint256 appId) private view returns (App storage app) {
+        app = _apps[appId];
+        if (app.appId == 0) revert AppNotFound();
+    }
+
+    function _setVersionStatus(uint256 appId, uint256 versionId, uint8 status, bool isPrivileged) private {
+        if (msg.sender != _known(appId).owner && !isPrivileged) revert NotAppOwner();
+        if (versionId != 1) revert VersionNotFound();
+        _statusOfOnlyVersion[appId] = status;
     }
 
     /// @dev The app's contract gets limited gas, and its failure does not undo the change.

@@ -36,7 +36,11 @@ import picocli.CommandLine.Parameters;
       RegistryCommand.Register.class,
       RegistryCommand.Update.class,
       RegistryCommand.Remove.class,
+      RegistryStatusCommands.Revoke.class,
+      RegistryStatusCommands.Deprecate.class,
+      RegistryStatusCommands.Reinstate.class,
       RegistryCommand.Listing.class,
+      RegistryCommand.Apps.class,
       RegistryCommand.Fund.class
     },
     footer = "  nova-kms registry list --settings cluster.env")
@@ -202,11 +206,16 @@ final class RegistryCommand {
 
   @Command(
       name = "register",
-      description = "Register a node, or an instance of an app, with the app's newest version.",
+      description = {
+        "Register a node or an instance of an app, or move it to another version.",
+        "A move takes two transactions: one stops the wallet's instance, and one registers a new"
+            + " one. If it is interrupted, run the same command again."
+      },
       footer = {
         "  nova-kms registry register --identity node-1",
         "  nova-kms registry register --node https://kms-1.example.com",
-        "  nova-kms registry register --app 2 --identity shop"
+        "  nova-kms registry register --app 2 --identity shop",
+        "  nova-kms registry register --app 2 --identity shop --version v2"
       })
   static final class Register extends Change {
     @Option(
@@ -227,10 +236,21 @@ final class RegistryCommand {
     @Option(names = "--app", paramLabel = "ID", description = APP)
     private AppId app;
 
+    @Option(
+        names = "--version",
+        paramLabel = "VERSION",
+        description =
+            "The version's id, or its name if that is not a number. A registered wallet moves to"
+                + " it. Default: the newest, for a wallet that is not registered.")
+    private String version;
+
     @Option(names = "--wallet", paramLabel = "ADDRESS", description = "The instance's wallet.")
     private Wallet instanceWallet;
 
-    @Option(names = "--tee-pubkey", paramLabel = "HEX", description = "Its P-384 public key.")
+    @Option(
+        names = "--tee-pubkey",
+        paramLabel = "HEX",
+        description = "Its P-384 public key. A wallet that moves keeps its key without it.")
     private String teePubkey;
 
     @Override
@@ -281,6 +301,19 @@ final class RegistryCommand {
       footer = {"  nova-kms registry list", "  nova-kms registry list --app 2 --json"})
   static final class Listing extends OnCluster {
     @Option(names = "--app", paramLabel = "ID", description = APP)
+    private AppId app;
+  }
+
+  @Command(
+      name = "apps",
+      description = {
+        "Show every app with its versions and instances.",
+        "It takes one call to the provider for each instance that was ever registered. With --json,"
+            + " it includes the instances' keys."
+      },
+      footer = {"  nova-kms registry apps", "  nova-kms registry apps --json > apps.json"})
+  static final class Apps extends OnCluster {
+    @Option(names = "--app", paramLabel = "ID", description = "Show only this app.")
     private AppId app;
   }
 

@@ -7,6 +7,7 @@ import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.registry.Instance;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
@@ -70,6 +71,11 @@ record NodeIdentity(Wallet wallet, TeePublicKey key) {
               + Terminal.shown(answer.body().path("message").asText()));
     }
     return checked(nonce, answer.body(), crypto);
+  }
+
+  /** Returns whether {@code instance} is registered with this teePubkey. */
+  boolean hasKeyOf(Instance instance) {
+    return instance.teePublicKey().replaceFirst("^0x", "").equalsIgnoreCase(key.hex());
   }
 
   /** A registered node signs no more proofs, so its keys count only if the registry has them. */

@@ -70,8 +70,34 @@ final class Owner implements AutoCloseable {
     return result;
   }
 
+  /**
+   * Tries {@code change} first, because the platform's registry decides who may make it. Without a
+   * key file, the app's owner is taken to be the sender.
+   *
+   * @param action completes "does not let the sender ..."
+   * @param advice what to do instead
+   * @throws ToolException if the registry would refuse it
+   */
+  void requireAcceptedByPlatform(Change change, String action, Wallet appOwner, String advice) {
+    Wallet sender = account.map(Account::wallet).orElse(appOwner);
+    Optional<String> refusal = refusal(sender, change);
+    if (refusal.isPresent()) {
+      throw new ToolException(
+          "The platform's registry does not let "
+              + sender
+              + " "
+              + action
+              + " ("
+              + refusal.get()
+              + "). The app's owner is "
+              + appOwner
+              + ". "
+              + advice);
+    }
+  }
+
   /** Returns the contract's reason if it would refuse {@code change} from {@code sender}. */
-  Optional<String> refusal(Wallet sender, Change change) {
+  private Optional<String> refusal(Wallet sender, Change change) {
     Map<String, String> call =
         Map.of(
             "from", sender.address(),
@@ -193,6 +219,11 @@ final class Owner implements AutoCloseable {
   /** Shows one fact. */
   void line(String name, Object value) {
     terminal.out().printf("%-10s %s%n", name, value);
+  }
+
+  /** As {@link #line}, but on standard error if standard output is for printed transactions. */
+  void explain(String name, Object value) {
+    (hasKey() ? terminal.out() : terminal.err()).printf("%-10s %s%n", name, value);
   }
 
   /** Warns on standard error, which keeps a printed transaction alone on standard output. */

@@ -120,36 +120,34 @@ final class Registrations {
   private void register() {
     requireOwner(BY_ATTESTATION);
     NodeIdentity identity;
-    String url;
+    Optional<String> url;
     if (arguments.value("--node").isPresent()) {
       identity = proven();
-      url = registeredUrl();
+      url = Optional.of(registeredUrl());
     } else {
-      identity =
-          new NodeIdentity(
-              needed("--wallet", TypedAddress::parse), needed("--tee-pubkey", TeePublicKey::parse));
-      url = arguments.value("--url").map(given -> arguments.url("--url").toString()).orElse("");
+      Wallet wallet = needed("--wallet", TypedAddress::parse);
+      identity = new NodeIdentity(wallet, keyOf(wallet));
+      url = arguments.value("--url").map(given -> arguments.url("--url").toString());
     }
-    BigInteger version = contracts().latestVersion(app());
-    if (version.signum() == 0) {
-      throw new ToolException("app " + app() + " has no version yet: enroll one");
+    if (new InstanceRegistration(owner, arguments, cluster, contracts())
+        .run(app(), identity, url)) {
+      contracts().instance(identity.wallet()).ifPresent(this::show);
     }
-    Optional<Instance> known = active(identity.wallet());
-    if (known.isPresent()) {
-      throw new ToolException(
-          identity.wallet() + " is instance " + known.get().id() + " already: update changes it");
+  }
+
+  /** A wallet that moves to another version of its app keeps its key, unless one is given. */
+  private TeePublicKey keyOf(Wallet wallet) {
+    if (arguments.value("--tee-pubkey").isEmpty() && arguments.value("--version").isPresent()) {
+      Optional<Instance> former =
+          contracts().instance(wallet).filter(known -> known.appId().equals(app()));
+      try {
+        return TeePublicKey.parse(former.map(Instance::teePublicKey).orElse(""));
+      } catch (IllegalArgumentException e) {
+        throw new ToolException(
+            "App " + app() + " has no key of " + wallet + ". Check --app, or add --tee-pubkey");
+      }
     }
-    change(
-        identity.wallet(),
-        "register "
-            + identity.wallet()
-            + (url.isEmpty() ? "" : " at " + url)
-            + " as an instance of app "
-            + app()
-            + ", version "
-            + version,
-        OwnerCalls.registerInstance(
-            app(), version, operator(), url, identity.key(), identity.wallet()));
+    return needed("--tee-pubkey", TeePublicKey::parse);
   }
 
   private void update() {
@@ -171,28 +169,15 @@ final class Registrations {
     int stopped = InstanceStatus.STOPPED.ordinal();
     if (contracts().isPlatform()) {
       String data = OwnerCalls.updateInstanceStatus(known.id(), stopped);
-      requireAccepted(known, Change.call(what, cluster.appRegistry(), data));
+      owner.requireAcceptedByPlatform(
+          Change.call(what, cluster.appRegistry(), data),
+          "stop this instance",
+          contracts().listing(known.appId()).owner(),
+          "If that is the platform's wallet, stop the instance in its portal");
       change(wallet, what, data);
     } else {
       requireOwner();
       change(wallet, what, OwnerCalls.setInstanceStatus(known.id(), stopped));
-    }
-  }
-
-  /** The platform's registry decides who may stop an instance, so the call is tried first. */
-  private void requireAccepted(Instance instance, Change change) {
-    Wallet appOwner = contracts().listing(instance.appId()).owner();
-    Wallet sender = owner.hasKey() ? owner.account().wallet() : appOwner;
-    Optional<String> refusal = owner.refusal(sender, change);
-    if (refusal.isPresent()) {
-      throw new ToolException(
-          "The platform's registry does not let "
-              + sender
-              + " stop this instance ("
-              + refusal.get()
-              + "). The app's owner is "
-              + appOwner
-              + ". If that is the platform's wallet, stop the instance in its portal");
     }
   }
 
@@ -238,11 +223,7 @@ final class Registrations {
   }
 
   private boolean isRegistered(NodeIdentity identity) {
-    return active(identity.wallet())
-        .filter(
-            known ->
-                known.teePublicKey().replaceFirst("^0x", "").equalsIgnoreCase(identity.key().hex()))
-        .isPresent();
+    return active(identity.wallet()).filter(identity::hasKeyOf).isPresent();
   }
 
   private void change(Wallet wallet, String what, String data) {
@@ -284,29 +265,8 @@ final class Registrations {
   }
 
   private void show(Instance instance) {
-    owner
-        .result()
-        .withArray("instances")
-        .addObject()
-        .put("id", instance.id())
-        .put("app_id", instance.appId().value())
-        .put("version_id", instance.versionId())
-        .put("status", instance.status().name())
-        .put("verified", instance.zkVerified())
-        .put("wallet", instance.wallet().address())
-        .put("url", instance.url());
-    owner.line(
-        "instance",
-        instance.id()
-            + " "
-            + instance.status()
-            + (instance.zkVerified() ? "" : ", not verified")
-            + ", version "
-            + instance.versionId()
-            + ", "
-            + instance.wallet()
-            + " "
-            + Terminal.shown(instance.url()));
+    owner.result().withArray("instances").add(Descriptions.json(instance));
+    owner.line("instance", Descriptions.of(instance));
   }
 
   /** The members as a client wants them. */
@@ -348,11 +308,6 @@ final class Registrations {
 
   private void requireOwner() {
     owner.requireIs(contracts().owner(cluster.appRegistry()), cluster.appRegistry());
-  }
-
-  /** Who is written down as having registered it. */
-  private Wallet operator() {
-    return contracts().owner(cluster.appRegistry());
   }
 
   private Instance registered(Wallet wallet) {

@@ -60,7 +60,17 @@ public final class RegistryCommands {
                   arguments,
                   arguments.url("--rpc"),
                   owner -> new Deployment(owner, arguments).run());
-          case "set-app", "enroll", "register", "update", "remove", "list", "fund" ->
+          case "set-app",
+              "enroll",
+              "register",
+              "update",
+              "remove",
+              "list",
+              "fund",
+              "revoke",
+              "deprecate",
+              "reinstate",
+              "apps" ->
               onCluster(command, arguments, settings.get());
           default -> null;
         });
@@ -71,10 +81,17 @@ public final class RegistryCommands {
         arguments,
         cluster.rpc(),
         owner -> {
-          if (command.equals("set-app")) {
-            new AppBinding(owner, arguments, cluster).run();
-          } else {
-            new Registrations(owner, arguments, cluster, crypto).run(command);
+          switch (command) {
+            case "set-app" -> new AppBinding(owner, arguments, cluster).run();
+            case "revoke", "deprecate", "reinstate" ->
+                new StatusChange(StatusCommand.named(command), owner, arguments, cluster).run();
+            case "apps" ->
+                new AppCatalog(
+                        owner,
+                        arguments,
+                        owner.contracts(cluster.appRegistry(), cluster.kmsRegistry()))
+                    .run();
+            default -> new Registrations(owner, arguments, cluster, crypto).run(command);
           }
         });
   }

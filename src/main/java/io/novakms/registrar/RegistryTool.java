@@ -39,9 +39,20 @@ public final class RegistryTool {
                                      HTTPS beside Java's authorities, in PEM
         register --app ID --wallet ADDRESS --tee-pubkey HEX [--url URL]
                                      register an instance of an app
+        register ... --version VERSION
+                                     use this version, by id or name, instead of the newest; a
+                                     wallet that is registered already moves to it
         update --node URL [--url URL]
                                      give a node's entry its present URL and teePubkey
         remove WALLET                end an instance's membership
+        revoke [--app ID] [--version VERSION] [--force]
+                                     lock out the instances of a version, or of a whole app;
+                                     --force: even the last nodes of the KMS
+        deprecate [--app ID] [--version VERSION] [--force]
+                                     mark a version as outdated, or make a whole app INACTIVE
+        reinstate [--app ID] [--version VERSION]
+                                     undo revoke or deprecate
+        apps [--app ID] [--json]     show every app with its versions and instances
         list [--app ID] [--json]     show the contracts and all instances
         fund WALLET AMOUNT           send ether, such as 0.05; WALLET may be all: every instance
       All but new-key and deploy find the cluster by --settings FILE, or in the environment. What
@@ -61,9 +72,10 @@ public final class RegistryTool {
           "--app-registry",
           "--wallet",
           "--tee-pubkey",
-          "--measurement");
+          "--measurement",
+          "--version");
   private static final Set<String> WITHOUT_VALUE =
-      Set.of("--yes", "--json", "--new-app", "--unlinked");
+      Set.of("--yes", "--json", "--new-app", "--unlinked", "--force");
 
   private static final int DONE = 0;
   private static final int NOT_DONE = 2;

@@ -16,7 +16,6 @@ import io.novakms.registry.rpc.UnreadableException;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.registry.tx.RevertReason;
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -60,7 +59,7 @@ public final class OwnedContracts {
 
   /** How many versions {@code app} has; they count from one. */
   public BigInteger latestVersion(AppId app) {
-    return askApp(app, AppRecord::translate).latestVersionId();
+    return app(app).latestVersionId();
   }
 
   /** Returns the newest of the last 50 versions of {@code app} that is called {@code name}. */
@@ -134,16 +133,52 @@ public final class OwnedContracts {
 
   /** All that were ever registered of {@code app}, by their ids. */
   public List<Instance> instances(AppId app) {
-    List<Instance> all = new ArrayList<>();
-    BigInteger latest = latestVersion(app);
-    for (BigInteger v = BigInteger.ONE; v.compareTo(latest) <= 0; v = v.add(BigInteger.ONE)) {
-      List<BigInteger> ids =
-          ask(
-              apps.getInstancesForVersion(app, v),
-              hex -> AbiReader.of(hex).array(0, MembershipPlan.MAX_INSTANCES, AbiReader::number));
-      ids.forEach(id -> ask(apps.getInstance(id), Instance::translate).ifPresent(all::add));
+    return versionIds(latestVersion(app)).flatMap(id -> instances(app, id).stream()).toList();
+  }
+
+  /** Returns all instances that were ever registered with one version of {@code app}. */
+  public List<Instance> instances(AppId app, BigInteger version) {
+    List<BigInteger> ids =
+        ask(
+            apps.getInstancesForVersion(app, version),
+            hex -> AbiReader.of(hex).array(0, MembershipPlan.MAX_INSTANCES, AbiReader::number));
+    return ids.stream()
+        .flatMap(id -> ask(apps.getInstance(id), Instance::translate).stream())
+        .toList();
+  }
+
+  /** Returns the status and the number of versions of {@code app}. */
+  public AppRecord app(AppId app) {
+    return askApp(app, AppRecord::translate);
+  }
+
+  /** Returns whether the registry has {@code app}. A provider's failure is an exception. */
+  public boolean has(AppId app) {
+    ContractRead read = apps.getApp(app);
+    RpcResponse answer = rpc.read(read.at("latest"));
+    if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
+      return false;
     }
-    return all;
+    return decode(read, answer, AppRecord::idOf).equals(app);
+  }
+
+  /** Returns one version of {@code app}. */
+  public VersionListing version(AppId app, BigInteger id) {
+    VersionListing version = ask(apps.getVersion(app, id), VersionListing::translate);
+    if (version.id().signum() == 0) {
+      throw new KmsException(Kind.NOT_FOUND, "app " + app + " has no version " + id);
+    }
+    return version;
+  }
+
+  /** Returns all versions of {@code app}, oldest first. */
+  public List<VersionListing> versions(AppRecord app) {
+    return versionIds(app.latestVersionId()).map(id -> version(app.id(), id)).toList();
+  }
+
+  private static Stream<BigInteger> versionIds(BigInteger latest) {
+    return Stream.iterate(
+        BigInteger.ONE, id -> id.compareTo(latest) <= 0, id -> id.add(BigInteger.ONE));
   }
 
   private <T> T ask(ContractRead read, Function<String, T> decode) {

@@ -96,6 +96,33 @@ class PlatformRegistryTest extends OnAnvil {
     assertThat(change("remove", OTHER).err()).contains("NotInstanceOperator", "in its portal");
   }
 
+  @Test
+  void appsOwnerRevokesAVersionAndSwitchesTheAppOffButCannotRevokeIt() {
+    createKmsApp(platform);
+    shell.with("KMS_APP_ID", 2);
+    String instance = "0x" + "12".repeat(20);
+    registry.send(
+        DevChain.OWNER, "createApp", Bytes32.DEFAULT, Address.DEFAULT, new Utf8String("shop"));
+    registry.send(platform, "addInstance", new Uint256(3), new Address(instance));
+
+    assertThat(change("revoke", "--app=3").err())
+        .contains("InvalidStatusTransition", "deprecate --app 3");
+    assertThat(change("revoke", "--app=1", "--version=1").err())
+        .contains("NotAppOwner", "ask the platform");
+    assertThat(change("deprecate", "--app=3").ok().out()).contains("locks out", instance);
+    assertThat(shell.run("registry", "apps").ok().out()).contains("3 INACTIVE");
+    change("reinstate", "--app=3").ok();
+    change("deprecate", "--app=3", "--version=1.0.0").ok();
+    assertThat(shell.run("registry", "apps").ok().out()).contains("1 DEPRECATED");
+    assertThat(change("revoke", "--app=3", "--version=1").ok().out())
+        .contains("locks out", instance);
+    assertThat(change("reinstate", "--app=3", "--version=1").err()).contains("cannot enroll");
+
+    assertThat(shell.run("registry", "apps").ok().out())
+        .containsSubsequence(
+            "somebody else's", "our KMS", OTHER, "3 ACTIVE, 'shop'", "1 REVOKED", instance);
+  }
+
   private Contract createKmsApp(Wallet owner) {
     String kms = deployBeside("--json").json().path("kms_registry").asText();
     registry.send(owner, "createApp", Bytes32.DEFAULT, new Address(kms), new Utf8String("our KMS"));

@@ -5,6 +5,8 @@ import static io.novakms.registry.rpc.ContractRead.callData;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.registry.AppStatus;
+import io.novakms.registry.VersionStatus;
 import java.math.BigInteger;
 import java.util.List;
 import org.web3j.abi.FunctionEncoder;
@@ -75,6 +77,35 @@ public final class OwnerCalls {
   /** The same as {@link #setInstanceStatus}, on the platform's registry. */
   public static String updateInstanceStatus(BigInteger instance, int status) {
     return callData("updateInstanceStatus", new Uint256(instance), new Uint8(status));
+  }
+
+  /** Changes an app's status. */
+  public static String setAppStatus(AppId app, AppStatus status) {
+    return callData("setAppStatus", new Uint256(app.value()), new Uint8(status.ordinal()));
+  }
+
+  /** The same as {@link #setAppStatus}, on the platform's registry. */
+  public static String updateAppStatus(AppId app, AppStatus status) {
+    return callData("updateAppStatus", new Uint256(app.value()), new Uint8(status.ordinal()));
+  }
+
+  /** Changes a version's status. */
+  public static String setVersionStatus(AppId app, BigInteger version, VersionStatus status) {
+    return callData(
+        "setVersionStatus",
+        new Uint256(app.value()),
+        new Uint256(version),
+        new Uint8(status.ordinal()));
+  }
+
+  /** Revokes a version on the platform's registry. */
+  public static String revokeVersion(AppId app, BigInteger version) {
+    return callData("revokeVersion", new Uint256(app.value()), new Uint256(version));
+  }
+
+  /** Deprecates a version on the platform's registry. */
+  public static String deprecateVersion(AppId app, BigInteger version) {
+    return callData("deprecateVersion", new Uint256(app.value()), new Uint256(version));
   }
 
   private static Address address(Wallet wallet) {

@@ -32,6 +32,8 @@ public final class RevertReason {
               "InstanceNotFound(): the registry has no such instance",
               "NotInstanceOperator(): only the instance's operator, the app's owner and the"
                   + " registry's owner may do this",
+              "NotAppOwner(): only the app's owner may do this",
+              "InvalidStatusTransition(): this account may not make this change of status",
               "WalletInUse(address): the wallet has an ACTIVE instance already",
               "KmsAppIdAlreadySet(): this KMSRegistry permanently belongs to another app",
               "NotAContract(address): there is no contract at the address of the registry")

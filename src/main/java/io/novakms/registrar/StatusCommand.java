@@ -1,0 +1,36 @@
+package io.novakms.registrar;
+
+import io.novakms.registry.AppStatus;
+import io.novakms.registry.VersionStatus;
+import java.util.Locale;
+
+/** The commands that change the status of a version or an app, with the status that each sets. */
+enum StatusCommand {
+  REVOKE(VersionStatus.REVOKED, AppStatus.REVOKED),
+  DEPRECATE(VersionStatus.DEPRECATED, AppStatus.INACTIVE),
+  REINSTATE(VersionStatus.ENROLLED, AppStatus.ACTIVE);
+
+  private final VersionStatus ofVersion;
+  private final AppStatus ofApp;
+
+  StatusCommand(VersionStatus ofVersion, AppStatus ofApp) {
+    this.ofVersion = ofVersion;
+    this.ofApp = ofApp;
+  }
+
+  static StatusCommand named(String word) {
+    return valueOf(word.toUpperCase(Locale.ROOT));
+  }
+
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  VersionStatus ofVersion() {
+    return ofVersion;
+  }
+
+  AppStatus ofApp() {
+    return ofApp;
+  }
+}
