@@ -13,7 +13,7 @@ final class ValuesByApp {
   /** Returns the type of a list of {@code APP=VALUE} whose values have the type {@code each}. */
   static <T> ValueType<Map<AppId, T>> of(ValueType<T> each) {
     return new ValueType<>(
-        "APP=LIMIT, separated by commas; APP: an app's id; LIMIT: " + each.allowed(),
+        "APP_ID=LIMIT, separated by commas; LIMIT: " + each.allowed(),
         text -> parse(text, each),
         TypedText::unquoted);
   }
@@ -30,7 +30,7 @@ final class ValuesByApp {
 
   private static <T> Map.Entry<AppId, T> entry(String text, ValueType<T> each) {
     String[] parts = text.split("[=:]", -1);
-    require(parts.length == 2, "'" + text + "' does not have the form APP=LIMIT");
+    require(parts.length == 2, "'" + text + "' does not have the form APP_ID=LIMIT");
     AppId app = part(ValueType.SERVED_APP, parts[0], "an app's id");
     return Map.entry(app, part(each, parts[1], "an allowed limit"));
   }

@@ -24,8 +24,8 @@ class ValuesByAppTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        "1024|does not have the form APP=LIMIT",
-        "7=1;8=2|does not have the form APP=LIMIT",
+        "1024|does not have the form APP_ID=LIMIT",
+        "7=1;8=2|does not have the form APP_ID=LIMIT",
         "shop=1024|'shop' is not an app's id",
         "0=1024|'0' is not an app's id",
         "7=0|'0' is not an allowed limit",
