@@ -93,8 +93,8 @@ final class StatusChange {
     }
     String data =
         isPlatform
-            ? OwnerCalls.updateAppStatus(app.id(), status)
-            : OwnerCalls.setAppStatus(app.id(), status);
+            ? OwnerCalls.updateAppStatus(app.id(), status.ordinal())
+            : OwnerCalls.setAppStatus(app.id(), status.ordinal());
     Change change = permitted("all of " + subject, status, data);
     AppAccess before = AppAccess.read(contracts, app, contracts.versions(app), isKms);
     send(change, status, before, before.with(status));
@@ -115,7 +115,7 @@ final class StatusChange {
 
   private String versionCall(VersionListing version) {
     if (!isPlatform) {
-      return OwnerCalls.setVersionStatus(app.id(), version.id(), command.ofVersion());
+      return OwnerCalls.setVersionStatus(app.id(), version.id(), command.ofVersion().ordinal());
     }
     return switch (command) {
       case REVOKE -> OwnerCalls.revokeVersion(app.id(), version.id());

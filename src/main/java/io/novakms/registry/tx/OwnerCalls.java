@@ -5,8 +5,6 @@ import static io.novakms.registry.rpc.ContractRead.callData;
 import io.novakms.model.AppId;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
-import io.novakms.registry.AppStatus;
-import io.novakms.registry.VersionStatus;
 import java.math.BigInteger;
 import java.util.List;
 import org.web3j.abi.FunctionEncoder;
@@ -79,23 +77,20 @@ public final class OwnerCalls {
     return callData("updateInstanceStatus", new Uint256(instance), new Uint8(status));
   }
 
-  /** Changes an app's status. */
-  public static String setAppStatus(AppId app, AppStatus status) {
-    return callData("setAppStatus", new Uint256(app.value()), new Uint8(status.ordinal()));
+  /** Changes an app's status, which is the ordinal of an {@code AppStatus}. */
+  public static String setAppStatus(AppId app, int status) {
+    return callData("setAppStatus", new Uint256(app.value()), new Uint8(status));
   }
 
   /** The same as {@link #setAppStatus}, on the platform's registry. */
-  public static String updateAppStatus(AppId app, AppStatus status) {
-    return callData("updateAppStatus", new Uint256(app.value()), new Uint8(status.ordinal()));
+  public static String updateAppStatus(AppId app, int status) {
+    return callData("updateAppStatus", new Uint256(app.value()), new Uint8(status));
   }
 
-  /** Changes a version's status. */
-  public static String setVersionStatus(AppId app, BigInteger version, VersionStatus status) {
+  /** Changes a version's status, which is the ordinal of a {@code VersionStatus}. */
+  public static String setVersionStatus(AppId app, BigInteger version, int status) {
     return callData(
-        "setVersionStatus",
-        new Uint256(app.value()),
-        new Uint256(version),
-        new Uint8(status.ordinal()));
+        "setVersionStatus", new Uint256(app.value()), new Uint256(version), new Uint8(status));
   }
 
   /** Revokes a version on the platform's registry. */
