@@ -3,11 +3,8 @@ package io.novakms.config;
 import io.novakms.model.AddressBlock;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.Config;
 
@@ -16,9 +13,6 @@ import org.eclipse.microprofile.config.Config;
  * usual order: system properties, environment variables, the file in the application.
  */
 public final class KmsConfigLoader {
-  private static final String PROFILE = "mp.config.profile";
-  private static final String PROD = "prod";
-
   private KmsConfigLoader() {}
 
   /**
@@ -27,7 +21,7 @@ public final class KmsConfigLoader {
    * @throws ConfigException with every fault at once
    */
   public static LoadedConfig load(Config config) {
-    Set<String> profiles = profiles(config);
+    Profiles profiles = new Profiles(config);
     SettingReader reader = new SettingReader(config, profiles);
     SettingValues values = reader.read(Settings.ALL);
     List<ConfigError> faults = new ArrayList<>(reader.faults());
@@ -48,21 +42,12 @@ public final class KmsConfigLoader {
     smallerBodies(loaded).ifPresent((areChosen ? warnings : effective)::add);
     loopbackInEnclave(loaded, values)
         .ifPresent((isChosen(values, Settings.METRICS_ALLOW) ? warnings : effective)::add);
-    profiles.stream()
-        .filter(
-            profile -> !profile.equals(PROD) && profile.toLowerCase(Locale.ROOT).startsWith(PROD))
-        .map(profile -> PROFILE + ": nothing is set under '" + profile + "'; is `prod` meant?")
-        .forEach(warnings::add);
+    warnings.addAll(profiles.warnings());
+    warnings.addAll(new UnusedSettings(config).warnings());
     new StrictTrust(values).warning().ifPresent(warnings::add);
     mistypedAddresses(values).forEach(warnings::add);
     new RelativePaths(config, values).describe(effective, warnings);
     return new LoadedConfig(loaded, effective, warnings);
-  }
-
-  private static Set<String> profiles(Config config) {
-    return Stream.of(config.getOptionalValue(PROFILE, String.class).orElse("").split(","))
-        .map(TypedText::unquoted)
-        .collect(Collectors.toSet());
   }
 
   private static List<String> mistypedAddresses(SettingValues values) {

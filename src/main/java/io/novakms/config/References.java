@@ -21,11 +21,11 @@ final class References {
   private static final String CIRCLE = "its references lead back to themselves";
   private static final int DEEPEST = 10;
 
-  private final Config config;
+  private final Profiles profiles;
   private final boolean enabled;
 
-  References(Config config) {
-    this.config = config;
+  References(Config config, Profiles profiles) {
+    this.profiles = profiles;
     this.enabled = config.getOptionalValue(SWITCH, Boolean.class).orElse(true);
   }
 
@@ -46,7 +46,7 @@ final class References {
 
   private Optional<String> raw(String name) {
     try {
-      return Optional.ofNullable(config.getConfigValue(name).getRawValue());
+      return profiles.raw(name);
     } catch (IllegalArgumentException e) {
       // The server expands it, too, though only the text before that is asked for.
       throw new InvalidValueException(CIRCLE);

@@ -23,9 +23,9 @@ final class SettingReader {
   private final List<ConfigError> faults = new ArrayList<>();
 
   /** Reads {@code config} under {@code profiles}. */
-  SettingReader(Config config, Set<String> profiles) {
-    this.references = new References(config);
-    this.profiles = profiles;
+  SettingReader(Config config, Profiles profiles) {
+    this.references = new References(config, profiles);
+    this.profiles = profiles.names();
   }
 
   /** Reads {@code settings}; one that derives from another comes after it. */

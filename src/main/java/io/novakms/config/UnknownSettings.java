@@ -24,6 +24,7 @@ final class UnknownSettings {
   /** How many letters there are to each wrong one where a name is surely meant. */
   private static final int SURE = 5;
 
+  private static final Pattern PROFILE = Pattern.compile("^%[^.]+\\.(?=[A-Z_]+$)");
   private static final Pattern WORDS = Pattern.compile("_");
 
   // What Kubernetes sets in every container for a service whose name starts with "kms".
@@ -36,6 +37,7 @@ final class UnknownSettings {
   private final Set<String> known = new LinkedHashSet<>();
 
   UnknownSettings(List<Setting<?>> settings) {
+    known.add(Profiles.VARIABLE);
     for (Setting<?> setting : settings) {
       known.add(setting.name());
       setting.alias().ifPresent(known::add);
@@ -45,7 +47,8 @@ final class UnknownSettings {
   /** One warning for each unknown setting, by name. Their values are not shown. */
   List<String> warnings(Config config) {
     Set<String> unknown = new LinkedHashSet<>();
-    for (String name : config.getPropertyNames()) {
+    for (String listed : config.getPropertyNames()) {
+      String name = PROFILE.matcher(listed).replaceFirst("");
       boolean isMeant = isOwn(name) ? !isFromKubernetes(config, name) : isAlmostKnown(name);
       if (isMeant && !known.contains(name) && !isReadInCapitals(config, name)) {
         unknown.add(name);
