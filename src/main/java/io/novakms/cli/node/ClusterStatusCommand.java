@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     description =
         "Show every member, and the registry records that should be removed. Succeeds if all"
-            + " members serve, and they and this command can read the chain.",
+            + " members serve and reach each other, and they and this command can read the chain.",
     footer = "  nova-kms cluster status --settings cluster.env")
 final class ClusterStatusCommand extends Subcommand {
   private static final List<String> COLUMNS =
@@ -37,6 +37,7 @@ final class ClusterStatusCommand extends Subcommand {
   @Override
   protected ExitCode run() {
     ClusterView view;
+    List<BrokenLinks.Link> broken;
     Optional<Instant> staleSince = Optional.empty();
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       try {
@@ -46,6 +47,7 @@ final class ClusterStatusCommand extends Subcommand {
         view = ClusterView.of(known, nodes);
         staleSince = Optional.of(known.readAt());
       }
+      broken = BrokenLinks.among(view.members(), nodes.transport());
     }
     long serving = view.members().stream().filter(MemberReport::serves).count();
     ObjectNode json =
@@ -56,6 +58,9 @@ final class ClusterStatusCommand extends Subcommand {
     json.put("secret_access", staleSince.isEmpty() ? view.secretAccess() : "unknown");
     ArrayNode members = json.putArray("members");
     view.members().forEach(member -> members.add(json(member)));
+    ArrayNode links = json.putArray("broken_links");
+    broken.forEach(
+        link -> links.addObject().put("from", link.from().url()).put("to", link.to().url()));
     ArrayNode remove = json.putArray("records_to_remove");
     if (staleSince.isEmpty()) {
       view.recordsToRemove()
@@ -64,7 +69,8 @@ final class ClusterStatusCommand extends Subcommand {
     }
     output().result(json, () -> print(json));
     boolean readsChain = staleSince.isEmpty() && !hasGrace(json);
-    return NodeSubcommand.okIf(readsChain && serving > 0 && serving == view.members().size());
+    return NodeSubcommand.okIf(
+        readsChain && broken.isEmpty() && serving > 0 && serving == view.members().size());
   }
 
   private static ObjectNode json(MemberReport member) {
@@ -112,6 +118,18 @@ final class ClusterStatusCommand extends Subcommand {
     }
   }
 
+  private void printBrokenLinks(JsonNode links) {
+    for (JsonNode link : links) {
+      output().line(link.path("from").asText() + " can't reach " + link.path("to").asText() + ".");
+    }
+    if (!links.isEmpty()) {
+      output()
+          .line(
+              "If both nodes run, check the network, the second one's certificate and the first"
+                  + " one's KMS_CA_FILE.");
+    }
+  }
+
   private void print(JsonNode json) {
     JsonNode members = json.path("members");
     List<List<String>> rows = new ArrayList<>();
@@ -134,6 +152,7 @@ final class ClusterStatusCommand extends Subcommand {
         output().line(member.path("url").asText() + ": " + member.path("problem").asText());
       }
     }
+    printBrokenLinks(json.path("broken_links"));
     printWaits(members);
     if (members.valueStream().anyMatch(ClusterStatusCommand::isPrepared)) {
       output().line("A rotation is prepared. See 'nova-kms rotate status'.");

@@ -1,0 +1,78 @@
+package io.novakms.cli.node;
+
+import io.novakms.caller.CallException;
+import io.novakms.caller.Transport;
+import io.novakms.peer.PeerHttp;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+
+/** Finds the members that can't reach another member, by their own reports. */
+final class BrokenLinks {
+  private static final int MAX_RECHECKS = 5;
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private BrokenLinks() {}
+
+  /** The running member {@code from} says that it can't reach {@code to}. */
+  record Link(MemberReport from, MemberReport to) {}
+
+  /**
+   * Returns the broken links among {@code members}.
+   *
+   * <p>A report can be older than the start of the member that it misses. A member that misses a
+   * running one is therefore asked to probe again, for a few seconds.
+   */
+  static List<Link> among(List<MemberReport> members, Transport transport) {
+    return among(members, transport, () -> Pause.of(PAUSE));
+  }
+
+  /** As above, with another way to wait for the probes. */
+  static List<Link> among(List<MemberReport> members, Transport transport, Runnable pause) {
+    List<MemberReport> reports = members;
+    for (int i = 0; i < MAX_RECHECKS; i++) {
+      List<MemberReport> doubtful =
+          reported(reports).stream()
+              .filter(link -> link.to().isRunning())
+              .map(Link::from)
+              .distinct()
+              .toList();
+      if (doubtful.isEmpty()) {
+        break;
+      }
+      doubtful.forEach(member -> requestProbes(member, transport));
+      pause.run();
+      reports =
+          reports.stream()
+              .map(member -> doubtful.contains(member) ? askAgain(member, transport) : member)
+              .toList();
+    }
+    return reported(reports);
+  }
+
+  private static List<Link> reported(List<MemberReport> members) {
+    return members.stream()
+        .filter(MemberReport::isRunning)
+        .flatMap(
+            from ->
+                members.stream()
+                    .filter(to -> !to.wallet().equals(from.wallet()) && from.misses(to.wallet()))
+                    .map(to -> new Link(from, to)))
+        .toList();
+  }
+
+  private static void requestProbes(MemberReport member, Transport transport) {
+    try {
+      transport.send(PeerHttp.Request.get(URI.create(member.url() + "/nodes")), TIMEOUT);
+    } catch (CallException e) {
+      // The member's last report stands.
+      return;
+    }
+  }
+
+  private static MemberReport askAgain(MemberReport member, Transport transport) {
+    MemberReport again = MemberReport.ask(member.wallet(), URI.create(member.url()), transport);
+    return again.isRunning() ? again : member;
+  }
+}
