@@ -158,6 +158,11 @@ final class ClaimNetwork implements Operation.Network {
   }
 
   @Override
+  public Wallet self() {
+    return context.self().get();
+  }
+
+  @Override
   public void ask(
       Operation operation,
       Round round,

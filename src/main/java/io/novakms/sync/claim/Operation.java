@@ -66,6 +66,9 @@ final class Operation {
     /** Every member, this node included. */
     Set<Wallet> members();
 
+    /** Returns this node's wallet. */
+    Wallet self();
+
     /** Returns the further majorities that a round needs if it begins now. */
     Quorum quorum();
 
@@ -203,9 +206,13 @@ final class Operation {
     if (isAhead()) {
       return "this node's clock is too far ahead of another member's; correct the nodes' clocks";
     }
-    return isFull()
-        ? "members keep claims of too many keys; try again in a few minutes"
-        : "too few members agreed in time; missing: " + missing();
+    if (isFull()) {
+      return "members keep claims of too many keys; try again in a few minutes";
+    }
+    Set<Wallet> others = missing();
+    // A round that the peers fail at once ends before this node has answered itself.
+    others.remove(network.self());
+    return "too few members agreed in time" + (others.isEmpty() ? "" : "; missing: " + others);
   }
 
   /** Asks what there is, and promises nothing: enough where all have the same. */

@@ -94,10 +94,27 @@ class OperationTest {
     assertThat(operation.missing()).containsExactlyInAnyOrderElementsOf(members);
   }
 
+  @Test
+  void explanationDoesNotNameTheAnsweringNodeAsMissing() {
+    operation.claim();
+
+    operation.failed(asked, members.get(0));
+    operation.failed(asked, members.get(1));
+
+    assertThat(operation.whyUndecided())
+        .contains(members.get(0).toString(), members.get(1).toString())
+        .doesNotContain(members.get(2).toString());
+  }
+
   private final class SilentNetwork implements Operation.Network {
     @Override
     public Set<Wallet> members() {
       return Set.copyOf(members);
+    }
+
+    @Override
+    public Wallet self() {
+      return members.get(2);
     }
 
     @Override
