@@ -846,10 +846,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} cannot load its TLS key store.'
+          summary: '{{ $labels.instance }} cannot load its TLS key store or KMS_CA_FILE.'
           description: >-
-            The node keeps its current certificate, but would have none after a restart. Its log says
-            what is wrong with the file.
+            The node keeps its current certificate and authorities, but would fail after a restart. Its
+            log says what is wrong with the file.
           runbook: docs/guide/deploy.md#renew-a-certificate
 
   - name: nova-kms-libraries

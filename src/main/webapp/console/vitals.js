@@ -58,7 +58,7 @@ function certificate({ expires_at: expiry, problem, reload_failed: reloadFailed 
   const value = problem === 'certificate_not_yet_valid' ? 'Not valid yet'
     : left <= 0 ? 'Expired'
     : `${left < 2 * DAY ? span(left) : some(Math.floor(left / DAY), 'day')} left`;
-  const advice = reloadFailed ? '; the new key store could not be loaded' : left < RENEW_WITHIN ? '; renew it' : '';
+  const advice = reloadFailed ? '; the new key store or KMS_CA_FILE could not be loaded' : left < RENEW_WITHIN ? '; renew it' : '';
   return { value, note: `valid until ${expiry.slice(0, 10)}${advice}`, isUrgent: problem !== null || advice !== '' };
 }
 

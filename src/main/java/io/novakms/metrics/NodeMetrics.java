@@ -183,11 +183,11 @@ public final class NodeMetrics implements AutoCloseable {
     registry.getPrometheusRegistry().register(new NodeCollector(observer, gate, config));
     meters.gauge(
         "tls.certificate.expiry.timestamp.seconds",
-        "When the server's TLS certificate expires, in Unix seconds; NaN if it has none",
+        "When the server's TLS chain expires, in Unix seconds; NaN if it has none",
         () -> Meters.seconds(observer.certificates().expiry()));
     meters.flag(
         "tls.reload.failed",
-        "1 if the TLS key store file could not be put into service, else 0",
+        "1 if the TLS key store or KMS_CA_FILE could not be put into service, else 0",
         () -> observer.certificates().reloadFailed());
     return this;
   }

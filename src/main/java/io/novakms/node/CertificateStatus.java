@@ -7,11 +7,12 @@ import java.util.stream.Stream;
 /**
  * The state of the TLS certificates that the node's server presents.
  *
- * @param expiry when the first certificate expires; empty if the server has no TLS listener, or the
- *     node cannot read its key store
+ * @param expiry when the first certificate that clients need expires; empty if the server has no
+ *     TLS listener, or the node cannot read its key store
  * @param problem why clients reject a certificate: {@code certificate_expired} or {@code
  *     certificate_not_yet_valid}; empty if every known certificate is valid
- * @param reloadFailed whether a key store file holds something that could not be put into service
+ * @param reloadFailed whether a key store file or {@code KMS_CA_FILE} holds something that could
+ *     not be put into service
  */
 public record CertificateStatus(
     Optional<Instant> expiry, Optional<String> problem, boolean reloadFailed) {

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * @param egress which of them go through a proxy
  * @param tls whom they trust
  */
-public record Outbound(Egress egress, ClientTls tls) {
+public record Outbound(Egress egress, TrustedAuthorities tls) {
   /**
    * As the settings have it.
    *
@@ -31,6 +31,6 @@ public record Outbound(Egress egress, ClientTls tls) {
    */
   public static Outbound open(
       Egress egress, Optional<Path> caCertificates, Predicate<X509Certificate> isBundled) {
-    return new Outbound(egress, ClientTls.open(caCertificates, isBundled));
+    return new Outbound(egress, new TrustedAuthorities(caCertificates, isBundled));
   }
 }

@@ -3,25 +3,29 @@ package io.novakms.wiring.server;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.node.CertificateStatus;
 import io.novakms.node.NodeObserver;
+import io.novakms.transport.TrustedAuthorities;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import java.lang.System.Logger.Level;
+import java.net.URI;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.management.JMException;
 
 /**
- * Monitors the certificates of the server's HTTPS listeners, and loads renewed key stores. Safe for
- * use by many threads.
+ * Monitors the certificates of the server's HTTPS listeners, and loads renewed key stores and a
+ * changed {@code KMS_CA_FILE}. Safe for use by many threads.
  */
 @ApplicationScoped
 public class Certificates {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
 
   @Inject private Provider<NodeObserver> node;
+  @Inject private ServerProducers server;
 
   private final Map<String, ListenerCertificate> byListener = new HashMap<>();
   private volatile Listeners listeners = List::of;
@@ -42,10 +46,14 @@ public class Certificates {
   /** Checks every listener once, and publishes the result to the node. Throws nothing. */
   public synchronized void check() {
     try {
-      CertificateStatus status = CertificateStatus.NONE;
+      TrustedAuthorities authorities = server.authorities();
+      CertificateStatus status =
+          new CertificateStatus(Optional.empty(), Optional.empty(), !authorities.reload());
       for (TlsListener listener : listeners.find()) {
         ListenerCertificate certificate =
-            byListener.computeIfAbsent(listener.name(), name -> new ListenerCertificate());
+            byListener.computeIfAbsent(
+                listener.name(),
+                name -> new ListenerCertificate(authorities::certificates, this::registeredHost));
         status = status.and(certificate.check(listener, Instant.now()));
       }
       node.get().setCertificates(status);
@@ -53,6 +61,19 @@ public class Certificates {
     } catch (ReflectiveOperationException | JMException | RuntimeException | Error e) {
       // A scheduled task that throws is never run again.
       reportFailure(e);
+    }
+  }
+
+  private Optional<String> registeredHost() {
+    try {
+      return node.get()
+          .cluster()
+          .members()
+          .self()
+          .map(self -> URI.create(self.instance().url().strip()).getHost());
+    } catch (IllegalArgumentException e) {
+      // The tick reports a registered URL that is invalid.
+      return Optional.empty();
     }
   }
 

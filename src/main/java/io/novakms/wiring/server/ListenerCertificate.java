@@ -3,10 +3,13 @@ package io.novakms.wiring.server;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.node.CertificateStatus;
 import java.lang.System.Logger.Level;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Keeps one listener's certificate in step with its key store file. A file that cannot be opened,
@@ -17,6 +20,9 @@ final class ListenerCertificate {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
   private static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
+  private final Supplier<List<X509Certificate>> authorities;
+  private final Supplier<Optional<String>> registeredHost;
+
   // Opening a key store is deliberately slow, so the last good content is opened only once.
   private byte[] content;
   private TlsIdentity opened;
@@ -25,6 +31,20 @@ final class ListenerCertificate {
   private Object servedBy;
   private Optional<String> loggedFault = Optional.empty();
   private Optional<String> loggedValidity = Optional.empty();
+  private Optional<String> namedHost = Optional.empty();
+  private TlsIdentity loggedMisnamed;
+
+  /**
+   * Creates a monitor that has seen no certificate.
+   *
+   * @param authorities returns the authorities that the node trusts
+   * @param registeredHost returns the host of the node's registered URL, if it is known
+   */
+  ListenerCertificate(
+      Supplier<List<X509Certificate>> authorities, Supplier<Optional<String>> registeredHost) {
+    this.authorities = authorities;
+    this.registeredHost = registeredHost;
+  }
 
   /** Loads the key store if it has changed, and returns the state of the certificate in service. */
   CertificateStatus check(TlsListener listener, Instant now) {
@@ -40,6 +60,7 @@ final class ListenerCertificate {
       return new CertificateStatus(Optional.empty(), Optional.empty(), true);
     }
     logValidity(listener, now);
+    registeredHost.get().ifPresent(host -> logLostName(listener, host));
     return new CertificateStatus(
         Optional.of(served.expiry()), served.problemAt(now), fault.isPresent());
   }
@@ -47,7 +68,7 @@ final class ListenerCertificate {
   private TlsIdentity open(TlsKeyStore keyStore) throws TlsException {
     byte[] current = keyStore.read();
     if (!Arrays.equals(current, content)) {
-      opened = keyStore.open(current);
+      opened = keyStore.open(current, authorities.get());
       content = current;
     }
     return opened;
@@ -117,6 +138,24 @@ final class ListenerCertificate {
       LOG.log(isInvalid ? Level.ERROR : Level.WARNING, line.get());
     }
     loggedValidity = line;
+  }
+
+  /** A listener that never had the registered name is behind a front, which has it instead. */
+  private void logLostName(TlsListener listener, String host) {
+    if (served.names(host)) {
+      namedHost = Optional.of(host);
+    } else if (namedHost.equals(Optional.of(host)) && served != loggedMisnamed) {
+      loggedMisnamed = served;
+      LOG.log(
+          Level.WARNING,
+          "the renewed TLS certificate {0} of listener {1} does not name {2}, the host of this"
+              + " node''s registered URL, so apps and peers will refuse it; write a key store for"
+              + " that host to {3}",
+          served,
+          listener.name(),
+          host,
+          listener.keyStore().path());
+    }
   }
 
   private Optional<String> validity(Instant now) {

@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.node.DrainSwitch;
+import io.novakms.transport.TrustedAuthorities;
 import io.novakms.wiring.World;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -35,7 +36,7 @@ public class ServerProducers {
   private ExecutorService workers;
 
   private KmsConfig config;
-  private World world;
+  private ServerWorld world;
 
   /** Logs what the settings are. */
   @PostConstruct
@@ -68,6 +69,11 @@ public class ServerProducers {
   @PreDestroy
   void end() {
     workers.shutdown();
+  }
+
+  /** Returns the authorities that the node's connections trust. */
+  TrustedAuthorities authorities() {
+    return world.authorities();
   }
 
   /** Every setting. */

@@ -15,6 +15,7 @@ import io.novakms.transport.CapsuleHttp;
 import io.novakms.transport.Outbound;
 import io.novakms.transport.PeerHttpClient;
 import io.novakms.transport.RpcHttp;
+import io.novakms.transport.TrustedAuthorities;
 import io.novakms.wiring.World;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -45,6 +46,11 @@ public class ServerWorld implements World {
       Egress egress, Optional<Path> caCertificates, Executor workers, Executor threads) {
     this.outbound = Outbound.open(egress, caCertificates, BundledAuthorities.ofThisServer());
     this.scheduler = new ExecutorScheduler(workers, threads);
+  }
+
+  /** Returns the authorities that the node's connections trust. */
+  TrustedAuthorities authorities() {
+    return outbound.tls();
   }
 
   @Override

@@ -1,26 +1,45 @@
 package io.novakms.wiring.server;
 
+import io.novakms.transport.HostNames;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/** A server certificate and its private key, as read from one version of a key store file. */
+/** Server certificates and their private keys, as read from one version of a key store file. */
 final class TlsIdentity {
-  private final X509Certificate certificate;
+  private final List<X509Certificate> servers;
+  private final X509Certificate endsFirst;
+  private final X509Certificate beginsLast;
   private final KeyManager[] keys;
 
-  TlsIdentity(X509Certificate certificate, KeyManager[] keys) {
-    this.certificate = certificate;
+  /**
+   * Creates an identity.
+   *
+   * @param chains for each key, the certificates that clients need, with the server's own first
+   */
+  TlsIdentity(List<List<X509Certificate>> chains, KeyManager[] keys) {
+    List<X509Certificate> all = chains.stream().flatMap(List::stream).toList();
+    this.servers = chains.stream().map(chain -> chain.get(0)).toList();
+    this.endsFirst = Collections.min(all, Comparator.comparing(X509Certificate::getNotAfter));
+    this.beginsLast = Collections.max(all, Comparator.comparing(X509Certificate::getNotBefore));
     this.keys = keys.clone();
   }
 
-  /** Returns the last instant at which the certificate is valid. */
+  /** Returns the last instant at which all certificates that clients need are valid. */
   Instant expiry() {
-    return certificate.getNotAfter().toInstant();
+    return endsFirst.getNotAfter().toInstant();
+  }
+
+  /** Returns whether a server certificate names {@code host}. */
+  boolean names(String host) {
+    return servers.stream().anyMatch(certificate -> HostNames.matches(certificate, host));
   }
 
   /** Returns the code of the reason why clients reject the certificate at {@code now}, if any. */
@@ -28,7 +47,7 @@ final class TlsIdentity {
     if (now.isAfter(expiry())) {
       return Optional.of("certificate_expired");
     }
-    return now.isBefore(certificate.getNotBefore().toInstant())
+    return now.isBefore(beginsLast.getNotBefore().toInstant())
         ? Optional.of("certificate_not_yet_valid")
         : Optional.empty();
   }
@@ -40,13 +59,19 @@ final class TlsIdentity {
     return context;
   }
 
-  /** Returns the subject and the validity period, for log lines. */
+  /** Returns the subject, the validity period and any intermediate that limits it, for the log. */
   @Override
   public String toString() {
-    return "\"%s\" (valid from %s to %s)"
+    boolean isOwnEnd = servers.contains(endsFirst);
+    return "\"%s\" (valid from %s to %s%s)"
         .formatted(
-            certificate.getSubjectX500Principal(),
-            certificate.getNotBefore().toInstant(),
-            expiry());
+            (isOwnEnd ? endsFirst : servers.get(0)).getSubjectX500Principal(),
+            beginsLast.getNotBefore().toInstant(),
+            expiry(),
+            isOwnEnd
+                ? ""
+                : ", the end of its intermediate certificate \""
+                    + endsFirst.getSubjectX500Principal()
+                    + '"');
   }
 }

@@ -16,10 +16,10 @@ import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 
 /** The key store with which the server answers TLS, a PKCS#12 or JKS file. */
@@ -70,16 +70,17 @@ final class TlsKeyStore {
   }
 
   /**
-   * Opens one version of the file. If it has several keys that the server may use, the identity's
-   * certificate is the one that expires first.
+   * Opens one version of the file. If it has several keys that the server may use, all of their
+   * chains count.
    *
+   * @param trusted the authorities at which a chain may end
    * @throws TlsException if no handshake can work with {@code content}
    */
-  TlsIdentity open(byte[] content) throws TlsException {
+  TlsIdentity open(byte[] content, List<X509Certificate> trusted) throws TlsException {
     try {
       KeyStore store = KeyStores.read(content, password);
       KeyStore chosen = KeyStores.empty();
-      List<X509Certificate> certificates = new ArrayList<>();
+      List<List<X509Certificate>> chains = new ArrayList<>();
       for (String name : servedAliases(store)) {
         PrivateKey key = (PrivateKey) store.getKey(name, password);
         if (!(store.getCertificate(name) instanceof X509Certificate certificate)
@@ -88,13 +89,13 @@ final class TlsKeyStore {
               path + " has no certificate that matches the private key " + name + "; export both");
         }
         chosen.setKeyEntry(name, key, password, store.getCertificateChain(name));
-        certificates.add(certificate);
+        List<X509Certificate> chain =
+            Stream.of(store.getCertificateChain(name)).map(X509Certificate.class::cast).toList();
+        chains.add(ServedChain.needed(chain, trusted));
       }
       KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
       keys.init(chosen, password);
-      return new TlsIdentity(
-          Collections.min(certificates, Comparator.comparing(X509Certificate::getNotAfter)),
-          keys.getKeyManagers());
+      return new TlsIdentity(chains, keys.getKeyManagers());
     } catch (IOException | GeneralSecurityException | RuntimeException e) {
       // The JDK's parser also reports a damaged file with unchecked exceptions.
       throw new TlsException(

@@ -8,6 +8,7 @@ import io.novakms.testing.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -24,7 +25,8 @@ class ListenerCertificateTest {
   private final Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
   private final Instant first = now.plus(Duration.ofDays(10));
   private final Instant second = now.plus(Duration.ofDays(20));
-  private final ListenerCertificate certificate = new ListenerCertificate();
+  private final ListenerCertificate certificate =
+      new ListenerCertificate(() -> this.trusted, () -> this.host);
   private final List<Instant> installed = new ArrayList<>();
   @AutoClose private final LogLines log = new LogLines("io.novakms.config");
 
@@ -32,6 +34,8 @@ class ListenerCertificateTest {
   private Path file;
   private Object instance = new Object();
   private boolean serverRefuses;
+  private List<X509Certificate> trusted = List.of();
+  private Optional<String> host = Optional.empty();
 
   @BeforeEach
   void issueFirstCertificate(@TempDir Path directory) {
@@ -145,6 +149,79 @@ class ListenerCertificateTest {
     authority.issue(file, second);
     assertThat(checkAt(now)).isEqualTo(healthy(second));
     assertThat(installed).containsExactly(second);
+  }
+
+  @Test
+  void intermediateThatEndsFirstSetsTheExpiryAndIsNamed() {
+    TestCertificate root = TestCertificate.root("root", second);
+    TestCertificate intermediate = root.issue("intermediate", first);
+    intermediate.issue("localhost", second).writeWith(file, intermediate, root);
+
+    assertThat(checkAt(now)).isEqualTo(healthy(first));
+    checkAt(first.minusSeconds(1));
+    assertThat(checkAt(first.plusSeconds(1)).problem()).contains("certificate_expired");
+    assertThat(log.lines())
+        .anySatisfy(line -> assertThat(line).contains("CN=intermediate", "within seven days"))
+        .anySatisfy(line -> assertThat(line).contains("CN=intermediate", "has expired"));
+  }
+
+  @Test
+  void neverReplacesACertificateWithOneWhoseIntermediateHasExpired() {
+    checkAt(now);
+    TestCertificate expired =
+        TestCertificate.root("root", second).issue("old", now.minusSeconds(60));
+    expired.issue("localhost", second).writeWith(file, expired);
+
+    assertThat(checkAt(now)).isEqualTo(failed(first));
+  }
+
+  @Test
+  void expiredCopyOfTheRootDoesNotCount() {
+    TestCertificate root = TestCertificate.root("root", now.minusSeconds(60));
+    root.issue("localhost", second).writeWith(file, root);
+
+    assertThat(checkAt(now)).isEqualTo(healthy(second));
+  }
+
+  @Test
+  void expiredCrossSignatureOfATrustedRootDoesNotCount() {
+    TestCertificate root = TestCertificate.root("root", second);
+    TestCertificate crossSigned =
+        TestCertificate.root("former root", second).crossSign(root, now.minusSeconds(60));
+    TestCertificate intermediate = root.issue("intermediate", first);
+    intermediate.issue("localhost", second).writeWith(file, intermediate, crossSigned);
+    trusted = List.of(root.certificate());
+
+    assertThat(checkAt(now)).isEqualTo(healthy(first));
+  }
+
+  @Test
+  void warnsOnceOfEachRenewalThatDoesNotNameTheRegisteredHost() {
+    host = Optional.of("localhost");
+    checkAt(now);
+    TestCertificate root = TestCertificate.root("root", second);
+
+    for (String name : List.of("one.example", "two.example", "localhost")) {
+      root.issue(name, second).writeWith(file, root);
+      checkAt(now);
+      checkAt(now);
+    }
+
+    assertThat(log.lines())
+        .filteredOn(line -> line.contains("does not name localhost"))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("CN=one.example", file.toString()),
+            line -> assertThat(line).contains("CN=two.example"));
+  }
+
+  @Test
+  void listenerBehindAFrontNeedNotNameTheRegisteredHost() {
+    host = Optional.of("front.example");
+    checkAt(now);
+    authority.issue(file, second);
+    checkAt(now);
+
+    assertThat(log.lines()).noneMatch(line -> line.contains("does not name"));
   }
 
   private CertificateStatus checkAt(Instant time) {

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -150,7 +151,7 @@ class TlsKeyStoreTest {
 
   private static Optional<String> fault(TlsKeyStore store) {
     try {
-      store.open(store.read());
+      store.open(store.read(), List.of());
       return Optional.empty();
     } catch (TlsException e) {
       return Optional.of(e.getMessage());

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.management.Attribute;
 import javax.management.AttributeList;
 import javax.management.DynamicMBean;
@@ -175,7 +176,10 @@ class WildFlyCheckTest {
 
   private static void checkOnce(Certificates.Listeners listeners) {
     try {
-      listeners.find().forEach(one -> new ListenerCertificate().check(one, Instant.now()));
+      listeners
+          .find()
+          .forEach(
+              one -> new ListenerCertificate(List::of, Optional::empty).check(one, Instant.now()));
     } catch (ReflectiveOperationException | JMException e) {
       throw new AssertionError(e);
     }
