@@ -4,8 +4,8 @@
 # first key store, run it once with RENEWED_LINEAGE set to the certificate's directory.
 #
 # The password is in tls.properties on Payara Micro, and in server.env on the other servers. A node
-# from "nova-kms init DIR" has DIR/tls.p12 and DIR/tls.properties, or under systemd
-# /var/lib/nova-kms/tls.p12 and /etc/nova-kms/tls.properties.
+# from "nova-kms init DIR" has DIR/tls.p12 and DIR/tls.properties. Under nova-kms.service, DIR is
+# /var/lib/nova-kms.
 set -eu
 [ "$RENEWED_LINEAGE" = /etc/letsencrypt/live/kms-1.example.com ] || exit 0
 user=nova-kms

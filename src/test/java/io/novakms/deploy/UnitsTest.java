@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The units of systemd, and the scripts of all servers. */
@@ -18,14 +20,14 @@ class UnitsTest {
   private static final double EXPOSURE = 2.0;
 
   @ParameterizedTest
-  @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
+  @ValueSource(strings = {"nova-kms-payara-micro", "nova-kms-payara-server", "nova-kms-wildfly"})
   void unitNamesFilesThatAreThere(String server) {
     assertThat(ServerConfig.namedIn(unit(server))).allMatch(Files::exists);
     assertThat(unit(server)).contains("EnvironmentFile=/etc/nova-kms/node.env");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
+  @MethodSource("nodes")
   void unitLetsTheNodeEndAndTheJitCompile(String server) {
     assertThat(unit(server).lines())
         .contains("TimeoutStopSec=60", "Restart=on-failure", "NoNewPrivileges=yes", "User=nova-kms")
@@ -33,7 +35,7 @@ class UnitsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"payara-micro", "payara-server", "wildfly"})
+  @MethodSource("nodes")
   void systemdTakesTheUnit(String server) throws IOException, InterruptedException {
     assumeTrue(Tool.isThere("systemd-analyze"), "no systemd-analyze on this machine");
 
@@ -56,6 +58,27 @@ class UnitsTest {
   }
 
   @Test
+  void mainUnitRunsTheDirectoryAsInitMadeIt() {
+    assertThat(unit("nova-kms"))
+        .contains("\nExecStart=/opt/nova-kms/bin/nova-kms server /var/lib/nova-kms ")
+        .doesNotContain("/etc/nova-kms");
+  }
+
+  /** systemd requires the mounts of a path and of all its parents. */
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void unitRequiresTheMountsOfItsData(String server) {
+    String section = unit(server).substring(0, unit(server).indexOf("[Service]"));
+
+    assertThat(section).contains("\nRequiresMountsFor=/var/lib/nova-kms/data ");
+  }
+
+  static Stream<String> nodes() {
+    return Stream.of(
+        "nova-kms", "nova-kms-payara-micro", "nova-kms-payara-server", "nova-kms-wildfly");
+  }
+
+  @Test
   void shellcheckFindsNothingInTheScripts() throws IOException, InterruptedException {
     assumeTrue(Tool.isThere("shellcheck"), "no shellcheck on this machine");
     List<String> scripts =
@@ -68,10 +91,10 @@ class UnitsTest {
   }
 
   private static Path path(String server) {
-    return ServerConfig.ROOT.resolve("systemd/nova-kms-" + server + ".service");
+    return ServerConfig.ROOT.resolve("systemd/" + server + ".service");
   }
 
   private static String unit(String server) {
-    return ServerConfig.read("systemd/nova-kms-" + server + ".service");
+    return ServerConfig.read("systemd/" + server + ".service");
   }
 }
