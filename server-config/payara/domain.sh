@@ -19,6 +19,18 @@ open_domain() {
   [ -f "$config/domain.xml" ] || fail "there is no domain '$domain' in $payara"
 }
 
+# Sets settings (the name of the configuration that the instance $1 uses) and logging (its file).
+open_target() {
+  settings=server-config
+  logging=$config/logging.properties
+  [ "$1" != server ] || return 0
+  settings=$(grep '<server ' "$config/domain.xml" | grep -F " name=\"$1\"" | sed -n 's/.* config-ref="\([^"]*\)".*/\1/p')
+  [ -n "$settings" ] ||
+    fail "$domain has no instance '$1'; for a deployment group, name each instance that asadmin list-instances shows"
+  logging=$config/$settings/logging.properties
+  [ -f "$logging" ] || fail "there is no $logging, which $1 needs for its audit log"
+}
+
 asadmin() {
   "$payara/bin/asadmin" "$@"
 }

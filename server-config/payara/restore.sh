@@ -22,6 +22,11 @@ take_back() {
 }
 if [ -f "$original/$instances" ]; then take_back "$instances"; else rm -f "$config/$instances"; fi
 take_back logging.properties
+# Those of the instances that configure.sh --target has set up.
+for saved in "$original"/*.logging; do
+  directory=$config/$(basename "$saved" .logging)
+  [ ! -d "$directory" ] || cp -p "$saved" "$directory/logging.properties"
+done
 take_back domain.xml
 rm -rf "$original.done"
 mv "$original" "$original.done"

@@ -93,6 +93,12 @@ final class ServerCheck {
   }
 
   private static String remedy(String directory) {
+    String instance = System.getProperty("com.sun.aas.instanceName", "server");
+    if (directory.equals("payara") && !instance.equals("server") && !PayaraProperties.isMicro()) {
+      return "Stop this instance and run server-config/payara/configure.sh --target "
+          + instance
+          + " on the domain's machine; see docs/guide/payara-console.md";
+    }
     return "Stop the server and run server-config/%1$s/configure.sh; see docs/guide/%1$s-console.md"
         .formatted(directory);
   }

@@ -28,6 +28,17 @@ class ServerCheckTest {
   }
 
   @Test
+  void instanceOfADomainIsToldItsTarget() {
+    System.setProperty("com.sun.aas.instanceName", "kms-1");
+    try {
+      assertThat(ServerCheck.ofPayara(List.of(PLAIN), List.of(PLAIN)).orElseThrow())
+          .contains("configure.sh --target kms-1 ");
+    } finally {
+      System.clearProperty("com.sun.aas.instanceName");
+    }
+  }
+
+  @Test
   void payaraWithProbesAmongAllRequestsIsToldOfThem() {
     assertThat(ServerCheck.ofPayara(List.of(), List.of(HTTPS)))
         .hasValueSatisfying(
