@@ -5,18 +5,22 @@ import io.novakms.node.NodeObserver;
 import io.novakms.secret.custody.Custody;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import jakarta.annotation.Resource;
 import jakarta.ejb.ConcurrencyManagement;
 import jakarta.ejb.ConcurrencyManagementType;
 import jakarta.ejb.Singleton;
 import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
+import jakarta.enterprise.concurrent.ManagedScheduledExecutorService;
 import jakarta.inject.Inject;
 import java.lang.management.ManagementFactory;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Shows this node to JMX consoles for as long as the application is deployed. It does nothing in
- * between, and has nothing to roll back: no lock, no transaction.
+ * Shows this node to JMX consoles for as long as the application is deployed. It has nothing to
+ * roll back: no lock, no transaction.
  */
 @Singleton
 @Startup
@@ -27,8 +31,10 @@ public class NodeRegistration {
   @Inject private KmsConfig config;
   @Inject private NodeOperations operations;
   @Inject private Custody custody;
+  @Resource private ManagedScheduledExecutorService timer;
 
   private Registration registration;
+  private Future<?> keeper;
 
   /** With the start of the application. */
   @PostConstruct
@@ -37,11 +43,13 @@ public class NodeRegistration {
         Registration.of(
             ManagementFactory.getPlatformMBeanServer(),
             NodeBean.of(observer, operations, config, custody));
+    keeper = timer.scheduleWithFixedDelay(registration::keep, 1, 1, TimeUnit.SECONDS);
   }
 
   /** With its end. */
   @PreDestroy
   void stop() {
+    keeper.cancel(false);
     registration.close();
   }
 }

@@ -20,6 +20,7 @@ final class Registration implements AutoCloseable {
 
   private final MBeanServer server;
   private final OpenBean<?> node;
+  private boolean isClosed;
 
   private Registration(MBeanServer server, OpenBean<?> node) {
     this.server = server;
@@ -43,9 +44,21 @@ final class Registration implements AutoCloseable {
     return new Registration(server, node);
   }
 
+  /** Registers the node again if the name is free, as it is after a second copy has ended. */
+  synchronized void keep() {
+    try {
+      if (!isClosed && !server.isRegistered(NAME)) {
+        server.registerMBean(node, NAME);
+      }
+    } catch (JMException | RuntimeException e) {
+      LOG.log(Level.DEBUG, NAME + " could not be registered again", e);
+    }
+  }
+
   /** Takes it away, unless another has replaced it. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
     try {
       if (server.isRegistered(NAME) && isOwn()) {
         server.unregisterMBean(NAME);

@@ -25,6 +25,9 @@ import org.bouncycastle.jce.provider.BouncyCastleProvider;
  * <p>Immutable, and holds no per-thread state.
  */
 public final class CryptoProviders {
+  /** How the name of a class loader for {@link #loadFrom} begins. */
+  public static final String SHARED_LOADER = "nova-kms-shared-";
+
   private static final System.Logger LOG = LogContext.logger("io.novakms.crypto");
 
   private final Provider provider;
@@ -40,6 +43,21 @@ public final class CryptoProviders {
   /** The fastest libraries that load here: each native one, or else Bouncy Castle in its place. */
   public static CryptoProviders available() {
     return Detected.INSTANCE;
+  }
+
+  /**
+   * Makes {@link #available} take Corretto from {@code shared}, a class loader that outlives the
+   * application. Has no effect after the first use of that method.
+   */
+  public static void loadFrom(ClassLoader shared) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(shared);
+    try {
+      available();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
   }
 
   /** Bouncy Castle for everything. */

@@ -107,8 +107,20 @@ final class PayaraMicro implements ServerUnderTest {
 
   @Override
   public void start() {
+    startWith(Map.of());
+  }
+
+  @Override
+  public String failToDeployWith(String setting, String value) {
+    stop();
     Supplier<String> logged = logFromNow();
-    process = launcher.apply(command().with(plan.settings()), log());
+    startWith(Map.of(setting, value));
+    return logged.get();
+  }
+
+  private void startWith(Map<String, String> others) {
+    Supplier<String> logged = logFromNow();
+    process = launcher.apply(command().with(plan.settings()).with(others), log());
     await()
         .atMost(READY)
         .pollInterval(Duration.ofMillis(200))

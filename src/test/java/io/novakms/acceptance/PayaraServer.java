@@ -1,5 +1,7 @@
 package io.novakms.acceptance;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
 import io.novakms.devnet.OrphanGuard;
@@ -82,6 +84,21 @@ final class PayaraServer implements ServerUnderTest {
     script("configure.sh", home.toString(), envFile.toString());
   }
 
+  /** Runs {@code configure.sh} for an instance of the running domain. */
+  void configure(String instance) {
+    script("configure.sh", "--target", instance, home.toString(), envFile.toString());
+  }
+
+  /** Starts an instance on this machine with the node's settings, and returns its process. */
+  ProcessHandle startInstance(String name) throws IOException {
+    asadmin("start-local-instance", name).with(plan.settings()).with(secrets()).run(STEP);
+    Path pid = home.resolve("glassfish/nodes/localhost-domain1/" + name + "/config/pid");
+    ProcessHandle started =
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+    OrphanGuard.ofThisJvm().add(started);
+    return started;
+  }
+
   /** Runs {@code restore.sh}. */
   void restore() {
     script("restore.sh", home.toString());
@@ -121,6 +138,14 @@ final class PayaraServer implements ServerUnderTest {
   @Override
   public void redeploy() {
     deploy("--force=true");
+  }
+
+  @Override
+  public String failToDeployWith(String setting, String value) {
+    manage("create-system-properties", setting + "=" + value);
+    String told = assertThrows(IllegalStateException.class, this::redeploy).getMessage();
+    manage("delete-system-property", setting);
+    return told;
   }
 
   @Override

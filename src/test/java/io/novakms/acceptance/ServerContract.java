@@ -122,8 +122,8 @@ abstract class ServerContract
       }
       assertThat(Files.readString(node.server().log(), StandardCharsets.ISO_8859_1))
           .contains("the node stops: ");
-      assertThat(node.server().complaints()).noneMatch(SingleNode.UNEXPECTED);
-      assertNoStackTraceIn(node.server().log());
+      assertThat(node.unprovokedComplaints()).noneMatch(SingleNode.UNEXPECTED);
+      assertNoStackTraceIn(node.unprovokedLog());
       assertNothingSecretIn(node.server().log());
     } finally {
       node.close();
@@ -131,9 +131,8 @@ abstract class ServerContract
   }
 
   /** Whatever clients send, or break off: else anyone could fill the disk. */
-  private static void assertNoStackTraceIn(Path log) throws IOException {
-    String text = Files.readString(log, StandardCharsets.ISO_8859_1);
-    assertThat(traces(text)).allMatch(entry -> AT_A_STOP.stream().anyMatch(entry::contains));
+  private static void assertNoStackTraceIn(String log) {
+    assertThat(traces(log)).allMatch(entry -> AT_A_STOP.stream().anyMatch(entry::contains));
   }
 
   private static List<String> traces(String log) {

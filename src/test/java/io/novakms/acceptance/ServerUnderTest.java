@@ -34,6 +34,16 @@ public interface ServerUnderTest extends AutoCloseable {
   void redeploy();
 
   /**
+   * Replaces the running WAR while a setting has a value that must make the deployment fail. The
+   * next deployment has the usual settings again.
+   *
+   * @return what the operator is told
+   */
+  default String failToDeployWith(String setting, String value) {
+    throw new UnsupportedOperationException("this driver can't change a setting");
+  }
+
+  /**
    * Lets it end in good order, and waits for that; where it doesn't, it is killed, and it throws.
    */
   void stop();

@@ -35,6 +35,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -44,6 +46,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -80,6 +83,8 @@ public final class SingleNode implements AutoCloseable {
   private final SSLContext tls;
 
   private LiveAnswers answers;
+  private String provokedLog = "";
+  private List<String> provokedComplaints = List.of();
 
   private SingleNode(
       CertificateAuthority authority,
@@ -315,6 +320,30 @@ public final class SingleNode implements AutoCloseable {
    */
   public int health(String check) {
     return get(server.healthUrl(check)).map(HttpResponse::statusCode).orElse(0);
+  }
+
+  /** Lets a deployment fail, once for each node, and returns what the operator is told. */
+  String failToDeployWith(String setting, String value) {
+    int before = server.complaints().size();
+    Supplier<String> logged = server.logFromNow();
+    String told = server.failToDeployWith(setting, value);
+    provokedLog = logged.get();
+    provokedComplaints =
+        server.complaints().stream()
+            .skip(before)
+            .filter(complaint -> complaint.contains("the configuration has one fault"))
+            .toList();
+    return told;
+  }
+
+  /** Returns the server's log without the part of the deployment that was meant to fail. */
+  String unprovokedLog() throws IOException {
+    return Files.readString(server.log(), StandardCharsets.ISO_8859_1).replace(provokedLog, "");
+  }
+
+  /** Returns the node's complaints, except that about the setting of that deployment. */
+  List<String> unprovokedComplaints() {
+    return server.complaints().stream().filter(line -> !provokedComplaints.contains(line)).toList();
   }
 
   /** Registers the node, as its operator would; returns the number of its instance. */

@@ -1,6 +1,7 @@
 package io.novakms.acceptance;
 
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.novakms.devnet.Directories;
 import io.novakms.devnet.FreePorts;
@@ -180,6 +181,14 @@ final class WildFly implements ServerUnderTest {
   public void redeploy() {
     manage("deploy --force " + plan.war().toString().replaceAll("[ '\"]", "\\\\$0"));
     deployed = true;
+  }
+
+  @Override
+  public String failToDeployWith(String setting, String value) {
+    manage("/system-property=" + setting + ":add(value=" + value + ")");
+    String told = assertThrows(IllegalStateException.class, this::redeploy).getMessage();
+    manage("/system-property=" + setting + ":remove");
+    return told;
   }
 
   @Override

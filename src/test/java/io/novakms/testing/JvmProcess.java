@@ -51,6 +51,15 @@ public final class JvmProcess {
     return Long.parseLong(total.group(1));
   }
 
+  /** Collects its garbage, and returns how many class loaders have then defined {@code type}. */
+  public long copiesOf(Class<?> type) {
+    ask("GC.run");
+    return ask("VM.class_hierarchy " + type.getName())
+        .lines()
+        .filter(line -> line.contains(type.getName() + "/"))
+        .count();
+  }
+
   /** Returns the stacks and locks of its threads, or the reason why the JVM gave none. */
   public String threadDump() {
     try {

@@ -43,6 +43,10 @@ final class PayaraListening {
       "the node cannot control the listeners of this Payara, so clients may not reach it and it is"
           + " not ready; use a server version that docs/guide/deploy.md lists";
 
+  private static final String SECOND_COPY =
+      "this server already runs a node, whose settings, keys and ports this copy shares; undeploy"
+          + " one of them, and give each node a server of its own";
+
   private static final String NO_PORT = "no_open_port";
 
   /** Payara normally announces the application's start within seconds of its deployment. */
@@ -55,6 +59,7 @@ final class PayaraListening {
   private final List<PayaraListener> alwaysOn;
   private final PayaraEnabled enabled;
   private final Object listener;
+  private final DeployedCopies copies = new DeployedCopies();
 
   /** The listeners that are the node's to open and close. */
   private final Set<String> own;
@@ -82,13 +87,16 @@ final class PayaraListening {
     this.application = application;
     this.atOpen = atOpen;
     this.atStop = atStop;
-    this.alwaysOn = PayaraListener.all(payara);
     this.enabled = new PayaraEnabled(payara);
     this.own =
         enabled.all().entrySet().stream()
             .filter(one -> one.getValue().equals(OWN))
             .map(Map.Entry::getKey)
             .collect(Collectors.toUnmodifiableSet());
+    this.alwaysOn =
+        PayaraListener.all(payara).stream()
+            .filter(open -> !DeployedCopies.isAnyDeployed() || !own.contains(open.name()))
+            .toList();
     this.listener = listener(payara.type(LISTENER));
     events("register");
     PayaraReadiness.leaveToNode(payara);
@@ -157,13 +165,18 @@ final class PayaraListening {
     }
   }
 
-  /** Closes the listeners. A request that is under way loses its connection. */
+  /**
+   * Closes the listeners, unless another copy of the application uses them. A request that is under
+   * way loses its connection.
+   */
   synchronized void close() {
     try {
       isDeployed = false;
       events("unregister");
-      setDeployed(false);
-      PayaraReadiness.setDown(payara);
+      if (copies.leave()) {
+        setDeployed(false);
+        PayaraReadiness.setDown(application);
+      }
     } catch (ReflectiveOperationException | RuntimeException e) {
       LOG.log(Level.ERROR, "the server's listeners can't be closed", e);
     }
@@ -223,6 +236,9 @@ final class PayaraListening {
   private synchronized void openAll() throws ReflectiveOperationException {
     // Stays set if opening throws: the configuration would then claim a listener that is not open.
     hasFailedToOpen = true;
+    if (!copies.join()) {
+      LOG.log(Level.WARNING, SECOND_COPY);
+    }
     try {
       setDeployed(true);
       isDeployed = true;

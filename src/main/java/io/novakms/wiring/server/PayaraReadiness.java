@@ -46,9 +46,12 @@ final class PayaraReadiness {
     }
   }
 
-  /** The node is gone: the server is DOWN until it is deployed again. */
-  static void setDown(PayaraServices payara) {
+  /** Keeps the server DOWN until a node has been deployed. */
+  static void setDown(ClassLoader application) {
     try {
+      PayaraServices payara = new PayaraServices(application);
+      // Otherwise each failed deployment would add one more check.
+      leaveToNode(payara);
       Class<?> type = payara.type(TYPE);
       Method register =
           payara

@@ -1,0 +1,30 @@
+package io.novakms.wiring.server;
+
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
+import jakarta.enterprise.inject.spi.BeforeShutdown;
+import jakarta.enterprise.inject.spi.Extension;
+
+/**
+ * Makes sure that a deployment that fails or ends leaves the server not ready, and leaves none of
+ * its classes in memory. It acts at the first step of a deployment, before any other can fail.
+ */
+public class DeploymentLifecycle implements Extension {
+  void prepare(@Observes BeforeBeanDiscovery deployment) {
+    if (PayaraProperties.isMicro()) {
+      // Payara Micro deploys only once, and is not ready after a failure.
+      return;
+    }
+    if (PayaraProperties.isPayara() && !DeployedCopies.isAnyDeployed()) {
+      PayaraReadiness.setDown(DeploymentLifecycle.class.getClassLoader());
+    }
+    LibraryThreadLocals.prepare();
+    SharedCorretto.load();
+  }
+
+  void release(@Observes BeforeShutdown end) {
+    if (!PayaraProperties.isMicro()) {
+      LibraryThreadLocals.release();
+    }
+  }
+}
