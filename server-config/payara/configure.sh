@@ -2,7 +2,8 @@
 # Configures a domain of Payara Server for Nova KMS. A second run changes nothing, and one with
 # other values changes those only; restore.sh takes it all back.
 #
-#   configure.sh [--target INSTANCE] PAYARA ENV_FILE [DOMAIN]
+#   configure.sh PAYARA ENV_FILE [DOMAIN]
+#   configure.sh --target INSTANCE PAYARA ENV_FILE [DOMAIN]
 #
 # INSTANCE  an instance of the domain, such as one of a deployment group, to configure instead of the
 #           administration server. Instances that share its configuration get the same values

@@ -79,8 +79,9 @@ class RedeploymentIT {
 
     // The first fails while the settings are read, and the second while the node is built.
     assertThat(node.server().failToDeployWith("KMS_WRITE_CONCERN", "most")).contains("'most'");
-    assertThat(node.server().failToDeployWith("KMS_DATA_DIR", "/proc/none"))
-        .contains("KMS_DATA_DIR");
+    Supplier<String> logged = node.server().logFromNow();
+    node.server().failToDeployWith("KMS_DATA_DIR", "/proc/none");
+    assertThat(logged.get()).contains("KMS_DATA_DIR can't be used");
     assertThat(node.health("ready")).isEqualTo(503);
     for (int i = 0; i < REDEPLOYMENTS; i++) {
       redeployAndUse();

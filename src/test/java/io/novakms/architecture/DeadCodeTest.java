@@ -65,6 +65,10 @@ class DeadCodeTest {
           "store.DataStore.merge(AppId, DataRecord, Wallet)",
           "store.DataStore.put(AppId, String, byte[], long)");
 
+  /** The product calls it on a copy of the class, in another class loader. */
+  private static final String BY_REFLECTION =
+      "wiring.server.DetachedLoading.<init>(String, URL, String)";
+
   /** What the server, JAX-RS, Jackson or a JMX console calls, by annotation of member or class. */
   private static final List<String> CALLED_FROM_OUTSIDE =
       List.of("jakarta.", "com.fasterxml.jackson.", "org.eclipse.microprofile.");
@@ -105,6 +109,7 @@ class DeadCodeTest {
         || member.getName().equals("<clinit>")
         || member.getName().equals("main")
             && Set.of("CustodianTool", "RegistryTool").contains(type.getSimpleName())
+        || name(member).equals(BY_REFLECTION)
         || type.isAnnotation()
         || type.isEnum()
             && (Set.of("values", "valueOf").contains(member.getName()) || member.isConstructor())
