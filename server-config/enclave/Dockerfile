@@ -63,7 +63,7 @@ ARG KMS_DATA_DIR
 ARG KMS_TRUSTED_PROXIES
 # Fits a machine of 4 GiB that also holds this image, Capsule and a light client of the chain.
 ARG JAVA_MAX_HEAP=2g
-# true for a node with few requests: it starts sooner, and is smaller.
+# true turns off Java's optimizing compiler: the node starts sooner and is smaller, but each request costs more.
 ARG JAVA_QUICK_START=false
 ENV NOVA_APP_REGISTRY_ADDRESS=${NOVA_APP_REGISTRY_ADDRESS} \
   KMS_REGISTRY_ADDRESS=${KMS_REGISTRY_ADDRESS} \

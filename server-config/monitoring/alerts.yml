@@ -706,8 +706,8 @@ groups:
             the master secret.
           description: >-
             Custody files from before a rotation can't recover the cluster. Give the custodians the
-            file that nova-kms rotate prepare saved, or the one from GET /custody, and have them
-            rehearse with it.
+            file that nova-kms rotate prepare saved, or the one from GET /custody/copy, and have
+            them rehearse with it.
           runbook: docs/guide/rotate.md#after-the-commit
 
   - name: nova-kms-rotation
