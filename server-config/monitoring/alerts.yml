@@ -780,7 +780,7 @@ groups:
           description: >-
             If all nodes lose their data, everything written since the last backup is lost. Check
             the job that runs "nova-kms node backup". Adjust this rule if you back up less often.
-          runbook: docs/guide/operate.md#backups
+          runbook: docs/guide/backups.md
 
       - alert: KmsJournalNotWriting
         expr: >-

@@ -348,6 +348,10 @@ public final class NodeControl {
         System.out.printf(
             "%s: %s records, %s bytes%n",
             field(written, "file"), field(written, "records"), field(written, "bytes"));
+        if (Boolean.FALSE.equals(value(written, "complete"))) {
+          System.out.println("it may lack values: " + field(written, "missing"));
+          return 1;
+        }
         return 0;
       case "restore":
         return restore(parameter);
@@ -414,6 +418,10 @@ public final class NodeControl {
     System.out.printf(
         "%s records, of which %s changed something%n",
         field(restored, "records"), field(restored, "changed"));
+    if (value(restored, "superseded") instanceof Long lost && lost > 0) {
+      System.out.println(
+          lost + " lost to newer ones; see 'nova-kms node restore --help' for --app");
+    }
     return 0;
   }
 

@@ -176,7 +176,8 @@ paths:
       summary: Runs an operation of the node
       description: >-
         For the wallets in `KMS_OPERATORS`, also while the gate is closed. The operations are those
-        of JMX, and `download` and `upload`, which carry a backup in chunks.
+        of JMX, and `download` and `upload`, which carry a backup in chunks. The wallets in
+        `KMS_BACKUP_OPERATORS` may use `status` and `download`.
       security: [{x-wallet-signature: [], x-wallet-nonce: [], x-wallet-timestamp: []}]
       parameters:
         - name: operation
@@ -188,7 +189,8 @@ paths:
             enum:
               [status, tick, push, pull, drain, resume, lost, backup, restore, download, upload,
                restore_older, read_older_journal, rotate_check, rotate_prepare, rotate_confirm,
-               rotate_abort, use_secret, app_usage, check_app_deletion, delete_app_data]
+               rotate_abort, use_secret, app_usage, check_app_deletion, delete_app_data,
+               backup_and_prune, check_backup, restore_app]
       requestBody:
         content:
           application/json:
@@ -2712,18 +2714,44 @@ components:
           description: For `lost`, wallets separated by commas, or `awaited`.
           type: string
         file:
-          description: For `restore` and `restore_older`, the name of a backup in `KMS_DATA_DIR`.
+          description: >-
+            For `restore`, `restore_older`, `check_backup` and `restore_app`, the name of a backup in
+            `KMS_DATA_DIR`.
           type: string
+        keep:
+          description: For `backup_and_prune`, how many complete backups to keep.
+          type: integer
+        name:
+          description: With `app`, the NAME in `nova-kms/restored/NAME/`.
+          type: string
+        prefix:
+          description: With `name`, the beginning of the keys to copy.
+          type: string
+        dry_run:
+          description: With `name`, whether to count the values without copying them.
+          type: boolean
+        confirms:
+          description: >-
+            For `download`, whether the client will send `saved`. Otherwise the backup counts as made
+            with its last chunk.
+          type: boolean
+        saved:
+          description: For `download`, says that the whole file is saved. `offset` is its length.
+          type: boolean
         hash:
           description: >-
             For `rotate_confirm`, the hash that `rotate_prepare` returned. Save the custody file
             first. For `use_secret`, the hash of the secret that the cluster should have, or `new`.
           type: string
         app:
-          description: For `check_app_deletion` and `delete_app_data`, the app's id in decimal.
+          description: >-
+            For `check_app_deletion`, `delete_app_data` and `restore_app`, the app's id in decimal. It
+            makes `upload` act like `restore_app`.
           type: string
         older_generation:
-          description: For `upload`, whether to accept a backup from before a rotation.
+          description: >-
+            For `upload`, `check_backup` and `restore_app`, whether to accept a backup from before a
+            rotation.
           type: boolean
         transfer:
           description: For `download` and `upload`, from the first response. Omit it to begin.
@@ -2746,7 +2774,8 @@ components:
     AdminResponse:
       description: >-
         The result of the JMX operation, or for `status` the attributes, with names in snake case. A
-        result that is not composite is in `result`.
+        result that is not composite is in `result`. Like `backup`, `download` says whether the backup
+        is `complete`, and otherwise in `missing` why not.
       type: object
       required: [bound]
       properties:
@@ -2765,6 +2794,10 @@ components:
         records:
           description: The number of records so far.
           type: integer
+        generations:
+          description: For `download`, the digits by which names of backups refer to this cluster.
+          type: array
+          items: {type: string}
         bound:
           description: The request that this answers.
           $ref: "#/components/schemas/BoundRequest"
@@ -3983,6 +4016,7 @@ components:
       properties:
         type: {description: "`outage`", type: string, const: outage}
         challenge: {description: Random text that the response repeats, type: string}
+        with_records: {description: Asks for a summary of the receiver's records, type: boolean}
         sender_wallet: {description: The sender, $ref: "#/components/schemas/WalletKey"}
         bound:
           $ref: "#/components/schemas/BoundRequest"
@@ -4006,6 +4040,12 @@ components:
         permissions_digest:
           description: A digest of the permissions of apps that it would accept in an outage
           type: string
+        records_digest:
+          description: For `with_records`, a digest of all its records
+          type: string
+        records_complete:
+          description: For `with_records`, whether it has caught up and has stored all that it accepted
+          type: boolean
         renewal_age_ms:
           description: How long ago its last renewal of those permissions began
           type: integer

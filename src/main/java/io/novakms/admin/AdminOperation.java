@@ -5,6 +5,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The operations under {@code POST /admin}, and their counterparts in JMX. */
@@ -25,6 +26,12 @@ public enum AdminOperation {
   LOST("declare_lost", "declareLost", "wallets"),
   /** Writes a backup to the node's disk. */
   BACKUP("backup", "backup", null),
+  /** Writes a backup to the node's disk, and deletes the oldest ones. */
+  BACKUP_AND_PRUNE("backup", "backupAndPrune", "keep"),
+  /** Reads a backup on the node's disk, and changes nothing. */
+  CHECK_BACKUP("check_backup", "checkBackup", "file"),
+  /** Copies an app's values from a backup on the node's disk to keys of their own. */
+  RESTORE_APP("restore_app", "restoreApp", "file"),
   /** Merges a backup from the node's disk. */
   RESTORE("restore", "restore", "file"),
   /** Merges a backup from the node's disk that may be from before a rotation. */
@@ -75,9 +82,14 @@ public enum AdminOperation {
   /** Returns whether the operation changes nothing that outlasts it. */
   public boolean isRead() {
     return switch (this) {
-      case STATUS, ROTATE_CHECK, APP_USAGE, CHECK_APP_DELETION, DOWNLOAD -> true;
+      case STATUS, ROTATE_CHECK, APP_USAGE, CHECK_APP_DELETION, CHECK_BACKUP, DOWNLOAD -> true;
       default -> false;
     };
+  }
+
+  /** Returns whether the wallets in {@code KMS_BACKUP_OPERATORS} may run the operation. */
+  public boolean isForBackupOperators() {
+    return this == STATUS || this == DOWNLOAD;
   }
 
   /** Returns the name of the audit event, which is the same for JMX and HTTP. */
@@ -99,11 +111,38 @@ public enum AdminOperation {
     if (parameter == null) {
       return new Object[0];
     }
-    JsonNode value = request.path(parameter);
-    if (this == DRAIN ? !value.isInt() : !value.isTextual()) {
-      String type = this == DRAIN ? "a whole number" : "a string";
-      throw new KmsException(Kind.BAD_REQUEST, "'" + parameter + "' must be " + type);
+    return switch (this) {
+      case DRAIN, BACKUP_AND_PRUNE ->
+          new Object[] {field(request, parameter, JsonNode::isInt, "a whole number").intValue()};
+      case CHECK_BACKUP ->
+          new Object[] {text(request, parameter), flag(request, "older_generation")};
+      case RESTORE_APP ->
+          new Object[] {
+            text(request, parameter),
+            flag(request, "older_generation"),
+            text(request, "app"),
+            text(request, "name"),
+            request.has("prefix") ? text(request, "prefix") : "",
+            flag(request, "dry_run")
+          };
+      default -> new Object[] {text(request, parameter)};
+    };
+  }
+
+  private static String text(JsonNode request, String name) {
+    return field(request, name, JsonNode::isTextual, "a string").textValue();
+  }
+
+  private static boolean flag(JsonNode request, String name) {
+    return request.has(name)
+        && field(request, name, JsonNode::isBoolean, "true or false").booleanValue();
+  }
+
+  private static JsonNode field(
+      JsonNode request, String name, Predicate<JsonNode> isValid, String type) {
+    if (!isValid.test(request.path(name))) {
+      throw new KmsException(Kind.BAD_REQUEST, "'" + name + "' must be " + type);
     }
-    return new Object[] {this == DRAIN ? (Object) value.intValue() : value.textValue()};
+    return request.path(name);
   }
 }

@@ -1,13 +1,11 @@
 package io.novakms.admin;
 
-import static io.novakms.admin.NodeFields.BACKUP;
 import static io.novakms.admin.NodeFields.DELIVERY;
 import static io.novakms.admin.NodeFields.JOURNAL;
 import static io.novakms.admin.NodeFields.LIMITS;
 import static io.novakms.admin.NodeFields.PEER;
 import static io.novakms.admin.NodeFields.PULL;
 import static io.novakms.admin.NodeFields.REPLICATION;
-import static io.novakms.admin.NodeFields.RESTORE;
 import static io.novakms.admin.NodeFields.STORE;
 import static io.novakms.admin.NodeFields.TICK;
 import static io.novakms.admin.Shown.BOOLEAN;
@@ -33,8 +31,10 @@ import io.novakms.secret.custody.Custody;
 import io.novakms.tee.TeeIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.management.openmbean.OpenMBeanParameterInfo;
 import javax.management.openmbean.OpenMBeanParameterInfoSupport;
 import javax.management.openmbean.SimpleType;
 
@@ -55,6 +55,7 @@ final class NodeBean {
     OpenBean<NodeSnapshot> bean = new OpenBean<>("A node of the Nova KMS", observer::snapshot);
     addAttributes(bean, observer, config, custody);
     addOperations(bean, operations);
+    addBackups(bean, operations.backups());
     addRotation(bean, operations.rotation(), custody);
     addAppData(bean, operations.appData());
     return bean;
@@ -176,26 +177,6 @@ final class NodeBean {
         wallet -> node.pullSnapshot((String) wallet),
         text("wallet", "The wallet of the other node: 0x and 40 hex digits"));
     bean.operation(
-        "backup",
-        "Writes everything that this node stores to a sealed file in KMS_DATA_DIR,"
-            + " for up to 5 minutes, and returns its name",
-        BACKUP,
-        none -> node.backup());
-    bean.operation(
-        "restore",
-        "Merges a backup and pushes it to the other members, for up to 5 minutes each. Newer records"
-            + " are kept, and a damaged backup is refused as a whole",
-        RESTORE,
-        file -> node.restore((String) file, false),
-        text("file", "The name of the file in KMS_DATA_DIR"));
-    bean.operation(
-        "restoreOlderGeneration",
-        "Restores a backup even if it is from before a rotation. Anyone who has that generation of"
-            + " the master secret can forge one",
-        RESTORE,
-        file -> node.restore((String) file, true),
-        text("file", "The name of the file in KMS_DATA_DIR"));
-    bean.operation(
         "readOlderJournal",
         "Consents to reading a journal from before a rotation, which anyone who has that generation"
             + " of the master secret can forge. Returns whether it could start a tick at once",
@@ -233,6 +214,66 @@ final class NodeBean {
         "Undoes drain, and starts a tick; returns true if the gate is open now",
         BOOLEAN,
         none -> node.resume());
+  }
+
+  private static void addBackups(OpenBean<?> bean, BackupOperations backups) {
+    OpenMBeanParameterInfo file = text("file", "The name of the file in KMS_DATA_DIR");
+    OpenMBeanParameterInfo older =
+        flag("olderGeneration", "Whether to accept a backup from before a rotation");
+    bean.operation(
+        "backup",
+        "Writes all values to a sealed file in KMS_DATA_DIR, for up to 5 minutes, and returns its"
+            + " name. Unless the result is complete, the file may lack acknowledged writes",
+        BackupOperations.MADE,
+        none -> backups.backup(Optional.empty()));
+    bean.operation(
+        "backupAndPrune",
+        "Writes a backup, and if it is complete, deletes this cluster's oldest ones",
+        BackupOperations.MADE,
+        keep -> backups.backup(Optional.of(keep == null ? 0 : (Integer) keep)),
+        new OpenMBeanParameterInfoSupport(
+            "keep", "How many complete backups to keep, at least 1", SimpleType.INTEGER));
+    bean.operation(
+        "restore",
+        "Merges a backup and pushes it to the other members, for up to 5 minutes each. Newer records"
+            + " are kept, and a damaged backup is refused as a whole",
+        BackupOperations.RESTORATION,
+        name -> backups.restore((String) name, false),
+        file);
+    bean.operation(
+        "restoreOlderGeneration",
+        "Restores a backup even if it is from before a rotation. Anyone who has that generation of"
+            + " the master secret can forge one",
+        BackupOperations.RESTORATION,
+        name -> backups.restore((String) name, true),
+        file);
+    bean.operation(
+        "checkBackup",
+        "The dry run of restore: reads all of a backup, and counts each app's records",
+        BackupOperations.REPORT,
+        List.of(file, older),
+        given -> backups.check((String) given[0], Boolean.TRUE.equals(given[1])));
+    bean.operation(
+        "restoreApp",
+        "Copies an app's values from a backup to nova-kms/restored/NAME/, for a week",
+        AppRestore.RESULT,
+        List.of(
+            file,
+            older,
+            text("app", "The app's id in the registry"),
+            text("name", "The NAME in the keys of the copies"),
+            text("prefix", "Only keys that start with this are copied; may be empty"),
+            flag("dryRun", "Whether to count the values without copying them")),
+        given ->
+            backups.restoreApp(
+                (String) given[0],
+                Boolean.TRUE.equals(given[1]),
+                () ->
+                    AppRestore.of(
+                        Objects.toString(given[2], ""),
+                        Objects.toString(given[3], ""),
+                        Objects.toString(given[4], ""),
+                        Boolean.TRUE.equals(given[5]))));
   }
 
   private static void addRotation(
@@ -294,6 +335,10 @@ final class NodeBean {
 
   private static OpenMBeanParameterInfoSupport text(String name, String description) {
     return new OpenMBeanParameterInfoSupport(name, description, SimpleType.STRING);
+  }
+
+  private static OpenMBeanParameterInfo flag(String name, String description) {
+    return new OpenMBeanParameterInfoSupport(name, description, SimpleType.BOOLEAN);
   }
 
   private static List<String> rejected(PeerSet members) {

@@ -10,7 +10,6 @@ import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.WORD;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.journal.Backups;
 import io.novakms.journal.JournalStatus;
 import io.novakms.model.Wallet;
 import io.novakms.node.DrainResult;
@@ -121,20 +120,6 @@ final class NodeFields {
           .with("merged", LONG.of(PullReport::merged))
           .with("rejected", LONG.of(PullReport::rejected))
           .as("PullData");
-
-  static final Shown<Backups.Written> BACKUP =
-      new Fields<Backups.Written>()
-          .with("file", STRING.of(Backups.Written::file))
-          .with("records", LONG.of(Backups.Written::records))
-          .with("bytes", LONG.of(Backups.Written::bytes))
-          .as("BackupData");
-
-  static final Shown<NodeOperations.Restoration> RESTORE =
-      new Fields<NodeOperations.Restoration>()
-          .with("records", LONG.of(done -> done.totals().records()))
-          .with("changed", LONG.of(done -> done.totals().changed()))
-          .with("delivery", DELIVERY.of(NodeOperations.Restoration::delivery))
-          .as("RestoreData");
 
   static final Shown<OtherNode> PEER =
       new Fields<OtherNode>()

@@ -11,7 +11,6 @@ import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.node.DrainResult;
 import io.novakms.node.Gate;
-import io.novakms.node.GatePermit;
 import io.novakms.node.GateState.Serving;
 import io.novakms.node.Maintenance;
 import io.novakms.quorum.CatchUp;
@@ -34,7 +33,6 @@ public class NodeOperations {
   private static final String AWAITED = "awaited";
 
   private static final Duration PUSH = Duration.ofSeconds(30);
-  private static final Duration BACKUP = Duration.ofMinutes(5);
   private static final Duration PULL = Duration.ofSeconds(60);
 
   private final NodeGraph node;
@@ -59,9 +57,6 @@ public class NodeOperations {
     this.runner = runner;
   }
 
-  /** The totals of a restored backup, and how far its records have reached the other members. */
-  record Restoration(Backups.Restored totals, DrainResult delivery) {}
-
   /** Returns the same operations, run and reported by {@code other}. */
   NodeOperations runBy(OperationRunner other) {
     return new NodeOperations(node, backups, other);
@@ -77,9 +72,9 @@ public class NodeOperations {
     return new AppDataOperations(node, runner);
   }
 
-  /** Pushes restored records, so that they do not depend on this node alone. */
-  Restoration pushed(Backups.Restored totals) {
-    return new Restoration(totals, maintenance.pushNow(BACKUP));
+  /** Returns the operations on backups. */
+  BackupOperations backups() {
+    return new BackupOperations(node, backups, runner);
   }
 
   boolean tickNow() {
@@ -114,34 +109,6 @@ public class NodeOperations {
           return maintenance.drain(Duration.ofSeconds(seconds));
         },
         DrainResult::summary);
-  }
-
-  Backups.Written backup() {
-    return runner.run(
-        AdminOperation.BACKUP.event(),
-        null,
-        () -> {
-          try (GatePermit permit = gate.enterAsPeer()) {
-            return backups.write(permit.secret().secret(), BACKUP);
-          }
-        },
-        written -> written.file() + ": " + written.records() + " records");
-  }
-
-  Restoration restore(String file, boolean allowsOlder) {
-    return runner.run(
-        (allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE).event(),
-        null,
-        () -> {
-          Backups.Restored totals;
-          try (GatePermit permit = gate.enterAsPeer()) {
-            totals =
-                backups.restore(
-                    permit.secret().secret(), String.valueOf(file), allowsOlder, BACKUP);
-          }
-          return pushed(totals);
-        },
-        done -> done.totals().records() + " records, " + done.totals().changed() + " changed");
   }
 
   boolean readOlderJournal() {

@@ -1,9 +1,11 @@
 package io.novakms.admin;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import javax.management.Attribute;
 import javax.management.AttributeList;
 import javax.management.AttributeNotFoundException;
@@ -32,14 +34,15 @@ final class OpenBean<S> implements DynamicMBean {
 
   private record Readable(OpenMBeanAttributeInfo info, Supplier<?> value) {}
 
-  private record Callable(OpenMBeanOperationInfo info, Function<Object, ?> work) {
+  private record Callable(OpenMBeanOperationInfo info, Function<Object[], ?> work) {
     boolean takes(Object... arguments) {
       return info.getSignature().length == arguments.length
-          && (arguments.length == 0 || arguments[0] == null || parameter().isValue(arguments[0]));
+          && IntStream.range(0, arguments.length)
+              .allMatch(i -> arguments[i] == null || parameter(i).isValue(arguments[i]));
     }
 
-    private OpenMBeanParameterInfo parameter() {
-      return (OpenMBeanParameterInfo) info.getSignature()[0];
+    private OpenMBeanParameterInfo parameter(int index) {
+      return (OpenMBeanParameterInfo) info.getSignature()[index];
     }
   }
 
@@ -81,11 +84,32 @@ final class OpenBean<S> implements DynamicMBean {
       Shown<T> result,
       Function<Object, T> work,
       OpenMBeanParameterInfo... parameter) {
+    operation(
+        name,
+        words,
+        result,
+        List.of(parameter),
+        given -> work.apply(given.length == 0 ? null : given[0]));
+  }
+
+  /**
+   * Adds an operation with any number of parameters. Each argument fits its parameter or is null.
+   */
+  <T> void operation(
+      String name,
+      String words,
+      Shown<T> result,
+      List<OpenMBeanParameterInfo> parameters,
+      Function<Object[], T> work) {
     operations.put(
         name,
         new Callable(
             new OpenMBeanOperationInfoSupport(
-                name, words, parameter, result.type(), MBeanOperationInfo.ACTION),
+                name,
+                words,
+                parameters.toArray(OpenMBeanParameterInfo[]::new),
+                result.type(),
+                MBeanOperationInfo.ACTION),
             work.andThen(result.value())));
   }
 
@@ -129,7 +153,7 @@ final class OpenBean<S> implements DynamicMBean {
     if (operation == null || !operation.takes(given)) {
       throw new ReflectionException(new NoSuchMethodException(name), "no such operation");
     }
-    return operation.work().apply(given.length == 0 ? null : given[0]);
+    return operation.work().apply(given);
   }
 
   @Override

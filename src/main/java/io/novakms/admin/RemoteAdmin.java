@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditEvent.Target;
 import io.novakms.config.KmsConfig;
-import io.novakms.journal.Backups;
+import io.novakms.journal.BackupReport;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.node.NodeObserver;
@@ -63,8 +63,28 @@ public class RemoteAdmin {
   }
 
   /** Pushes the records of an uploaded backup, and returns the same result as a restore. */
-  public ObjectNode pushRestored(Backups.Restored totals) {
-    return OpenJson.ofResult(NodeFields.RESTORE.value().apply(operations.pushed(totals)));
+  public ObjectNode pushRestored(BackupReport report) {
+    return json(BackupOperations.RESTORATION, operations.backups().pushed(report));
+  }
+
+  /** Returns the same result for an uploaded backup as the check of one on the disk. */
+  public ObjectNode checked(BackupReport report) {
+    return json(BackupOperations.REPORT, report);
+  }
+
+  /**
+   * Copies the values that {@code request} selected from an uploaded backup.
+   *
+   * @param done receives a summary of the result
+   */
+  public ObjectNode copy(AppRestore request, BackupReport report, Consumer<String> done) {
+    AppRestore.Result result = operations.backups().copy(request, report);
+    done.accept(result.summary());
+    return json(AppRestore.RESULT, result);
+  }
+
+  private static <T> ObjectNode json(Shown<T> shown, T result) {
+    return OpenJson.ofResult(shown.value().apply(result));
   }
 
   private record RequestRunner(Consumer<Target> about, Consumer<String> done)

@@ -7,6 +7,7 @@ import io.novakms.model.Wallet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The limits of a client.
@@ -43,7 +44,10 @@ public record RateLimits(
         new RateLimiter(settings.nonceRateLimitPerMinute(), ticker),
         new RateLimiter(publicPerMinute, ticker),
         new RateLimiter(Math.max(MIN_PACE_PER_MINUTE, publicPerMinute), ticker),
-        new KnownCallers(settings.operators(), ticker),
+        new KnownCallers(
+            Stream.concat(settings.operators().stream(), settings.backupOperators().stream())
+                .toList(),
+            ticker),
         settings.limitsPerWallet()
             ? Optional.of(WalletRates.standard(config, ticker))
             : Optional.empty(),

@@ -55,7 +55,8 @@ public final class Main {
   public static int run(Shell shell, String... args) {
     CommandLine line = commandLine(shell);
     int status = line.execute(withHyphens(line, args));
-    return StandardStreams.checked(status, shell.out(), shell.err());
+    return StandardStreams.checked(
+        status, shell.out(), shell.err(), Products.isPrintedBy(line.getParseResult()));
   }
 
   /**

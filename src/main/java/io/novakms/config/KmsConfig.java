@@ -415,6 +415,8 @@ public record KmsConfig(
    * @param limitsPerWallet whether registered wallets have a rate limit of their own, which is the
    *     case unless the operator has set {@code RATE_LIMIT_PER_MINUTE}
    * @param operators {@code KMS_OPERATORS}: the wallets that may call the {@code /admin} routes
+   * @param backupOperators {@code KMS_BACKUP_OPERATORS}: the wallets that may only read the status
+   *     and download backups
    * @param auditRequired {@code KMS_AUDIT_REQUIRED}: whether a request is refused if its audit
    *     event cannot be written
    * @param auditSignatures {@code KMS_AUDIT_SIGNATURES}: whether the event of a signature names
@@ -431,6 +433,7 @@ public record KmsConfig(
       boolean plainAuditNames,
       boolean limitsPerWallet,
       List<Wallet> operators,
+      List<Wallet> backupOperators,
       boolean auditRequired,
       boolean auditSignatures) {
     /** Checks that limits are positive, and copies the list. */
@@ -442,6 +445,7 @@ public record KmsConfig(
       Checks.positive(publicRateLimitPerMinute, "the rate limit of public routes");
       trustedProxies = List.copyOf(trustedProxies);
       operators = List.copyOf(operators);
+      backupOperators = List.copyOf(backupOperators);
     }
   }
 

@@ -141,6 +141,7 @@ public final class KmsConfigLoader {
             values.get(Settings.AUDIT_NAMES),
             values.raw(Settings.RATE_LIMIT).filter(value -> value.origin().isSet()).isEmpty(),
             values.find(Settings.OPERATORS).orElse(List.of()),
+            values.find(Settings.BACKUP_OPERATORS).orElse(List.of()),
             values.get(Settings.AUDIT_REQUIRED),
             values.get(Settings.AUDIT_SIGNATURES)),
         new AppLimits(

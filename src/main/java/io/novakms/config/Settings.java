@@ -277,6 +277,8 @@ final class Settings {
 
   static final Setting<List<Wallet>> OPERATORS =
       Setting.of("KMS_OPERATORS", ValueType.WALLETS).orNothing();
+  static final Setting<List<Wallet>> BACKUP_OPERATORS =
+      Setting.of("KMS_BACKUP_OPERATORS", ValueType.WALLETS).orNothing();
 
   static final Setting<Boolean> DEV_IDENTITY =
       Setting.of("KMS_DEV_IDENTITY", ValueType.BOOLEAN).orPackagedDefault();

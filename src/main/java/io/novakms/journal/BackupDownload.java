@@ -7,7 +7,6 @@ import io.novakms.store.Change;
 import io.novakms.store.ChangeBatch;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataRecord;
-import io.novakms.store.RecordsUnderSecret;
 import java.io.IOException;
 
 /**
@@ -22,17 +21,17 @@ final class BackupDownload {
   private final FileWindow window;
   private final BackupFile file;
   private final ChangeFeed feed;
-  private final RecordsUnderSecret held;
+  private final BackupSource source;
   private long position = ChangeFeed.START;
   private long records;
   private boolean isSealed;
 
   /** Copies {@code feed} into {@code file}, which writes to {@code window}. */
-  BackupDownload(FileWindow window, BackupFile file, ChangeFeed feed, RecordsUnderSecret held) {
+  BackupDownload(FileWindow window, BackupFile file, ChangeFeed feed, BackupSource source) {
     this.window = window;
     this.file = file;
     this.feed = feed;
-    this.held = held;
+    this.source = source;
   }
 
   /** Returns up to {@code maxBytes} from {@code offset} on, and forgets everything before it. */
@@ -54,6 +53,10 @@ final class BackupDownload {
     return isSealed && offset == window.size();
   }
 
+  BackupSource source() {
+    return source;
+  }
+
   /** Returns the number of records so far. */
   long records() {
     return records;
@@ -61,7 +64,7 @@ final class BackupDownload {
 
   private void addPage() throws IOException {
     ChangeBatch batch = feed.after(position, PAGE);
-    held.requireOpen();
+    source.records().requireOpen();
     for (Change change : batch.changes()) {
       file.add(change);
     }

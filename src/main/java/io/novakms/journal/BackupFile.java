@@ -10,6 +10,7 @@ import io.novakms.store.Change;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +23,7 @@ final class BackupFile implements Closeable {
   private final String name;
   private final DiskFile file;
   private final FrameCodec codec;
+  private final Optional<BackupLabel> label;
   private byte[] buffer = new byte[BUFFER_BYTES];
   private int buffered;
   private long written;
@@ -30,15 +32,13 @@ final class BackupFile implements Closeable {
     this.name = name;
     this.file = file;
     this.codec = new FrameCodec(name, header.number(), key.cipher(header.encoded()));
+    this.label = BackupLabel.of(header);
     this.written = SegmentHeader.BYTES;
   }
 
   /** A new backup in an empty file. */
-  static BackupFile create(
-      String name, DiskFile file, JournalIdentity identity, JournalKey key, byte[] salt)
+  static BackupFile create(String name, DiskFile file, SegmentHeader header, JournalKey key)
       throws IOException {
-    SegmentHeader header =
-        new SegmentHeader(Purpose.BACKUP, 0, 0, identity, salt, SegmentHeader.FIRST_FORMAT);
     byte[] encoded = header.encoded();
     file.write(0, encoded, 0, encoded.length);
     return new BackupFile(name, file, header, key);
@@ -81,6 +81,11 @@ final class BackupFile implements Closeable {
     }
     int generation = older >= 0 ? older : secret.generation();
     return new BackupFile(name, file, header, secret.keys(generation).journalKey());
+  }
+
+  /** Returns what the header says of the backup. Only a frame that opens authenticates it. */
+  Optional<BackupLabel> label() {
+    return label;
   }
 
   /** Adds a record. */

@@ -5,21 +5,20 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
-import io.novakms.store.Change;
 import io.novakms.store.DataStore;
-import io.novakms.store.RecordsUnderSecret;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
  * Sends and receives backups in chunks, without a disk and in bounded memory. The bytes are those
- * of the files that {@link Backups} writes. A node has one transfer at a time, and a new one
- * replaces it, so an abandoned transfer never blocks the next. Safe for use by many threads.
+ * of the files that {@link Backups} writes. A node has one download and one upload at a time. A new
+ * one replaces the former, so an abandoned transfer never blocks the next. A download does not end
+ * an upload, so a scheduled backup can't interrupt a restore. Safe for use by many threads.
  */
 public final class BackupTransfers {
   /** The size of a chunk. In an envelope it is well within the limits of an enclave's runtime. */
@@ -34,8 +33,8 @@ public final class BackupTransfers {
   private final Supplier<Wallet> self;
   private final RandomGenerator random;
   private final long maxRecordBytes;
-  private final AtomicBoolean isBusy = new AtomicBoolean();
-  private volatile Transfer current;
+  private final Slot<BackupDownload> downloads = new Slot<>();
+  private final Slot<BackupUpload> uploads = new Slot<>();
 
   /**
    * A part of a downloaded backup.
@@ -45,11 +44,18 @@ public final class BackupTransfers {
    * @param bytes the next bytes of the file
    * @param records the number of records in the whole file, if {@code isLast}
    * @param isLast whether the file ends with these bytes
+   * @param missing why the backup may lack acknowledged writes; empty if it is complete
    */
   @SuppressWarnings("ArrayRecordComponent")
-  public record Chunk(String transfer, String file, byte[] bytes, long records, boolean isLast) {}
+  public record Chunk(
+      String transfer,
+      String file,
+      byte[] bytes,
+      long records,
+      boolean isLast,
+      Optional<String> missing) {}
 
-  private record Transfer(String id, SecretHash secret, String file, Object state) {}
+  private record Transfer<S>(String id, SecretHash secret, String file, S state) {}
 
   private interface Step<T> {
     T run() throws IOException;
@@ -73,107 +79,136 @@ public final class BackupTransfers {
   }
 
   /** Begins a download and returns its name. */
-  public String beginDownload(MasterSecret secret) {
-    return exclusively(
+  public String beginDownload(BackupSource source) {
+    return downloads.exclusively(
         () -> {
-          String name = backups.newName(secret);
+          String name = backups.newName(source);
           FileWindow window = new FileWindow();
-          BackupFile file = backups.create(name, window, secret);
-          RecordsUnderSecret held = store.under(secret.hash());
-          return begin(secret, name, new BackupDownload(window, file, store.feed(), held));
+          BackupFile file = backups.create(name, window, source);
+          return downloads.begin(
+              source.secret(), name, new BackupDownload(window, file, store.feed(), source));
         });
   }
 
   /**
    * Returns the chunk at {@code offset}. The latest request may be repeated.
    *
-   * @throws KmsException CONFLICT if the download is no longer the current transfer
+   * @throws KmsException CONFLICT if the download has been replaced
    */
   public Chunk download(MasterSecret secret, String transfer, long offset) {
-    return exclusively(
+    return downloads.exclusively(
         () -> {
-          BackupDownload download = state(secret, transfer, BackupDownload.class);
+          Transfer<BackupDownload> found = downloads.find(secret, transfer);
+          BackupDownload download = found.state();
           byte[] bytes = download.read(offset, CHUNK_BYTES);
           // A record that is written after a rotation must not leave under the older key.
           store.under(secret.hash());
           boolean isLast = download.endsAt(offset + bytes.length);
-          if (isLast) {
-            backups.completed();
-          }
-          return new Chunk(transfer, current.file(), bytes, download.records(), isLast);
+          return new Chunk(
+              transfer,
+              found.file(),
+              bytes,
+              download.records(),
+              isLast,
+              download.source().missing());
         });
   }
 
   /**
-   * Begins an upload and returns its name.
+   * Records that the receiver has saved all {@code bytes} of a download.
    *
-   * @param allowsOlder whether the operator allows a backup of an older generation
+   * @throws KmsException BAD_REQUEST if the file has another length; CONFLICT if the download has
+   *     been replaced
    */
-  public String beginUpload(MasterSecret secret, boolean allowsOlder) {
-    return exclusively(() -> begin(secret, "", new BackupUpload(maxRecordBytes, allowsOlder)));
+  public void saved(MasterSecret secret, String transfer, long bytes) {
+    downloads.exclusively(
+        () -> {
+          BackupDownload download = downloads.find(secret, transfer).state();
+          if (!download.endsAt(bytes)) {
+            throw new KmsException(Kind.BAD_REQUEST, "the backup does not end at " + bytes);
+          }
+          backups.saved(download.source());
+          return download;
+        });
+  }
+
+  /**
+   * Begins an upload and returns its name. A merge ends a download, which would miss a part of it.
+   */
+  public String beginUpload(MasterSecret secret, BackupUse use) {
+    if (use.merges()) {
+      downloads.current = null;
+    }
+    BackupReading reading = new BackupReading(store, secret.hash(), self.get(), use);
+    return uploads.exclusively(
+        () -> uploads.begin(secret, "", new BackupUpload(maxRecordBytes, reading)));
   }
 
   /**
    * Takes the chunk at {@code offset}, and returns the totals so far once they are durable. The
    * latest request may be repeated.
    *
-   * @param merges whether to merge the records; otherwise they are only checked
+   * @param use the use with which the upload began
    * @throws KmsException BAD_REQUEST if the backup is damaged or belongs to another master secret;
-   *     CONFLICT if the upload is no longer the current transfer
+   *     CONFLICT if the upload has been replaced
    */
-  public Backups.Restored upload(
+  public BackupReport upload(
       MasterSecret secret,
       String transfer,
+      BackupUse use,
       long offset,
       byte[] bytes,
-      boolean merges,
       boolean isLast) {
-    RecordsUnderSecret held = store.under(secret.hash());
-    Predicate<Change> merge =
-        change -> merges && held.merge(change.app(), change.record(), self.get()).isMerged();
-    Backups.Restored totals =
-        exclusively(
-            () ->
-                state(secret, transfer, BackupUpload.class)
-                    .append(secret, offset, bytes, isLast, merge));
-    log.awaitDurable();
-    return totals;
-  }
-
-  private String begin(MasterSecret secret, String file, Object state) {
-    current =
-        new Transfer(HexFormat.of().toHexDigits(random.nextLong()), secret.hash(), file, state);
-    return current.id();
-  }
-
-  private <T> T state(MasterSecret secret, String transfer, Class<T> type) {
-    Transfer found = current;
-    if (found == null
-        || !found.id().equals(transfer)
-        || !found.secret().equals(secret.hash())
-        || !type.isInstance(found.state())) {
+    store.under(secret.hash());
+    BackupUpload upload = uploads.find(secret, transfer).state();
+    if (!upload.use().equals(use)) {
       throw new KmsException(
-          Kind.CONFLICT,
-          "this transfer has ended: another one began, the node restarted, or the master secret"
-              + " changed. Start again");
+          Kind.BAD_REQUEST, "all chunks of an upload must have the same options");
     }
-    return type.cast(found.state());
+    BackupReport report = uploads.exclusively(() -> upload.append(secret, offset, bytes, isLast));
+    if (use.merges()) {
+      log.awaitDurable();
+    }
+    return report;
   }
 
-  private <T> T exclusively(Step<T> step) {
-    if (!isBusy.compareAndSet(false, true)) {
-      throw new KmsException(Kind.UNAVAILABLE, "another chunk is being transferred. Try again");
+  /** The current transfer in one direction. */
+  private final class Slot<S> {
+    private final AtomicBoolean isBusy = new AtomicBoolean();
+    private volatile Transfer<S> current;
+
+    String begin(MasterSecret secret, String file, S state) {
+      String id = HexFormat.of().toHexDigits(random.nextLong());
+      current = new Transfer<>(id, secret.hash(), file, state);
+      return id;
     }
-    try {
-      return step.run();
-    } catch (DamagedException e) {
-      current = null;
-      throw new KmsException(
-          Kind.BAD_REQUEST, e.getMessage() + ". Use another backup, or another copy of it", e);
-    } catch (IOException e) {
-      throw new UncheckedIOException("a transfer in memory failed", e);
-    } finally {
-      isBusy.set(false);
+
+    Transfer<S> find(MasterSecret secret, String transfer) {
+      Transfer<S> found = current;
+      if (found == null || !found.id().equals(transfer) || !found.secret().equals(secret.hash())) {
+        throw new KmsException(
+            Kind.CONFLICT,
+            "this transfer has ended: another one began, the node restarted, or the master secret"
+                + " changed. Start again");
+      }
+      return found;
+    }
+
+    <T> T exclusively(Step<T> step) {
+      if (!isBusy.compareAndSet(false, true)) {
+        throw new KmsException(Kind.UNAVAILABLE, "another chunk is being transferred. Try again");
+      }
+      try {
+        return step.run();
+      } catch (DamagedException e) {
+        current = null;
+        throw new KmsException(
+            Kind.BAD_REQUEST, e.getMessage() + ". Use another backup, or another copy of it", e);
+      } catch (IOException e) {
+        throw new UncheckedIOException("a transfer in memory failed", e);
+      } finally {
+        isBusy.set(false);
+      }
     }
   }
 }

@@ -13,15 +13,12 @@ import io.novakms.store.Change;
 import io.novakms.store.ChangeBatch;
 import io.novakms.store.ChangeFeed;
 import io.novakms.store.DataStore;
-import io.novakms.store.MergeOutcome;
-import io.novakms.store.RecordsUnderSecret;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -45,11 +42,8 @@ public final class Backups {
   private static final Pattern NAME = Pattern.compile("backup-[0-9A-Za-z-]{1,80}\\.backup");
   private static final String UNFINISHED = ".new";
   private static final Pattern UNFINISHED_NAME = Pattern.compile(NAME + "\\.new");
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS").withZone(ZoneOffset.UTC);
   private static final int PAGE_RECORDS = 1_000;
   private static final long PAGE_BYTES = 1 << 22;
-  private static final int SECRET_DIGITS = 8;
 
   private final Optional<Disk> disk;
   private final DiskThreads threads;
@@ -72,14 +66,6 @@ public final class Backups {
    * @param bytes its length
    */
   public record Written(String file, long records, long bytes) {}
-
-  /**
-   * What was merged.
-   *
-   * @param records how many records the backup has
-   * @param changed how many of them changed something here
-   */
-  public record Restored(long records, long changed) {}
 
   /**
    * The backups of a store.
@@ -110,30 +96,43 @@ public final class Backups {
   /**
    * Writes a backup.
    *
-   * @param secret verified to be the cluster's
    * @param time how long it may take
    * @throws KmsException UNAVAILABLE where it could not be written, in words for an operator; no
    *     file is left then
    */
-  public Written write(MasterSecret secret, Duration time) throws InterruptedException {
+  public Written write(BackupSource source, Duration time) throws InterruptedException {
     Disk directory = directory();
-    return oneAtATime(time, awaited -> write(directory, secret, awaited));
+    return oneAtATime(time, awaited -> write(directory, source, awaited));
+  }
+
+  /** Deletes the {@linkplain BackupNames#surplus surplus} backups, and returns their names. */
+  public List<String> prune(MasterSecret secret, String latest, int keep, Duration time)
+      throws InterruptedException {
+    Disk directory = directory();
+    return oneAtATime(
+        time,
+        awaited -> {
+          List<String> surplus =
+              BackupNames.surplus(directory.list(), latest, BackupNames.generations(secret), keep);
+          for (String name : surplus) {
+            directory.delete(name);
+          }
+          return surplus;
+        });
   }
 
   /**
-   * Merges a backup. It is read twice: nothing is merged before all of it was found to be whole.
+   * Merges or checks a backup. Nothing is merged before all of it was found to be whole.
    *
    * @param secret verified to be the cluster's
    * @param typed the name of a file in {@code KMS_DATA_DIR}
-   * @param allowsOlder whether the operator allows a backup of an older generation, which anyone
-   *     with that generation could have forged
    * @param time how long it may take
    * @throws KmsException BAD_REQUEST where {@code typed} is no name of a backup, or the file is
    *     damaged, of another secret, or of a generation that is not allowed: nothing has changed
    *     then. NOT_FOUND where there is no such file. Others where the store or its journal did not
    *     take a record: a part is merged then, and to repeat it is safe
    */
-  public Restored restore(MasterSecret secret, String typed, boolean allowsOlder, Duration time)
+  public BackupReport read(MasterSecret secret, String typed, BackupUse use, Duration time)
       throws InterruptedException {
     String name = TypedText.unquoted(String.valueOf(typed));
     if (!NAME.matcher(name).matches()) {
@@ -142,7 +141,12 @@ public final class Backups {
           "a backup must have its original name: backup-*.backup, without a directory");
     }
     Disk directory = directory();
-    return oneAtATime(time, awaited -> restore(directory, secret, name, allowsOlder, awaited));
+    return oneAtATime(time, awaited -> read(directory, secret, name, use, awaited));
+  }
+
+  /** Throws UNAVAILABLE if this node has no directory for backups. */
+  public void requireDirectory() {
+    directory();
   }
 
   private Disk directory() {
@@ -152,22 +156,22 @@ public final class Backups {
                 Kind.UNAVAILABLE, "KMS_DATA_DIR is not set, so there is no place for backups"));
   }
 
-  private Written write(Disk directory, MasterSecret secret, Runnable requireAwaited)
+  private Written write(Disk directory, BackupSource source, Runnable requireAwaited)
       throws IOException {
-    String name = newName(secret);
+    String name = newName(source);
     if (directory.list().contains(name)) {
       throw new KmsException(Kind.UNAVAILABLE, name + " already exists: try again");
     }
     deleteUnfinished(directory);
     try {
       Written written;
-      try (BackupFile file = create(name, directory.create(name + UNFINISHED, 0), secret)) {
-        long records = copy(secret, file, requireAwaited);
+      try (BackupFile file = create(name, directory.create(name + UNFINISHED, 0), source)) {
+        long records = copy(source, file, requireAwaited);
         written = new Written(name, records, file.seal());
       }
       directory.rename(name + UNFINISHED, name);
       directory.sync();
-      completed();
+      saved(source);
       return written;
     } finally {
       deleteUnfinished(directory);
@@ -175,25 +179,28 @@ public final class Backups {
   }
 
   /** Returns the name for a backup that begins now. */
-  String newName(MasterSecret secret) {
-    String hash = secret.hash().hex().substring(0, SECRET_DIGITS);
-    return "backup-" + TIME.format(clock.instant()) + "-" + hash + ".backup";
+  String newName(BackupSource source) {
+    return BackupNames.of(source, clock.instant());
   }
 
   /** Begins a backup in the empty {@code file}. */
-  BackupFile create(String name, DiskFile file, MasterSecret secret) throws IOException {
+  BackupFile create(String name, DiskFile file, BackupSource source) throws IOException {
     byte[] salt = new byte[JournalKey.SALT_BYTES];
     random.nextBytes(salt);
-    JournalIdentity identity = new JournalIdentity(self.get(), secret.hash());
-    return BackupFile.create(name, file, identity, secret.keys().journalKey(), salt);
+    MasterSecret secret = source.secret();
+    SegmentHeader header =
+        source.label().header(new JournalIdentity(self.get(), secret.hash()), salt);
+    return BackupFile.create(name, file, header, secret.keys().journalKey());
   }
 
-  /** Records that a backup is complete. */
-  void completed() {
-    lastCompleted = clock.instant();
+  /** Records that the whole file of a backup was saved. An incomplete backup does not count. */
+  void saved(BackupSource source) {
+    if (source.isComplete()) {
+      lastCompleted = clock.instant();
+    }
   }
 
-  /** Returns when this process last completed a backup, on disk or as a download. */
+  /** Returns when this process last saved a complete backup, on disk or as a download. */
   public Optional<Instant> lastCompleted() {
     return Optional.ofNullable(lastCompleted);
   }
@@ -210,9 +217,8 @@ public final class Backups {
    * The feed has each record once, so reading all of it is a snapshot. To its current end, not to
    * the first one: a record that changes moves to the end.
    */
-  private long copy(MasterSecret secret, BackupFile file, Runnable requireAwaited)
+  private long copy(BackupSource source, BackupFile file, Runnable requireAwaited)
       throws IOException {
-    RecordsUnderSecret held = store.under(secret.hash());
     BatchLimit page = new BatchLimit(PAGE_RECORDS, PAGE_BYTES, record -> record.chargedBytes());
     long records = 0;
     long at = ChangeFeed.START;
@@ -221,42 +227,38 @@ public final class Backups {
       requireAwaited.run();
       batch = store.feed().after(at, page);
       // A record that is written after a rotation must not be sealed under the older key.
-      store.under(secret.hash());
+      store.under(source.secret().hash());
       for (Change change : batch.changes()) {
         file.add(change);
       }
       records += batch.changes().size();
       at = batch.position();
     } while (batch.more());
-    held.requireOpen();
+    source.records().requireOpen();
     return records;
   }
 
-  private Restored restore(
-      Disk directory,
-      MasterSecret secret,
-      String name,
-      boolean allowsOlder,
-      Runnable requireAwaited)
+  private BackupReport read(
+      Disk directory, MasterSecret secret, String name, BackupUse use, Runnable requireAwaited)
       throws IOException {
     if (!directory.list().contains(name)) {
       throw new KmsException(Kind.NOT_FOUND, "there is no " + name + " in KMS_DATA_DIR");
     }
-    try (BackupFile file =
-        BackupFile.open(name, directory.openForReading(name), secret, allowsOlder)) {
-      file.read(change -> requireAwaited.run());
-      long[] counts = new long[2];
+    BackupReading reading = new BackupReading(store, secret.hash(), self.get(), use);
+    try (DiskFile opened = directory.openForReading(name)) {
+      BackupFile file = reading.open(name, opened, secret);
+      if (use.merges()) {
+        file.read(change -> requireAwaited.run());
+      }
       file.read(
           change -> {
             requireAwaited.run();
-            // Asked for each record, so that a rotation ends the restore.
-            RecordsUnderSecret held = store.under(secret.hash());
-            MergeOutcome outcome = held.merge(change.app(), change.record(), self.get());
-            counts[0]++;
-            counts[1] += outcome.isMerged() ? 1 : 0;
+            reading.take(change);
           });
-      log.awaitDurable();
-      return new Restored(counts[0], counts[1]);
+      if (use.merges()) {
+        log.awaitDurable();
+      }
+      return reading.report();
     } catch (DiskAccessException e) {
       throw new KmsException(
           Kind.BAD_REQUEST,

@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
  * from all of them.
  *
  * @param purpose what the file is
- * @param number of a segment, from 1; 0 of a backup
- * @param bytes the length that a segment was made with; 0 of a backup
+ * @param number of a segment, from 1; for a backup, see {@link BackupLabel}
+ * @param bytes the length that a segment was made with; for a backup, see {@link BackupLabel}
  * @param identity whose it is
  * @param salt random bytes, so that no two files have the same key; not to be changed
  * @param format {@link #FIRST_FORMAT} or {@link #ROTATED_FORMAT}

@@ -296,7 +296,7 @@ public final class NodeMetrics implements AutoCloseable {
   public NodeMetrics watch(Backups backups) {
     meters.gauge(
         "backup.timestamp.seconds",
-        "When this process last completed a backup, in Unix seconds; NaN if it has made none",
+        "When this process last saved a complete backup, in Unix seconds; NaN if it has made none",
         () -> Meters.seconds(backups.lastCompleted()));
     return this;
   }

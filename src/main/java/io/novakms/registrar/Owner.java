@@ -14,6 +14,7 @@ import io.novakms.registry.tx.RevertReason;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.Machine;
 import io.novakms.tool.OwnerKeyFile;
+import io.novakms.tool.ProcessOutput;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import io.novakms.wiring.World;
@@ -211,7 +212,7 @@ final class Owner implements AutoCloseable {
     terminal
         .err()
         .println("The owner's key was not given, so nothing is sent. This would " + change.what());
-    terminal.out().println(unsigned);
+    ProcessOutput.printProduct(terminal.out(), unsigned.toString());
     result.withArray("unsigned").add(unsigned);
     return Optional.empty();
   }

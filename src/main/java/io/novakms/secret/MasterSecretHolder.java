@@ -66,6 +66,13 @@ public final class MasterSecretHolder {
     return secret().map(known -> known.keys().dataKeys()).orElse(CacheCounts.NONE);
   }
 
+  /**
+   * Returns the current secret if the chain has ever shown its hash. It may show another by now.
+   */
+  public Optional<VerifiedSecret> lastVerified() {
+    return Optional.ofNullable(held.verified());
+  }
+
   /** The secret, whether or not the chain knows its hash. */
   Optional<MasterSecret> secret() {
     return Optional.ofNullable(held.secret());

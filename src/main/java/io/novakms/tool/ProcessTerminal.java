@@ -4,11 +4,14 @@ import io.novakms.config.TypedText;
 import java.io.Console;
 import java.io.PrintStream;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /** The terminal that the process was started from. */
 public final class ProcessTerminal implements Terminal {
   private static final int NOT_DONE = 2;
+  private static final Set<String> PRINT_A_PRODUCT = Set.of("new-key", "attest");
 
   private final String variable;
   private final String question;
@@ -31,7 +34,8 @@ public final class ProcessTerminal implements Terminal {
       System.err.println(e.getMessage());
       System.exit(NOT_DONE);
     }
-    System.exit(StandardStreams.checked(tool.getAsInt(), System.out, System.err));
+    boolean isProduct = Stream.of(args).anyMatch(PRINT_A_PRODUCT::contains);
+    System.exit(StandardStreams.checked(tool.getAsInt(), System.out, System.err, isProduct));
   }
 
   @Override

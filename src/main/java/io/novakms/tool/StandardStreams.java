@@ -2,14 +2,7 @@ package io.novakms.tool;
 
 import java.io.File;
 import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.Pipe;
-import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 
 /** Makes a tool's output UTF-8 in every locale, and notices output that was lost. */
 public final class StandardStreams {
@@ -21,64 +14,28 @@ public final class StandardStreams {
   /** Replaces {@link System#out} and {@link System#err}. A Windows console keeps its code page. */
   public static void install() {
     if (File.separatorChar == '/') {
-      System.setOut(open(FileDescriptor.out));
-      System.setErr(open(FileDescriptor.err));
+      System.setOut(new ProcessOutput(FileDescriptor.out));
+      System.setErr(new ProcessOutput(FileDescriptor.err));
     }
   }
 
   /**
    * Returns the exit status of a tool that would end with {@code status}, and reports on {@code
    * err} if a write to {@code out} has failed. A failure of the tool itself keeps its status.
+   *
+   * @param isProduct whether the output is what the tool was run for, such as a value or a key,
+   *     rather than a report. Only then is a closed pipe a failure
    */
-  public static int checked(int status, PrintStream out, PrintStream err) {
-    if (!out.checkError()) {
+  public static int checked(int status, PrintStream out, PrintStream err, boolean isProduct) {
+    if (status == OUTPUT_LOST || !(isProduct ? ProcessOutput.isCutOff(out) : out.checkError())) {
       return status;
     }
     err.println(
-        "Standard output can't be written, so the result is missing or incomplete. Check that the"
-            + " disk has space. Any change that the command made has taken effect");
+        "Standard output can't be written, so the result is missing or incomplete. "
+            + (ProcessOutput.hasLostReader(out)
+                ? "The pipe's reader left early"
+                : "Check that the disk has space")
+            + ". Any change that the command made has taken effect");
     return status == 0 ? OUTPUT_LOST : status;
-  }
-
-  private static PrintStream open(FileDescriptor descriptor) {
-    return new PrintStream(
-        new QuietPipe(new FileOutputStream(descriptor)), true, StandardCharsets.UTF_8);
-  }
-
-  /** Discards output after the reader of a pipe has left, as {@code head} does by design. */
-  private static final class QuietPipe extends OutputStream {
-    private final OutputStream target;
-
-    QuietPipe(OutputStream target) {
-      this.target = target;
-    }
-
-    @Override
-    public void write(int one) throws IOException {
-      write(new byte[] {(byte) one}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) throws IOException {
-      try {
-        target.write(bytes, offset, length);
-      } catch (IOException e) {
-        if (!isBrokenPipe(e)) {
-          throw e;
-        }
-      }
-    }
-
-    /** Java reports EPIPE only as translated text, so this compares it with a real one. */
-    private static boolean isBrokenPipe(IOException failure) throws IOException {
-      Pipe pipe = Pipe.open();
-      pipe.source().close();
-      try (Pipe.SinkChannel sink = pipe.sink()) {
-        sink.write(ByteBuffer.allocate(1));
-        return false;
-      } catch (IOException broken) {
-        return Objects.equals(broken.getMessage(), failure.getMessage());
-      }
-    }
   }
 }

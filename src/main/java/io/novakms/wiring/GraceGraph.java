@@ -91,6 +91,11 @@ final class GraceGraph {
     return all;
   }
 
+  /** Returns this node's report on the chain. */
+  OutageReport report() {
+    return reads.report();
+  }
+
   /** Returns the clock check of a tick. */
   NodeTick.ClockCheck clockCheck(ClockSkewMonitor monitor) {
     return new ClockWitnesses(monitor, node.gate(), poll, scheduler);

@@ -28,6 +28,7 @@ import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.Hex;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
+import io.novakms.node.BackupPreparation;
 import io.novakms.node.ClockSkewMonitor;
 import io.novakms.node.DrainSwitch;
 import io.novakms.node.Duties;
@@ -242,7 +243,13 @@ public final class NodeGraph implements AutoCloseable {
                 gate,
                 this::tickSoon),
             new ReplicationGraph.Cluster(
-                peers, transport, calls.proofs, health, storage.incarnations, registry.registered),
+                peers,
+                transport,
+                calls.proofs,
+                health,
+                storage.incarnations,
+                registry.registered,
+                grace::report),
             grace.handlersBeside(rotation.handlers),
             metrics);
     this.budgets =
@@ -430,6 +437,11 @@ public final class NodeGraph implements AutoCloseable {
     return storage.journal;
   }
 
+  /** Monotonic time. */
+  public Ticker ticker() {
+    return ticker;
+  }
+
   /** Wall time. */
   @Produces
   @Singleton
@@ -515,6 +527,13 @@ public final class NodeGraph implements AutoCloseable {
   @Singleton
   public Backups backups() {
     return storage.backups;
+  }
+
+  /** Brings the store up to date for a backup. */
+  @Produces
+  @Singleton
+  public BackupPreparation backupPreparation() {
+    return replication.backups;
   }
 
   /** Sends and receives backups in chunks. */

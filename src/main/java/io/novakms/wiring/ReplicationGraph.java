@@ -7,6 +7,7 @@ import io.novakms.message.DeltaRequest;
 import io.novakms.message.LookupRequest;
 import io.novakms.message.MasterSecretRequest;
 import io.novakms.message.MembershipReport;
+import io.novakms.message.OutageReport;
 import io.novakms.message.RepairRequest;
 import io.novakms.message.SnapshotPageRequest;
 import io.novakms.metrics.NodeMetrics;
@@ -14,7 +15,9 @@ import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
+import io.novakms.node.BackupPreparation;
 import io.novakms.node.Gate;
+import io.novakms.node.OutageComparison;
 import io.novakms.node.ReplicationSnapshot;
 import io.novakms.peer.HolderStatement;
 import io.novakms.peer.PeerCache;
@@ -86,7 +89,8 @@ public final class ReplicationGraph {
       HolderProofs proofs,
       PeerHealthMonitor health,
       KnownIncarnations incarnations,
-      RegisteredApps apps) {}
+      RegisteredApps apps,
+      Supplier<OutageReport> chainReport) {}
 
   final CatchUp catchUp;
   final SyncContext context;
@@ -100,6 +104,7 @@ public final class ReplicationGraph {
   final CreateOnlyKeys createOnly;
   final Repair repair;
   final MembershipChange membership;
+  final BackupPreparation backups;
   private final WriteConcern concern;
 
   // Tests of other rooms run these step by step.
@@ -220,6 +225,28 @@ public final class ReplicationGraph {
             context, intake, local.secret()::status, config.tick().timeout().dividedBy(2));
     this.snapshots = new SnapshotOnDemand(context, intake);
 
+    // Backups.
+    OutageComparison outage =
+        new OutageComparison(
+            context,
+            cluster.transport(),
+            intake,
+            keptClaims,
+            world.random(),
+            cluster.chainReport());
+    this.backups =
+        new BackupPreparation(
+            new BackupPreparation.Local(
+                local.gate(), local.secret(), store, local.hasDisk(), concern),
+            new BackupPreparation.Cluster(
+                context,
+                cluster.peers()::current,
+                health::confirmed,
+                repair,
+                keptClaims,
+                snapshots,
+                outage));
+
     // Requests of peers.
     Map<String, SyncHandler> handlers =
         recordHandlers(config, store, cluster.incarnations(), clock);
@@ -230,6 +257,7 @@ public final class ReplicationGraph {
         secret ->
             new HolderStatement.State(
                 local.hasDisk(), catchUp.caughtUpView(secret.hash()).isPresent());
+    handlers.computeIfPresent(OutageReport.TYPE, (type, handler) -> outage.around(handler));
     // Only the request for the secret comes without an HMAC, so it proves nothing.
     handlers.replaceAll(
         (type, handler) ->

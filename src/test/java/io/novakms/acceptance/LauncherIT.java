@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.acceptance.Launcher.Result;
+import io.novakms.cli.DevApps;
 import io.novakms.cli.TestShell;
 import io.novakms.dev.DevCluster;
 import io.novakms.dev.DevOptions;
@@ -151,15 +152,51 @@ class LauncherIT {
   }
 
   @Test
-  void closedPipeStaysQuiet() throws IOException {
+  void closedPipeIsAFailureIfTheOutputIsTheProduct() throws IOException {
     // More than a pipe's buffer, so the write fails whenever the reader leaves.
     reference.piping("x".repeat(200_000)).run("kv", "put", "large").ok();
 
     Result result = launcher.run("{ nova-kms kv get large; echo $? > status; } | head -c 1");
 
     assertThat(result.ok()).isEqualTo("x");
+    assertThat(result.err()).contains("reader left early");
+    assertThat(Files.readString(directory.resolve("status"), UTF_8)).isEqualTo("74\n");
+  }
+
+  @Test
+  void closedPipeStaysQuietForAReport() throws IOException {
+    Result result = launcher.run("{ nova-kms kv get --help; echo $? > status; } | true");
+
     assertThat(result.err()).isEmpty();
     assertThat(Files.readString(directory.resolve("status"), UTF_8)).isEqualTo("0\n");
+  }
+
+  @Test
+  void pipedBackupCountsOnlyIfItsReaderTookEveryByte() throws IOException {
+    // This backup fits into a pipe's buffer, so no write of it has to wait for the reader.
+    try (DevCluster small = DevCluster.start(DevOptions.defaults())) {
+      DevApps.app(small, 0).put("key", new byte[3_000], 0);
+      launcher.with("NOVA_KMS_KEY_FILE", small.description().at("/owner/key_file").asText());
+      String backup =
+          "{ nova-kms node backup --download - --unregistered --node "
+              + small.url()
+              + "; echo $? >> status; } | ";
+
+      launcher.run(backup + "head -c 1000 > part");
+      launcher.run(backup + "cat > whole");
+
+      assertThat(Files.readAllLines(directory.resolve("status"))).containsExactly("74", "0");
+      DevApps.ownerShell(small)
+          .run(
+              "node",
+              "restore",
+              "--dry-run",
+              "--upload",
+              directory.resolve("whole"),
+              "--node",
+              small.url())
+          .ok();
+    }
   }
 
   @ParameterizedTest

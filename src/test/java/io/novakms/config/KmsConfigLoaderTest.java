@@ -117,6 +117,7 @@ class KmsConfigLoaderTest {
                 false,
                 true,
                 List.of(),
+                List.of(),
                 false,
                 false));
     assertThat(config.http())
@@ -188,6 +189,7 @@ class KmsConfigLoaderTest {
             "NONCE_RATE_LIMIT_PER_MINUTE", "19",
             "PUBLIC_RATE_LIMIT_PER_MINUTE", "20",
             "KMS_OPERATORS", "0x" + "ab".repeat(20),
+            "KMS_BACKUP_OPERATORS", "0x" + "ba".repeat(20),
             "KMS_TRUSTED_PROXIES", "10.0.0.0/8, ::1",
             "KMS_DEV_IDENTITY", "true",
             "KMS_AUDIT_NAMES", "sha256",
@@ -270,6 +272,7 @@ class KmsConfigLoaderTest {
                     false,
                     false,
                     List.of(Wallet.parse("ab".repeat(20))),
+                    List.of(Wallet.parse("ba".repeat(20))),
                     false,
                     false),
                 new AppLimits(

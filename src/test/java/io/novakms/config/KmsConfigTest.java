@@ -43,7 +43,8 @@ class KmsConfigTest {
         .isThrownBy(
             () ->
                 new KmsConfig.Auth(
-                    SECOND, 0, 1, 1, 1, List.of(), false, true, true, List.of(), false, false));
+                    SECOND, 0, 1, 1, 1, List.of(), false, true, true, List.of(), List.of(), false,
+                    false));
     assertThatIllegalArgumentException()
         .isThrownBy(
             () -> new KmsConfig.Http(0, true, SECOND, new KmsConfig.Exchange(SECOND, SECOND, 1)));
@@ -112,7 +113,8 @@ class KmsConfigTest {
   void trustedProxiesCannotBeChangedFromOutside() {
     List<AddressBlock> proxies = new ArrayList<>(List.of(AddressBlock.parse("10.0.0.0/8")));
     KmsConfig.Auth auth =
-        new KmsConfig.Auth(SECOND, 1, 1, 1, 1, proxies, false, true, true, List.of(), false, false);
+        new KmsConfig.Auth(
+            SECOND, 1, 1, 1, 1, proxies, false, true, true, List.of(), List.of(), false, false);
 
     proxies.add(AddressBlock.parse("0.0.0.0/0"));
 

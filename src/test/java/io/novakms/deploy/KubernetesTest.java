@@ -7,8 +7,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1Namespace;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
+import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
@@ -48,6 +50,17 @@ class KubernetesTest {
     check(Overlay.statefulSet("overlays/" + server));
     check(Overlay.statefulSet("overlays/" + server, "components/plain-server"));
     check(Overlay.statefulSet("overlays/" + server, "components/openshift"));
+  }
+
+  @Test
+  void backupJobIsValidAndNoServiceSelectsItsPod() throws IOException {
+    List<JsonNode> objects = Overlay.objects("components/backup/cron-job.yaml");
+    for (JsonNode object : objects) {
+      check(object);
+    }
+
+    JsonNode labels = objects.get(1).at("/spec/jobTemplate/spec/template/metadata/labels");
+    assertThat(labels.path("app.kubernetes.io/name").asText()).isEqualTo("nova-kms-backup");
   }
 
   @Test
@@ -209,6 +222,8 @@ class KubernetesTest {
   private static void check(JsonNode object) throws IOException {
     JsonElement json = JsonParser.parseString(object.toString());
     switch (object.get("kind").asText()) {
+      case "CronJob" -> V1CronJob.validateJsonElement(json);
+      case "PersistentVolumeClaim" -> V1PersistentVolumeClaim.validateJsonElement(json);
       case "Namespace" -> V1Namespace.validateJsonElement(json);
       case "NetworkPolicy" -> V1NetworkPolicy.validateJsonElement(json);
       case "PodDisruptionBudget" -> V1PodDisruptionBudget.validateJsonElement(json);

@@ -2,6 +2,7 @@ package io.novakms.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,19 @@ class StartDocIT {
   }
 
   @Test
+  void firstClusterIsBackedUpAndRepaired() throws Exception {
+    String start = GuideCommands.pages("start");
+    String pages = start.substring(0, start.indexOf(ALERT)) + GuideCommands.pages("backups");
+
+    assertThat(GuideCommands.run("backups", pages))
+        .containsSubsequence("deleted", "opens completely", "Copied 1 of 1", "opens completely")
+        .endsWith("hello, cluster");
+    assertThat(Path.of("target/clusters/backups/empty/backups").toFile().list())
+        .filteredOn(name -> !name.contains("incomplete"))
+        .hasSize(2);
+  }
+
+  @Test
   void firstClusterCanBeOperatedRotatedAndExtended() throws Exception {
     String start = GuideCommands.pages("start");
     String pages =
@@ -32,6 +46,6 @@ class StartDocIT {
             + GuideCommands.pages("operate", "rotate", "members");
 
     assertThat(GuideCommands.run("operate", pages))
-        .contains("kms.backup", "generation 1", "4 of 4 members serve");
+        .contains("generation 1", "4 of 4 members serve");
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AdminOperation;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.CryptoProviders;
@@ -25,6 +26,7 @@ import io.novakms.testing.AuditLines;
 import io.novakms.testing.RawHttp.Answer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -381,6 +383,36 @@ class WalletRoutesTest extends ServedApp {
 
     assertThat(metrics().value("nova_kms_backup_timestamp_seconds"))
         .isEqualTo(time.millis() / 1000.0);
+  }
+
+  @Test
+  void downloadThatIsToBeConfirmedCountsOnlyOnceAllOfItIsSaved() {
+    JsonNode chunk =
+        open(OPERATOR, send(OPERATOR, "/admin/download", object().put("confirms", true)));
+    int length = Base64.getDecoder().decode(chunk.get("data").asText()).length;
+    ObjectNode saved = object().put("saved", true).set("transfer", chunk.get("transfer"));
+
+    assertThat(send(OPERATOR, "/admin/download", saved.put("offset", length - 1)).status())
+        .isEqualTo(400);
+    assertThat(metrics().value("nova_kms_backup_timestamp_seconds")).isNaN();
+
+    assertThat(send(OPERATOR, "/admin/download", saved.put("offset", length)).status())
+        .isEqualTo(200);
+    assertThat(metrics().value("nova_kms_backup_timestamp_seconds"))
+        .isEqualTo(time.millis() / 1000.0);
+  }
+
+  @Test
+  void backupOperatorCanOnlyReadTheStatusAndDownload() {
+    restart(Map.of("KMS_BACKUP_OPERATORS", other.wallet().address()));
+
+    for (AdminOperation operation : AdminOperation.values()) {
+      boolean isAllowed = Set.of("status", "download").contains(operation.word());
+      assertThat(send(other, "/admin/" + operation.word(), object()).status())
+          .as(operation.word())
+          .isEqualTo(isAllowed ? 200 : 403);
+    }
+    assertThat(send(owner, "/admin/download", object()).status()).isEqualTo(403);
   }
 
   private static Tee person() {

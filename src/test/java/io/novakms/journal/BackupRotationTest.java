@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.novakms.crypto.MasterSecret;
-import io.novakms.journal.Backups.Restored;
+import io.novakms.journal.BackupCalls.Restored;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.secret.TestGenerations;
@@ -35,10 +35,12 @@ class BackupRotationTest {
     String file = backup(OLD);
     Node node = new Node(NEW);
 
-    assertNeedsConsent(() -> node.backups.restore(NEW, file, false, TIME));
+    assertNeedsConsent(
+        () -> Restored.of(node.backups.read(NEW, file, new BackupUse(true, false), TIME)));
     assertThat(node.store.totals().records()).isZero();
 
-    assertThat(node.backups.restore(NEW, file, true, TIME)).isEqualTo(new Restored(1, 1));
+    assertThat(Restored.of(node.backups.read(NEW, file, new BackupUse(true, true), TIME)))
+        .isEqualTo(new Restored(1, 1));
   }
 
   @Test
@@ -56,15 +58,20 @@ class BackupRotationTest {
   void newBackupNeedsNoConsentAndTheOldSecretCannotReadIt() throws Exception {
     String file = backup(NEW);
 
-    assertThat(new Node(NEW).backups.restore(NEW, file, false, TIME).records()).isEqualTo(1);
-    assertRefusedAs(Kind.BAD_REQUEST, () -> new Node(OLD).backups.restore(OLD, file, true, TIME));
+    assertThat(new Node(NEW).backups.read(NEW, file, new BackupUse(true, false), TIME).records())
+        .isEqualTo(1);
+    assertRefusedAs(
+        Kind.BAD_REQUEST,
+        () -> new Node(OLD).backups.read(OLD, file, new BackupUse(true, true), TIME));
   }
 
   @Test
   void consentDoesNotAdmitAnotherClustersBackup() throws Exception {
     String file = backup(TestSecrets.secret(9));
 
-    assertRefusedAs(Kind.BAD_REQUEST, () -> new Node(NEW).backups.restore(NEW, file, true, TIME));
+    assertRefusedAs(
+        Kind.BAD_REQUEST,
+        () -> new Node(NEW).backups.read(NEW, file, new BackupUse(true, true), TIME));
   }
 
   @Test
@@ -72,7 +79,8 @@ class BackupRotationTest {
     Node node = new Node(OLD);
     disk.meanwhileAt(2, () -> node.store.rotate(NEW.earlierHashes(), NEW.hash()));
 
-    assertRefusedAs(Kind.UNAVAILABLE, () -> node.backups.write(OLD, TIME));
+    assertRefusedAs(
+        Kind.UNAVAILABLE, () -> node.backups.write(BackupCalls.complete(node.store, OLD), TIME));
     assertThat(disk.list()).isEmpty();
   }
 
@@ -87,7 +95,7 @@ class BackupRotationTest {
   private String backup(MasterSecret secret) throws InterruptedException {
     Node node = new Node(secret);
     node.store.put(Fixtures.APP, "key", new byte[] {1}, 0);
-    return node.backups.write(secret, TIME).file();
+    return node.backups.write(BackupCalls.complete(node.store, secret), TIME).file();
   }
 
   private final class Node {
@@ -117,8 +125,9 @@ class BackupRotationTest {
     }
 
     Restored upload(byte[] bytes, boolean allowsOlder) {
-      String transfer = transfers.beginUpload(secret, allowsOlder);
-      return transfers.upload(secret, transfer, 0, bytes, true, true);
+      BackupUse use = new BackupUse(true, allowsOlder);
+      String transfer = transfers.beginUpload(secret, use);
+      return Restored.of(transfers.upload(secret, transfer, use, 0, bytes, true));
     }
   }
 }

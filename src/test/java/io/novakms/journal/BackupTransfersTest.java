@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.crypto.MasterSecret;
+import io.novakms.journal.BackupCalls.Restored;
 import io.novakms.journal.BackupTransfers.Chunk;
-import io.novakms.journal.Backups.Restored;
 import io.novakms.model.KmsException;
 import io.novakms.store.DataStore;
 import io.novakms.store.StoreLimits;
@@ -40,7 +40,9 @@ class BackupTransfersTest {
     Node target = new Node(Optional.of(readOnly(new FileDisk(directory))));
 
     Restored restored =
-        target.backups.restore(SECRET, "backup-1.backup", false, Duration.ofMinutes(1));
+        Restored.of(
+            target.backups.read(
+                SECRET, "backup-1.backup", new BackupUse(true, false), Duration.ofMinutes(1)));
 
     assertThat(restored).isEqualTo(new Restored(3_000, 3_000));
     assertThat(target.store.get(Fixtures.APP, "key 7"))
@@ -74,7 +76,7 @@ class BackupTransfersTest {
           .isInstanceOf(KmsException.class);
     }
 
-    assertThat(target.upload(file, 64, false)).isEqualTo(new Restored(2, 0));
+    assertThat(target.upload(file, 64, false)).isEqualTo(new Restored(2, 2));
     assertThat(target.store.keys(Fixtures.APP)).isEmpty();
   }
 
@@ -82,9 +84,10 @@ class BackupTransfersTest {
   void uploadDoesNotCollectGarbageWithoutLimit() {
     Node node = new Node(Optional.empty());
     byte[] garbage = Arrays.copyOf(Arrays.copyOf(node.download(), SegmentHeader.BYTES), 9 << 20);
-    String transfer = node.transfers.beginUpload(SECRET, false);
+    String transfer = node.transfers.beginUpload(SECRET, BackupCalls.MERGE);
 
-    assertThatThrownBy(() -> node.transfers.upload(SECRET, transfer, 0, garbage, true, false))
+    assertThatThrownBy(
+            () -> node.transfers.upload(SECRET, transfer, BackupCalls.MERGE, 0, garbage, false))
         .hasMessageContaining("damaged");
   }
 
@@ -92,7 +95,7 @@ class BackupTransfersTest {
   void repeatedRequestGetsTheSameBytesAndAnEarlierOffsetIsRefused() {
     Node node = new Node(Optional.empty());
     node.fill(3_000, 1_000);
-    String transfer = node.transfers.beginDownload(SECRET);
+    String transfer = node.transfers.beginDownload(BackupCalls.complete(node.store, SECRET));
     int offset = node.transfers.download(SECRET, transfer, 0).bytes().length;
     byte[] second = node.transfers.download(SECRET, transfer, offset).bytes();
     node.fill(3_000, 999);
@@ -106,11 +109,36 @@ class BackupTransfersTest {
   @Test
   void newTransferEndsTheFormerOne() {
     Node node = new Node(Optional.empty());
-    String first = node.transfers.beginDownload(SECRET);
-    node.transfers.beginUpload(SECRET, false);
+    String first = node.transfers.beginDownload(BackupCalls.complete(node.store, SECRET));
+    node.transfers.beginUpload(SECRET, BackupCalls.MERGE);
 
     assertThatThrownBy(() -> node.transfers.download(SECRET, first, 0))
         .hasMessageContaining("Start again");
+  }
+
+  @Test
+  void downloadDoesNotEndAnUpload() {
+    Node node = new Node(Optional.empty());
+    node.fill(2, 10);
+    String upload = node.transfers.beginUpload(SECRET, BackupCalls.MERGE);
+
+    byte[] file = node.download();
+
+    assertThat(node.transfers.upload(SECRET, upload, BackupCalls.MERGE, 0, file, true).records())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void checkCountsWhatAMergeThenChanges() {
+    Node source = new Node(Optional.empty());
+    source.fill(3, 10);
+    byte[] file = source.download();
+    Node target = new Node(Optional.empty());
+    target.fill(1, 20);
+    target.fill(1, 21);
+
+    assertThat(target.upload(file, 64, false)).isEqualTo(new Restored(3, 2));
+    assertThat(target.upload(file, 64, true)).isEqualTo(new Restored(3, 2));
   }
 
   /** Permissions do not bind root, so the disk itself refuses to open a file for writing. */
@@ -153,7 +181,7 @@ class BackupTransfersTest {
 
     byte[] download() {
       ByteArrayOutputStream file = new ByteArrayOutputStream();
-      String transfer = transfers.beginDownload(SECRET);
+      String transfer = transfers.beginDownload(BackupCalls.complete(store, SECRET));
       Chunk chunk;
       do {
         chunk = transfers.download(SECRET, transfer, file.size());
@@ -165,12 +193,14 @@ class BackupTransfersTest {
 
     /** Sends every chunk twice, as a client does whose responses are lost. */
     Restored upload(byte[] file, int size, boolean merges) {
-      String transfer = transfers.beginUpload(SECRET, false);
+      BackupUse use = new BackupUse(merges, false);
+      String transfer = transfers.beginUpload(SECRET, use);
       for (int offset = 0; ; offset += size) {
         boolean isLast = offset + size > file.length;
         byte[] chunk = Arrays.copyOfRange(file, offset, Math.min(file.length, offset + size));
-        transfers.upload(SECRET, transfer, offset, chunk, merges, isLast);
-        Restored totals = transfers.upload(SECRET, transfer, offset, chunk, merges, isLast);
+        transfers.upload(SECRET, transfer, use, offset, chunk, isLast);
+        Restored totals =
+            Restored.of(transfers.upload(SECRET, transfer, use, offset, chunk, isLast));
         if (isLast) {
           return totals;
         }

@@ -4,7 +4,7 @@ import static io.novakms.testing.Refusals.assertRefusedAs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.crypto.MasterSecret;
-import io.novakms.journal.Backups.Restored;
+import io.novakms.journal.BackupCalls.Restored;
 import io.novakms.journal.Backups.Written;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException.Kind;
@@ -253,11 +253,11 @@ class BackupsTest {
 
     Written backup() throws InterruptedException {
       time.advance(Duration.ofMillis(1));
-      return backups.write(secret, TIME);
+      return backups.write(BackupCalls.complete(store, secret), TIME);
     }
 
     Restored restore(String name) throws InterruptedException {
-      return backups.restore(secret, name, false, TIME);
+      return Restored.of(backups.read(secret, name, new BackupUse(true, false), TIME));
     }
 
     void put(String key, String value) {

@@ -74,7 +74,10 @@ final class ReleasedJournal implements CurrentRecords {
     JournalIdentity identity = new JournalIdentity(Fixtures.WALLET, Fixtures.SECRET.hash());
     JournalKey key = Fixtures.SECRET.keys().journalKey();
     DiskFile file = new FileDisk(directory).create(BACKUP, 0);
-    try (BackupFile backup = BackupFile.create(BACKUP, file, identity, key, salt)) {
+    SegmentHeader header =
+        new SegmentHeader(
+            SegmentHeader.Purpose.BACKUP, 0, 0, identity, salt, SegmentHeader.FIRST_FORMAT);
+    try (BackupFile backup = BackupFile.create(BACKUP, file, header, key)) {
       for (Change change : writer.held.values()) {
         backup.add(change);
       }

@@ -4,6 +4,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.model.Wallet;
 import io.novakms.store.Change;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +24,15 @@ public final class StoredFiles {
 
   /** Returns the records of a backup, which must be complete. */
   public static List<Change> ofBackup(Path file, MasterSecret secret) throws IOException {
+    return ofBackup(Files.readAllBytes(file), secret);
+  }
+
+  /** Returns the records of a backup with these bytes. */
+  public static List<Change> ofBackup(byte[] bytes, MasterSecret secret) throws IOException {
     List<Change> records = new ArrayList<>();
-    String name = file.getFileName().toString();
-    DiskFile opened = new FileDisk(file.getParent()).openForReading(name);
-    try (BackupFile backup = BackupFile.open(name, opened, secret, false)) {
+    FileWindow file = new FileWindow();
+    file.write(0, bytes, 0, bytes.length);
+    try (BackupFile backup = BackupFile.open("the backup", file, secret, false)) {
       backup.read(records::add);
     }
     return records;

@@ -404,6 +404,7 @@ class PeerClientTest {
             true,
             true,
             List.of(),
+            List.of(),
             false,
             false);
 

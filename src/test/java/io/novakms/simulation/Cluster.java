@@ -189,6 +189,7 @@ final class Cluster {
       if (Releases.areMixed()) {
         world.after(Duration.ofSeconds(60), new MixedWork(apps.get(0), this)::begin);
       }
+      new BackupWork(this, history, world, apps.get(0)::isOver).begin();
       world.after(Duration.ofSeconds(90), disturbances::begin);
       if (!Releases.areMixed()) {
         // A member that nothing can be sent to leaves misses undecided for as long as that lasts.

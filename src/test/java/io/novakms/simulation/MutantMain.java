@@ -50,6 +50,7 @@ public final class MutantMain {
     return List.of(
         new Group(Mutant.all(), Search.class),
         new Group(BudgetMutants.all(), Search.class),
+        new Group(BackupMutants.all(), BackupMutants.class),
         new Group(AbsenceMutants.all(), AbsenceMutants.class),
         new Group(DurabilityMutants.all(), DurabilityMutants.class),
         new Group(Mutant.ofClaims(), RegisterSearch.class),

@@ -45,6 +45,6 @@ public record PersonBeans(NodeGraph node) {
 
   /** Returns the handlers of backups in chunks. */
   public BackupChunks chunks() {
-    return new BackupChunks(node.transfers(), admin(), node.gate());
+    return new BackupChunks(node.transfers(), node.backupPreparation(), admin(), node.gate());
   }
 }

@@ -3,86 +3,177 @@ package io.novakms.cli.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
+import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
+import io.novakms.journal.BackupNames;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Base64;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code nova-kms node backup}. */
 @Command(
     name = "backup",
-    description = "Make an encrypted backup of all values, on the node's disk or as a download.",
+    description =
+        "Make an encrypted backup of all values, on the node's disk or as a download. Succeeds if"
+            + " the file holds every write that was acknowledged before. Otherwise it saves what"
+            + " the node has, and exits with 1.",
     footer = {
-      "  nova-kms node backup --dir node-1",
-      "  nova-kms node backup --download kms.backup --node https://kms-1.example.org"
+      "  nova-kms node backup --keep 7 --dir node-1",
+      "  nova-kms node backup --download backups/ --keep 30 --node https://kms-1.example.org"
     })
 final class BackupCommand extends NodeSubcommand {
-  /** How often a transfer reports its progress. */
-  static final long PROGRESS_BYTES = 16 << 20;
-
   @Option(
       names = "--download",
       paramLabel = "FILE",
       description =
-          "Save the backup in this new file, or - for standard output. Needs --node, and no disk at the node.")
+          "Save the backup in this new file, under a new name in this existing directory, or with -"
+              + " on standard output. Needs --node, and no disk at the node. A wallet in"
+              + " KMS_BACKUP_OPERATORS is enough.")
   private Path target;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "After a complete backup, delete this cluster's backups that are older than the N newest"
+              + " complete ones, on the node's disk or in the directory of --download.")
+  private Integer keep;
+
+  @Spec private CommandSpec command;
+
+  @Override
+  boolean usesLastKnownNodes() {
+    return true;
+  }
 
   @Override
   ExitCode run(NodeAccess node) {
     boolean isPiped = Path.of("-").equals(target);
+    requireValidOptions(isPiped);
+    output().progress("Making the backup.");
+    if (target == null) {
+      return report(node, writeOnNode(node));
+    }
+    if (isPiped) {
+      return pipe(node);
+    }
+    return report(node, Files.isDirectory(target) ? saveInDirectory(node) : saveAsFile(node));
+  }
+
+  private void requireValidOptions(boolean isPiped) {
     if (isPiped && (output().isJson() || shell().prompt().isPresent())) {
       throw new ToolException(
           "--download - writes the backup to standard output. Redirect it, and leave out --json");
     }
-    boolean isCaughtUp =
-        node.call(AdminOperation.STATUS, Output.object()).path("vouching").asBoolean();
-    output().progress("Making the backup.");
-    if (target == null) {
-      output().result(node.call(AdminOperation.BACKUP, Output.object()));
-    } else if (isPiped) {
-      pipe(node);
-    } else {
-      output().result(NewFile.save(target, file -> download(node, file)));
+    if (keep != null && keep < 1) {
+      throw new ToolException("--keep must be at least 1");
     }
-    if (!isCaughtUp) {
+    if (target == null || !isPiped && Files.isDirectory(target)) {
+      return;
+    }
+    // A path forgets its final slash.
+    if (keep != null
+        || command.findOption("--download").originalStringValues().get(0).endsWith("/")) {
+      throw new ToolException(
+          target + " is not a directory. Create it, or name a file and leave out --keep");
+    }
+  }
+
+  private ObjectNode writeOnNode(NodeAccess node) {
+    return keep == null
+        ? node.call(AdminOperation.BACKUP, Output.object())
+        : node.call(AdminOperation.BACKUP_AND_PRUNE, Output.object().put("keep", keep));
+  }
+
+  private ObjectNode saveAsFile(NodeAccess node) {
+    Download download = NewFile.save(target, file -> new Download(node, output()).writeTo(file));
+    download.confirm();
+    return download.result(target);
+  }
+
+  private ObjectNode saveInDirectory(NodeAccess node) {
+    Download download = new Download(node, output());
+    Path file = target.resolve(download.name());
+    NewFile.save(file, download::writeTo).confirm();
+    ObjectNode result = download.result(file);
+    if (keep != null && result.path("complete").asBoolean()) {
+      prune(download).forEach(result.putArray("deleted")::add);
+    }
+    return result;
+  }
+
+  private List<String> prune(Download latest) {
+    try (Stream<Path> files = Files.list(target)) {
+      List<String> names =
+          files
+              .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+              .map(file -> file.getFileName().toString())
+              .toList();
+      List<String> surplus = BackupNames.surplus(names, latest.name(), latest.generations(), keep);
+      for (String name : surplus) {
+        Files.deleteIfExists(target.resolve(name));
+      }
+      return surplus;
+    } catch (IOException e) {
+      throw new CommandException(
+          ExitCode.REFUSED,
+          (latest.name() + " is saved, but older backups cannot be deleted. Check the permissions")
+              + (" of " + target));
+    }
+  }
+
+  private ExitCode pipe(NodeAccess node) {
+    Download download = new Download(node, output());
+    if (!download.pipeTo(shell().out())) {
+      throw new CommandException(
+          ExitCode.OUTPUT_LOST,
+          "Standard output can't be written, or its reader left early. No backup was made");
+    }
+    download.confirm();
+    ObjectNode result = download.result(target);
+    output().progress("Downloaded " + result.path("records") + " records.");
+    return verdict(judged(node, result));
+  }
+
+  private ExitCode report(NodeAccess node, ObjectNode result) {
+    judged(node, result);
+    List<List<String>> rows = new ArrayList<>();
+    Stream.of("file", "records", "bytes", "complete")
+        .forEach(field -> rows.add(List.of(field, result.path(field).asText())));
+    result.path("deleted").forEach(name -> rows.add(List.of("deleted", name.asText())));
+    output().result(result, () -> output().table(rows));
+    return verdict(result);
+  }
+
+  /** A node before release 1.4.0 checks nothing, so only a sole member's backup is known whole. */
+  private static ObjectNode judged(NodeAccess node, ObjectNode result) {
+    if (result.has("complete")) {
+      return result;
+    }
+    JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+    boolean isComplete = status.path("vouching").asBoolean() && status.path("peers").isEmpty();
+    String why = "the node's release cannot compare it with the other members; upgrade the node";
+    return result.put("complete", isComplete).put("missing", isComplete ? null : why);
+  }
+
+  private ExitCode verdict(ObjectNode result) {
+    boolean isComplete = result.path("complete").asBoolean();
+    if (!isComplete) {
       output()
           .progress(
-              "The node has not caught up, so this backup may lack values. Keep the former one.");
+              ("The backup was saved, but it may lack values: " + result.path("missing").asText())
+                  + ". Keep the earlier backups, and try again, or at another member.");
     }
-    return okIf(isCaughtUp);
-  }
-
-  private void pipe(NodeAccess node) {
-    try {
-      output()
-          .progress("Downloaded " + download(node, shell().out()).path("records") + " records.");
-    } catch (IOException e) {
-      throw new IllegalStateException("a PrintStream does not throw", e);
-    }
-  }
-
-  private ObjectNode download(NodeAccess node, OutputStream file) throws IOException {
-    ObjectNode request = Output.object();
-    long offset = 0;
-    JsonNode chunk;
-    do {
-      chunk = node.call(AdminOperation.DOWNLOAD, request.put("offset", offset));
-      byte[] bytes = Base64.getDecoder().decode(chunk.path("data").asText());
-      file.write(bytes);
-      offset += bytes.length;
-      request.set("transfer", chunk.get("transfer"));
-      if (offset % PROGRESS_BYTES == 0) {
-        output().progress("Downloaded " + (offset >> 20) + " MiB.");
-      }
-    } while (!chunk.path("last").asBoolean());
-    return Output.object()
-        .put("file", target.toString())
-        .put("records", chunk.path("records").asLong())
-        .put("bytes", offset);
+    return okIf(isComplete);
   }
 }

@@ -16,6 +16,8 @@ import io.novakms.tool.NodeClient;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,6 +26,9 @@ import picocli.CommandLine.Option;
 
 /** A subcommand of {@code nova-kms node}, with the options that say how to reach the node. */
 abstract class NodeSubcommand extends Subcommand {
+  /** Longer than the time between two weekly backups. */
+  private static final Duration MAX_UNREAD = Duration.ofDays(8);
+
   @Option(
       names = "--node",
       paramLabel = "URL",
@@ -65,6 +70,11 @@ abstract class NodeSubcommand extends Subcommand {
 
   /** Does the work at {@code node}. */
   abstract ExitCode run(NodeAccess node);
+
+  /** Returns whether a chain that can't be read is replaced by its last reading. */
+  boolean usesLastKnownNodes() {
+    return false;
+  }
 
   @Override
   protected final ExitCode run() {
@@ -111,6 +121,17 @@ abstract class NodeSubcommand extends Subcommand {
         JmxServer.at(TypedText.unquoted(jmx), Optional.ofNullable(user), this::password, wildFly));
   }
 
+  private List<NodeAddress> addresses(ClusterNodes nodes) {
+    try {
+      return nodes.addresses();
+    } catch (ChainException e) {
+      if (!usesLastKnownNodes()) {
+        throw e;
+      }
+      return nodes.lastKnown(e, MAX_UNREAD).nodes();
+    }
+  }
+
   private String password() {
     return new String(wallet.password("KMS_JMX_PASSWORD"));
   }
@@ -127,7 +148,7 @@ abstract class NodeSubcommand extends Subcommand {
     }
     String hint = ". Add --unregistered to rely on TLS and the node's own /status instead";
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      return nodes.addresses().stream()
+      return addresses(nodes).stream()
           .filter(node -> node.url().equals(base))
           // After an enclave has restarted, the latest record at its URL is the valid one.
           .reduce((earlier, later) -> later)

@@ -1,6 +1,7 @@
 package io.novakms.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
 import io.novakms.caller.CallException;
@@ -8,6 +9,7 @@ import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.journal.BackupTransfers;
+import io.novakms.model.AppId;
 import io.novakms.tool.ToolException;
 import java.io.File;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +30,9 @@ import picocli.CommandLine.Parameters;
             + " majority holds every record.",
     footer = {
       "  nova-kms node restore backup-20261226-120000-000-2518c46a.backup --dir node-1",
-      "  nova-kms node restore --upload kms.backup --node https://kms-1.example.org"
+      "  nova-kms node restore --upload kms.backup --node https://kms-1.example.org",
+      "  nova-kms node restore --upload kms.backup --dry-run --node https://kms-1.example.org",
+      "  nova-kms node restore --upload kms.backup --app 2 --as monday --node https://kms-1.example.org"
     })
 final class RestoreCommand extends NodeSubcommand {
   @Parameters(
@@ -49,35 +54,115 @@ final class RestoreCommand extends NodeSubcommand {
               + " secret can forge one, so be sure where the file comes from.")
   private boolean allowsOlder;
 
+  @Option(
+      names = "--dry-run",
+      description =
+          "Change nothing. Check that the whole file opens, and show its time and what a restore"
+              + " would change. Exits with 1 if the backup was incomplete.")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--app",
+      paramLabel = "ID",
+      description =
+          "Merge nothing. Copy this app's values to nova-kms/restored/NAME/ instead, where the app"
+              + " can read them for a week. Needs --as.")
+  private AppId app;
+
+  @Option(names = "--as", paramLabel = "NAME", description = "With --app: the NAME of the copies.")
+  private String copies;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "With --app: copy only the values whose keys start with P.")
+  private String prefix;
+
+  @Override
+  boolean usesLastKnownNodes() {
+    return isDryRun;
+  }
+
   @Override
   ExitCode run(NodeAccess node) {
     if ((name == null) == (source == null)) {
       throw new ToolException("Name either a backup on the node, or a file with --upload");
     }
+    if ((app == null) != (copies == null) || app == null && prefix != null) {
+      throw new ToolException("--app and --as must be given together, and --prefix needs both");
+    }
+    if (source != null && !Files.isRegularFile(source)) {
+      throw new ToolException(source + " does not exist, or is not a regular file");
+    }
     output().progress("Checking the backup.");
-    JsonNode restored = source == null ? restoreByName(node) : upload(node);
+    if (app != null) {
+      return copy(node);
+    }
+    return isDryRun ? check(node) : merge(node);
+  }
+
+  private ExitCode check(NodeAccess node) {
+    JsonNode report = read(node, AdminOperation.CHECK_BACKUP, options(), "apps");
+    output().result(report, () -> new RestoreOutput(output()).checked(report));
+    return okIf(!warnIfIncomplete(report));
+  }
+
+  private ExitCode copy(NodeAccess node) {
+    ObjectNode request = options().put("app", app.toString()).put("name", copies);
+    request.put("prefix", Objects.toString(prefix, "")).put("dry_run", isDryRun);
+    JsonNode result = read(node, AdminOperation.RESTORE_APP, request, "copied");
+    output().result(result, () -> new RestoreOutput(output()).copied(result, isDryRun));
+    long available = result.path("copied").asLong() + result.path("present").asLong();
+    return okIf(available > 0 && available == result.path("values").asLong());
+  }
+
+  private ExitCode merge(NodeAccess node) {
+    AdminOperation operation = allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE;
+    JsonNode restored = source == null ? byName(node, operation, Output.object()) : upload(node);
     // Release 1.0.0 restores without pushing.
     JsonNode delivery =
         restored.has("delivery")
             ? restored.get("delivery")
             : node.call(AdminOperation.PUSH, Output.object());
-    String totals =
-        "Restored " + restored.path("records") + " records, " + restored.path("changed") + " new.";
     output()
         .result(
             restored,
             () -> {
-              output().line(totals);
+              new RestoreOutput(output()).merged(restored);
               printDelivery(delivery);
             });
+    warnIfIncomplete(restored);
     return okIf(delivery.path("not_replicated").asLong(1) == 0);
   }
 
-  private ObjectNode restoreByName(NodeAccess node) {
+  private boolean warnIfIncomplete(JsonNode report) {
+    boolean isIncomplete = BooleanNode.FALSE.equals(report.get("complete"));
+    if (isIncomplete) {
+      output().progress("This backup was incomplete when it was made, so it may lack values.");
+    }
+    return isIncomplete;
+  }
+
+  private ObjectNode options() {
+    return Output.object().put("older_generation", allowsOlder);
+  }
+
+  /** An older node takes such an upload as a mere check, and its response lacks {@code field}. */
+  private JsonNode read(
+      NodeAccess node, AdminOperation operation, ObjectNode request, String field) {
+    JsonNode result =
+        source == null ? byName(node, operation, request) : send(node, request.put("merge", false));
+    if (!result.has(field)) {
+      throw new CommandException(
+          ExitCode.UNAVAILABLE,
+          "The backup opens, but --dry-run and --app need a node of release 1.4.0. Nothing was changed");
+    }
+    return result;
+  }
+
+  private ObjectNode byName(NodeAccess node, AdminOperation operation, ObjectNode request) {
     try {
-      return node.call(
-          allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE,
-          Output.object().put("file", name));
+      return node.call(operation, request.put("file", name));
     } catch (CommandException | CallException e) {
       if (name.contains("/") || new File(name).isFile()) {
         output()
@@ -91,20 +176,12 @@ final class RestoreCommand extends NodeSubcommand {
 
   /** The node cannot hold the file, so it is sent twice: a damaged backup must change nothing. */
   private ObjectNode upload(NodeAccess node) {
-    if (!Files.isRegularFile(source)) {
-      throw new ToolException(source + " does not exist, or is not a regular file");
-    }
-    try {
-      send(node, false);
-      output().progress("Merging the backup, and pushing it to the other members.");
-      return send(node, true).without("transfer");
-    } catch (IOException e) {
-      throw new ToolException(source + " cannot be read");
-    }
+    send(node, options().put("merge", false));
+    output().progress("Merging the backup, and pushing it to the other members.");
+    return send(node, options().put("merge", true));
   }
 
-  private ObjectNode send(NodeAccess node, boolean merges) throws IOException {
-    ObjectNode request = Output.object().put("merge", merges).put("older_generation", allowsOlder);
+  private ObjectNode send(NodeAccess node, ObjectNode request) {
     try (InputStream file = Files.newInputStream(source)) {
       for (long offset = 0; ; offset += BackupTransfers.CHUNK_BYTES) {
         byte[] bytes = file.readNBytes(BackupTransfers.CHUNK_BYTES);
@@ -113,13 +190,15 @@ final class RestoreCommand extends NodeSubcommand {
         request.put("data", Base64.getEncoder().encodeToString(bytes));
         ObjectNode response = node.call(AdminOperation.UPLOAD, request);
         if (isLast) {
-          return response;
+          return response.without("transfer");
         }
         request.set("transfer", response.get("transfer"));
-        if (offset > 0 && offset % BackupCommand.PROGRESS_BYTES == 0) {
+        if (offset > 0 && offset % Download.PROGRESS_BYTES == 0) {
           output().progress("Sent " + (offset >> 20) + " MiB.");
         }
       }
+    } catch (IOException e) {
+      throw new ToolException(source + " cannot be read");
     }
   }
 }

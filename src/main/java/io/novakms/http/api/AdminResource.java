@@ -41,7 +41,11 @@ public class AdminResource {
   @POST
   public Response run(@Context HttpServletRequest request, @PathParam("operation") String word) {
     AdminOperation operation = AdminOperation.of(word).orElseThrow(NotFoundException::new);
-    return guard.answerOperator(request, operation.event(), admitted -> run(operation, admitted));
+    return guard.answerOperator(
+        request,
+        operation.event(),
+        operation.isForBackupOperators(),
+        admitted -> run(operation, admitted));
   }
 
   private JsonNode run(AdminOperation operation, OperatorRequest request) {

@@ -3,12 +3,17 @@ package io.novakms.http.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AppRestore;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.http.guard.PersonGuard.OperatorRequest;
 import io.novakms.http.message.Fields;
+import io.novakms.journal.BackupNames;
+import io.novakms.journal.BackupReport;
 import io.novakms.journal.BackupTransfers;
-import io.novakms.journal.Backups;
+import io.novakms.journal.BackupUse;
+import io.novakms.model.KmsException;
+import io.novakms.node.BackupPreparation;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import jakarta.enterprise.context.Dependent;
@@ -25,13 +30,16 @@ public class BackupChunks {
   private static final int MAX_TRANSFER_CHARS = 64;
 
   private final BackupTransfers transfers;
+  private final BackupPreparation preparation;
   private final RemoteAdmin admin;
   private final Gate gate;
 
-  /** Transfers backups while {@code gate} holds a verified master secret, open or not. */
+  /** Transfers backups whether {@code gate} is open or not. */
   @Inject
-  public BackupChunks(BackupTransfers transfers, RemoteAdmin admin, Gate gate) {
+  public BackupChunks(
+      BackupTransfers transfers, BackupPreparation preparation, RemoteAdmin admin, Gate gate) {
     this.transfers = transfers;
+    this.preparation = preparation;
     this.admin = admin;
     this.gate = gate;
   }
@@ -40,21 +48,31 @@ public class BackupChunks {
     Fields fields = new Fields(request.body());
     Optional<String> named = fields.optionalText("transfer", MAX_TRANSFER_CHARS);
     long offset = fields.number("offset", 0, 0, Long.MAX_VALUE);
-    BackupTransfers.Chunk chunk;
-    try (GatePermit permit = gate.enterAsPeer()) {
-      MasterSecret secret = permit.secret().secret();
-      chunk =
-          transfers.download(
-              secret, named.orElseGet(() -> transfers.beginDownload(secret)), offset);
+    MasterSecret secret = preparation.lastVerifiedSecret().secret();
+    if (fields.flag("saved")) {
+      transfers.saved(secret, fields.text("transfer"), offset);
+      request.audit().detail("saved");
+      return JsonNodeFactory.instance.objectNode();
+    }
+    BackupTransfers.Chunk chunk =
+        transfers.download(secret, named.orElseGet(this::beginDownload), offset);
+    // Commands before release 1.4.0 do not say when they have saved the file.
+    if (chunk.isLast() && !fields.flag("confirms")) {
+      transfers.saved(secret, chunk.transfer(), offset + chunk.bytes().length);
     }
     audit(request, named, chunk.isLast(), chunk.file() + ": " + chunk.records() + " records", "");
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("transfer", chunk.transfer())
-        .put("file", chunk.file())
-        .put("data", Base64.getEncoder().encodeToString(chunk.bytes()))
-        .put("records", chunk.records())
-        .put("last", chunk.isLast());
+    ObjectNode response =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("transfer", chunk.transfer())
+            .put("file", chunk.file())
+            .put("data", Base64.getEncoder().encodeToString(chunk.bytes()))
+            .put("records", chunk.records())
+            .put("last", chunk.isLast())
+            .put("complete", chunk.missing().isEmpty())
+            .put("missing", chunk.missing().orElse(null));
+    BackupNames.generations(secret).forEach(response.putArray("generations")::add);
+    return response;
   }
 
   JsonNode upload(OperatorRequest request) {
@@ -62,24 +80,61 @@ public class BackupChunks {
     Optional<String> named = fields.optionalText("transfer", MAX_TRANSFER_CHARS);
     long offset = fields.number("offset", 0, 0, Long.MAX_VALUE);
     byte[] bytes = fields.bytes("data", BackupTransfers.CHUNK_BYTES, "the size of a chunk");
-    boolean merges = fields.flag("merge");
     boolean isLast = fields.flag("last");
     boolean allowsOlder = fields.flag("older_generation");
-    String transfer;
-    Backups.Restored totals;
-    try (GatePermit permit = gate.enterAsPeer()) {
-      MasterSecret secret = permit.secret().secret();
-      transfer = named.orElseGet(() -> transfers.beginUpload(secret, allowsOlder));
-      totals = transfers.upload(secret, transfer, offset, bytes, merges, isLast);
-    }
+    Optional<AppRestore> copies = appRestore(fields);
+    BackupUse use =
+        copies
+            .map(app -> app.use(allowsOlder))
+            .orElse(new BackupUse(fields.flag("merge"), allowsOlder));
+    MasterSecret secret = secretFor(use);
+    String transfer = named.orElseGet(() -> transfers.beginUpload(secret, use));
+    BackupReport report = transfers.upload(secret, transfer, use, offset, bytes, isLast);
+    String note = allowsOlder ? "; older generations allowed" : "";
     String summary =
-        totals.records() + " records, " + (merges ? totals.changed() + " changed" : "checked only");
-    audit(request, named, isLast, summary, allowsOlder ? "; older generations allowed" : "");
-    ObjectNode response =
-        merges && isLast
-            ? admin.pushRestored(totals)
-            : JsonNodeFactory.instance.objectNode().put("records", totals.records());
+        report.records()
+            + " records, "
+            + (use.merges() ? report.changed() + " changed" : "checked only");
+    audit(request, named, isLast, summary, note);
+    ObjectNode response;
+    if (!isLast) {
+      response = JsonNodeFactory.instance.objectNode().put("records", report.records());
+    } else if (copies.isPresent()) {
+      response = admin.copy(copies.get(), report, done -> request.audit().detail(done + note));
+    } else {
+      response = use.merges() ? admin.pushRestored(report) : admin.checked(report);
+    }
     return response.put("transfer", transfer);
+  }
+
+  private String beginDownload() {
+    try {
+      return transfers.beginDownload(preparation.prepare());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new KmsException(KmsException.Kind.UNAVAILABLE, "the operation was interrupted", e);
+    }
+  }
+
+  /** Only a merge changes the store, and so needs a secret that the chain still confirms. */
+  private MasterSecret secretFor(BackupUse use) {
+    if (!use.merges()) {
+      return preparation.lastVerifiedSecret().secret();
+    }
+    try (GatePermit permit = gate.enterAsPeer()) {
+      return permit.secret().secret();
+    }
+  }
+
+  private static Optional<AppRestore> appRestore(Fields fields) {
+    return fields.has("app")
+        ? Optional.of(
+            AppRestore.of(
+                fields.text("app"),
+                fields.text("name"),
+                fields.text("prefix", ""),
+                fields.flag("dry_run")))
+        : Optional.empty();
   }
 
   private static void audit(

@@ -63,6 +63,7 @@ public class PersonGuard {
   private final RefusalMeters refusals;
   private final BodyLimit bodyLimit;
   private final List<Wallet> operators;
+  private final List<Wallet> backupOperators;
 
   /**
    * An operator's request that has passed every check.
@@ -109,17 +110,29 @@ public class PersonGuard {
     this.refusals = metrics.refusals();
     this.bodyLimit = BodyLimit.ofApps(config);
     this.operators = config.auth().operators();
+    this.backupOperators = config.auth().backupOperators();
   }
 
-  /** Answers a wallet in {@code KMS_OPERATORS}, whether the gate is open or closed. */
+  /**
+   * Answers a wallet in {@code KMS_OPERATORS}, whether the gate is open or closed.
+   *
+   * @param admitsBackupOperators whether a wallet in {@code KMS_BACKUP_OPERATORS} is answered, too
+   */
   public Response answerOperator(
-      HttpServletRequest received, String action, Function<OperatorRequest, JsonNode> handler) {
+      HttpServletRequest received,
+      String action,
+      boolean admitsBackupOperators,
+      Function<OperatorRequest, JsonNode> handler) {
     InboundRequest request = new InboundRequest(received);
     RequestAudit audit = new RequestAudit(log, Actor.Kind.OPERATOR, request, action);
     return audit.of(
         () ->
             answer(
-                permit(request, audit, Optional.empty(), this::requireOperator),
+                permit(
+                    request,
+                    audit,
+                    Optional.empty(),
+                    wallet -> requireOperator(wallet, admitsBackupOperators)),
                 (permitted, body) -> handler.apply(new OperatorRequest(body, audit))));
   }
 
@@ -169,14 +182,22 @@ public class PersonGuard {
     }
   }
 
-  private void requireOperator(Wallet wallet) {
-    if (!operators.contains(wallet)) {
+  private void requireOperator(Wallet wallet, boolean admitsBackupOperators) {
+    boolean isBackupOperator = backupOperators.contains(wallet);
+    if (operators.contains(wallet) || isBackupOperator && admitsBackupOperators) {
+      return;
+    }
+    if (operators.isEmpty() && backupOperators.isEmpty()) {
       throw new KmsException(
           Kind.FORBIDDEN,
-          operators.isEmpty()
-              ? "the /admin routes are disabled on this node: set KMS_OPERATORS to enable them"
-              : "the request is signed by " + wallet + ", which is not in KMS_OPERATORS");
+          "the /admin routes are disabled on this node: set KMS_OPERATORS to enable them");
     }
+    throw new KmsException(
+        Kind.FORBIDDEN,
+        ("the request is signed by " + wallet + ", which is not in KMS_OPERATORS")
+            + (isBackupOperator
+                ? ". A wallet in KMS_BACKUP_OPERATORS can only read the status and download backups"
+                : admitsBackupOperators ? " or KMS_BACKUP_OPERATORS" : ""));
   }
 
   private Permitted permit(

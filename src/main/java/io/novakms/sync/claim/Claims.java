@@ -231,16 +231,18 @@ public final class Claims {
     }
   }
 
-  /** Starts an operation that nobody waits for, and stores what it decides. */
-  void start(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
+  /** Starts an operation, and returns a future that completes once its decision is stored. */
+  CompletableFuture<Void> start(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
     Operation operation = new Operation(secret, recordKey, change, network);
-    operation
-        .result()
-        .thenAcceptAsync(
-            decided -> decided.record().ifPresent(record -> commit(secret, recordKey, record)),
-            context.scheduler());
+    CompletableFuture<Void> stored =
+        operation
+            .result()
+            .thenAcceptAsync(
+                decided -> decided.record().ifPresent(record -> commit(secret, recordKey, record)),
+                context.scheduler());
     context.scheduler().execute(operation::claim);
     context.scheduler().after(STALE, operation::giveUp);
+    return stored;
   }
 
   /**

@@ -1,0 +1,38 @@
+package io.novakms.cli;
+
+import java.util.Set;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Tells whether a command's standard output is its product, which a script must get whole, or a
+ * report for a person, who may stop reading it.
+ */
+final class Products {
+  /** These commands, with all of their subcommands, print a product. So does --json. */
+  private static final Set<String> COMMANDS =
+      Set.of(
+          "nova-kms completion",
+          "nova-kms custodian attest",
+          "nova-kms custodian new-key",
+          "nova-kms derive",
+          "nova-kms key show",
+          "nova-kms kv get",
+          "nova-kms policy new",
+          "nova-kms registry new-key",
+          "nova-kms sign");
+
+  private Products() {}
+
+  /** Returns whether the command line, which is null if it was malformed, prints a product. */
+  static boolean isPrintedBy(ParseResult parsed) {
+    boolean isProduct = false;
+    for (ParseResult part = parsed; part != null; part = part.subcommand()) {
+      if (part.isUsageHelpRequested() || part.isVersionHelpRequested()) {
+        return false;
+      }
+      isProduct |=
+          COMMANDS.contains(part.commandSpec().qualifiedName()) || part.hasMatchedOption("--json");
+    }
+    return isProduct;
+  }
+}

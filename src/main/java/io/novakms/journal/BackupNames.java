@@ -1,0 +1,84 @@
+package io.novakms.journal;
+
+import io.novakms.crypto.MasterSecret;
+import io.novakms.model.SecretHash;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Names backups, and chooses those that may be deleted, on a node's disk and among downloads. A
+ * name holds the time and the first digits of the master secret's hash.
+ */
+public final class BackupNames {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final int SECRET_DIGITS = 8;
+  private static final String INCOMPLETE = "-incomplete.backup";
+  private static final Pattern GENERATED =
+      Pattern.compile("backup-\\d{8}-\\d{6}-\\d{3}-([0-9a-f]{8})(-incomplete)?\\.backup");
+
+  private BackupNames() {}
+
+  /** Returns the name of a backup that is written at {@code time}. */
+  static String of(BackupSource source, Instant time) {
+    return "backup-"
+        + TIME.format(time)
+        + "-"
+        + digits(source.secret().hash())
+        + (source.isComplete() ? ".backup" : INCOMPLETE);
+  }
+
+  /** Returns whether a node could have chosen {@code name}. Such a name has no directory. */
+  public static boolean isGenerated(String name) {
+    return GENERATED.matcher(name).matches();
+  }
+
+  /** Returns the digits by which names refer to each generation of {@code secret}. */
+  public static List<String> generations(MasterSecret secret) {
+    return Stream.concat(secret.earlierHashes().stream(), Stream.of(secret.hash()))
+        .map(BackupNames::digits)
+        .toList();
+  }
+
+  /**
+   * Returns the backups that are older than the {@code keep} newest complete ones. Incomplete
+   * backups do not count, so a series of them displaces no complete one. Files with other names and
+   * backups of other master secrets are never returned.
+   *
+   * @param names the files of a directory
+   * @param latest the complete backup that was just saved. It counts as the newest, even if a clock
+   *     was wrong
+   * @param generations the result of {@link #generations} for the cluster's secret
+   * @param keep at least 1
+   */
+  public static List<String> surplus(
+      Collection<String> names, String latest, Collection<String> generations, int keep) {
+    List<String> surplus = new ArrayList<>();
+    int kept = 1;
+    for (String name : names.stream().sorted(Comparator.reverseOrder()).toList()) {
+      Matcher parts = GENERATED.matcher(name);
+      if (name.equals(latest) || !parts.matches() || !generations.contains(parts.group(1))) {
+        continue;
+      }
+      if (kept >= keep) {
+        surplus.add(name);
+      } else if (!name.endsWith(INCOMPLETE)) {
+        kept++;
+      }
+    }
+    return surplus;
+  }
+
+  private static String digits(SecretHash hash) {
+    return hash.hex().substring(0, SECRET_DIGITS);
+  }
+}

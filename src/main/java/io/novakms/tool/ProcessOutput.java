@@ -1,0 +1,154 @@
+package io.novakms.tool;
+
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * The standard output or error of this process. A closed pipe is not an error of this stream,
+ * because {@code head} closes one by design, but it is noted.
+ */
+public final class ProcessOutput extends PrintStream {
+  /** Java learns that a reader has left only by writing, so the last bytes are sent one by one. */
+  private static final int PROBES = 32;
+
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration LAST_READ = Duration.ofMinutes(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+  private static final int FILE_TYPE_MASK = 0xf000;
+  private static final int PIPE_TYPE = 0x1000;
+  private static final Path STANDARD_OUTPUT = Path.of("/dev/stdout");
+
+  private final QuietPipe target;
+
+  ProcessOutput(FileDescriptor descriptor) {
+    this(new QuietPipe(new FileOutputStream(descriptor)));
+  }
+
+  private ProcessOutput(QuietPipe target) {
+    super(target, true, StandardCharsets.UTF_8);
+    this.target = target;
+  }
+
+  /** Returns whether a write to {@code out} has failed, also because a pipe was closed. */
+  public static boolean isCutOff(PrintStream out) {
+    return out.checkError() || hasLostReader(out);
+  }
+
+  /** Prints a line that must not be lost in a closed pipe, although the rest is only a report. */
+  public static void printProduct(PrintStream out, String line) {
+    out.println(line);
+    if (hasLostReader(out)) {
+      ((ProcessOutput) out).setError();
+    }
+  }
+
+  static boolean hasLostReader(PrintStream out) {
+    return out instanceof ProcessOutput own && own.target.isClosed;
+  }
+
+  /**
+   * Writes the last bytes of standard output, and returns whether all output has arrived: a file is
+   * synced, and on Linux a pipe's reader has taken every byte. A write alone does not show that,
+   * because a pipe's buffer takes bytes that nobody will read.
+   */
+  public static boolean deliver(PrintStream out, byte[] last) {
+    if (!(out instanceof ProcessOutput)) {
+      out.writeBytes(last);
+      return !isCutOff(out);
+    }
+    try {
+      if (isPipe()) {
+        return deliverToPipe(out, last);
+      }
+      out.writeBytes(last);
+      if (Files.isRegularFile(STANDARD_OUTPUT)) {
+        FileDescriptor.out.sync();
+      }
+      return !isCutOff(out);
+    } catch (IOException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static boolean deliverToPipe(PrintStream out, byte[] last)
+      throws IOException, InterruptedException {
+    int position = Math.max(0, last.length - PROBES);
+    out.write(last, 0, position);
+    while (position < last.length && !isCutOff(out)) {
+      awaitEmptyPipe(PROBE_INTERVAL);
+      out.write(last, position++, 1);
+    }
+    return !isCutOff(out) && awaitEmptyPipe(LAST_READ);
+  }
+
+  private static boolean awaitEmptyPipe(Duration time) throws IOException, InterruptedException {
+    // Closing this stream would close standard output.
+    FileInputStream pipe = new FileInputStream(FileDescriptor.out);
+    long deadline = System.nanoTime() + time.toNanos();
+    while (pipe.available() > 0 && deadline - System.nanoTime() > 0) {
+      Thread.sleep(POLL_INTERVAL.toMillis());
+    }
+    return pipe.available() == 0;
+  }
+
+  private static boolean isPipe() {
+    try {
+      return ((int) Files.getAttribute(STANDARD_OUTPUT, "unix:mode") & FILE_TYPE_MASK) == PIPE_TYPE;
+    } catch (IOException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  /** Discards output after the reader of a pipe has left. */
+  private static final class QuietPipe extends OutputStream {
+    private final OutputStream target;
+    private volatile boolean isClosed;
+
+    QuietPipe(OutputStream target) {
+      this.target = target;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+      write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      try {
+        target.write(bytes, offset, length);
+      } catch (IOException e) {
+        if (!isBrokenPipe(e)) {
+          throw e;
+        }
+        isClosed = true;
+      }
+    }
+
+    /** Java reports EPIPE only as translated text, so this compares it with a real one. */
+    private static boolean isBrokenPipe(IOException failure) throws IOException {
+      Pipe pipe = Pipe.open();
+      pipe.source().close();
+      try (Pipe.SinkChannel sink = pipe.sink()) {
+        sink.write(ByteBuffer.allocate(1));
+        return false;
+      } catch (IOException broken) {
+        return Objects.equals(broken.getMessage(), failure.getMessage());
+      }
+    }
+  }
+}

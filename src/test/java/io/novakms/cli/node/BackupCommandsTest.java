@@ -1,0 +1,179 @@
+package io.novakms.cli.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.StrictJson;
+import io.novakms.dev.ClusterOnAnvil;
+import io.novakms.dev.ClusterOnAnvil.Node;
+import io.novakms.devnet.Anvil;
+import io.novakms.devnet.AnvilExtension;
+import io.novakms.devnet.DevChain;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nightly backups, drills and the repair of an app's mistake, against real nodes. */
+@Tag("ci")
+@ExtendWith(AnvilExtension.class)
+class BackupCommandsTest {
+  private static final Map<String, String> SEEDED =
+      Map.of(
+          "MASTER_SECRET_HEX",
+          "5a".repeat(32),
+          "MAX_APP_STORAGE_BYTES",
+          "20000",
+          "MAX_KV_VALUE_SIZE_BYTES",
+          "20000");
+  private static final String APP = "2";
+
+  @TempDir private Path directory;
+  private ClusterOnAnvil cluster;
+  private Node node;
+  private Path backups;
+
+  @BeforeEach
+  void storeAWallet(Anvil anvil) throws IOException {
+    cluster = new ClusterOnAnvil(DevChain.deploy(anvil.url()), directory);
+    node = cluster.add().start(SEEDED).awaitGate("open");
+    node.store("wallet/key", "precious");
+    node.store("note", "first");
+    backups = Files.createDirectory(directory.resolve("backups"));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void onlyACompleteBackupPrunesAndRenewsTheMetric() throws IOException {
+    Files.writeString(backups.resolve("notes.txt"), "mine");
+    Path first = download("--keep", 2);
+    Path second = download("--keep", 2);
+    Path third = download("--keep", 2);
+    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+
+    assertThat(first).doesNotExist();
+    assertThat(backups.toFile().list())
+        .containsExactlyInAnyOrder("notes.txt", name(second), name(third));
+    assertThat(run("backup", "--keep", 1).ok().out()).containsPattern("deleted +" + onDisk);
+    assertThat(run("restore", onDisk, "--dry-run").err()).contains("there is no " + onDisk);
+    assertThat(run("backup", "--download", backups + "/typo/").err()).contains("not a directory");
+    assertThat(run("backup", "--keep", 0).status()).isEqualTo(2);
+
+    Node absent = cluster.add();
+    await()
+        .atMost(ClusterOnAnvil.PATIENCE)
+        .until(
+            () -> node.get("/nodes").toLowerCase(Locale.ROOT).contains(absent.wallet().address()));
+    String metric = metric();
+    Result alone = run("backup", "--download", backups, "--keep", 1, "--json");
+
+    assertThat(alone.status()).isEqualTo(1);
+    assertThat(alone.err()).contains("may lack values", absent.wallet().toString());
+    assertThat(run("backup", "--keep", 1).status()).isEqualTo(1);
+    assertThat(List.of(second, third)).allMatch(Files::exists);
+    assertThat(metric()).isEqualTo(metric).doesNotContain("NaN");
+    String saved = StrictJson.object(alone.out()).path("file").asText();
+    Result drill = run("restore", "--upload", saved, "--dry-run");
+    assertThat(saved).endsWith("-incomplete.backup");
+    assertThat(drill.out()).contains("holds 2 records");
+    assertThat(drill.err()).contains("incomplete");
+    assertThat(drill.status()).isEqualTo(1);
+  }
+
+  @Test
+  void appGetsItsOverwrittenAndDeletedValuesBackAsCopies() {
+    Instant before = Instant.now().minusSeconds(1);
+    Path file = download();
+    String onDisk = run("backup", "--json").ok().json().path("file").asText();
+    node.app().delete("wallet/key");
+    node.store("note", "second");
+
+    JsonNode drill = run("restore", "--upload", file, "--dry-run", "--json").ok().json();
+    assertThat(Instant.parse(drill.path("made_at").asText())).isBetween(before, Instant.now());
+    assertThat(run("restore", onDisk, "--dry-run").ok().out()).containsPattern("2 +2 +0 +2");
+    assertThat(run("restore", "--upload", file).ok().out())
+        .contains("2 records, 0 new, 2 lost to newer ones", "--app ID --as NAME");
+    assertThat(copy(file, "a", "--dry-run").ok().out()).contains("Would copy 2 of 2");
+    assertThat(node.app().keys()).containsExactly("note");
+
+    copy(file, "a", "--prefix", "wallet/").ok();
+    assertThat(node.app().keys())
+        .containsExactlyInAnyOrder("note", "nova-kms/restored/a/wallet/key");
+    assertThat(run("restore", onDisk, "--app", APP, "--as", "a").ok().out())
+        .contains("Copied 1 of 2", "1 were there already");
+    assertThat(value("nova-kms/restored/a/wallet/key")).isEqualTo("precious");
+    assertThat(value("nova-kms/restored/a/note")).isEqualTo("first");
+    assertThat(value("note")).isEqualTo("second");
+  }
+
+  @Test
+  void copiesChangeNoLiveValueAndStayWithinTheQuota() {
+    node.store("large", "x".repeat(11_000));
+    node.store("k".repeat(2_048), "long");
+    Path file = download();
+    node.store("nova-kms/restored/a/note", "the app's own");
+
+    Result conflict = copy(file, "a", "--prefix", "note");
+
+    assertThat(conflict.status()).isEqualTo(1);
+    assertThat(conflict.out()).contains("Use another --as");
+    assertThat(value("nova-kms/restored/a/note")).isEqualTo("the app's own");
+    assertThat(copy(file, "b").err()).contains("nothing was copied", "--prefix");
+    assertThat(copy(file, "b", "--prefix", "k").out()).contains("would exceed 2,048 bytes");
+    assertThat(copy(file, "b", "--prefix", "typo").status()).isEqualTo(1);
+    assertThat(copy(file, "../secrets").err()).contains("1 to 64");
+    assertThat(run("restore", "--upload", file, "--app", 0, "--as", "b").err()).contains("budgets");
+    assertThat(run("restore", "--upload", file, "--app", APP).status()).isEqualTo(2);
+    assertThat(node.app().keys()).hasSize(5);
+  }
+
+  private Path download(Object... options) {
+    Object[] words =
+        Stream.concat(Stream.of("backup", "--download", backups, "--json"), Stream.of(options))
+            .toArray();
+    return Path.of(run(words).ok().json().path("file").asText());
+  }
+
+  private Result copy(Path file, String name, Object... options) {
+    Stream<Object> words = Stream.of("restore", "--upload", file, "--app", APP, "--as", name);
+    return run(Stream.concat(words, Stream.of(options)).toArray());
+  }
+
+  private String metric() {
+    return node.get("/prometheus")
+        .lines()
+        .filter(line -> line.startsWith("nova_kms_backup_timestamp"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private String value(String key) {
+    return new String(node.app().get(key).orElseThrow().bytes(), UTF_8);
+  }
+
+  private static String name(Path file) {
+    return file.getFileName().toString();
+  }
+
+  private Result run(Object... words) {
+    Stream<Object> command = Stream.concat(Stream.of("node"), Stream.of(words));
+    return cluster.shell().run(Stream.concat(command, Stream.of("--node", node.url())).toArray());
+  }
+}

@@ -1,0 +1,57 @@
+package io.novakms.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class BackupNamesTest {
+  private static final String OURS = "aaaaaaaa";
+  private static final String FORMER = "bbbbbbbb";
+  private static final List<String> GENERATIONS = List.of(FORMER, OURS);
+
+  @Test
+  void oldestBackupsOfEveryGenerationAreSurplus() {
+    List<String> names = List.of(of(3, OURS), of(1, FORMER), of(4, OURS), of(2, OURS));
+
+    assertThat(BackupNames.surplus(names, of(4, OURS), GENERATIONS, 2))
+        .containsExactlyInAnyOrder(of(1, FORMER), of(2, OURS));
+  }
+
+  @Test
+  void otherFilesAndBackupsOfOtherClustersStay() {
+    List<String> names =
+        List.of(
+            of(1, "cccccccc"), of(2, OURS) + ".gpg", "backup-mine.backup", "notes", of(9, OURS));
+
+    assertThat(BackupNames.surplus(names, of(9, OURS), GENERATIONS, 1)).isEmpty();
+  }
+
+  @Test
+  void incompleteBackupsDisplaceNoCompleteOne() {
+    String incomplete = OURS + "-incomplete";
+    List<String> names =
+        List.of(of(1, incomplete), of(2, OURS), of(3, incomplete), of(4, incomplete), of(5, OURS));
+
+    assertThat(BackupNames.surplus(names, of(5, OURS), GENERATIONS, 2))
+        .containsExactly(of(1, incomplete));
+  }
+
+  @Test
+  void latestBackupStaysIfOthersAreDatedLater() {
+    List<String> names = List.of(of(1, OURS), of(8, OURS), of(9, OURS));
+
+    assertThat(BackupNames.surplus(names, of(1, OURS), GENERATIONS, 2))
+        .containsExactly(of(8, OURS));
+  }
+
+  @Test
+  void nameWithADirectoryIsNotGenerated() {
+    assertThat(BackupNames.isGenerated(of(1, OURS))).isTrue();
+    assertThat(BackupNames.isGenerated("../" + of(1, OURS))).isFalse();
+  }
+
+  private static String of(int day, String end) {
+    return "backup-2027010" + day + "-020000-000-" + end + ".backup";
+  }
+}

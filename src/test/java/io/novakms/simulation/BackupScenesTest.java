@@ -1,0 +1,161 @@
+package io.novakms.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.novakms.model.AppId;
+import io.novakms.model.Reason;
+import io.novakms.model.WriteConcern;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.simulation.BackupCalls.Backup;
+import io.novakms.sync.claim.Condition;
+import io.novakms.sync.claim.ConditionalWrite;
+import io.novakms.sync.claim.WriteIdentity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a backup counts as complete, with whole nodes in virtual time. */
+@Tag("ci")
+class BackupScenesTest {
+  private static final String LATE = "2/late";
+
+  private ChangingCluster cluster;
+  private Machine a;
+  private Machine b;
+  private Machine c;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void memberThatIsCutOffSavesWhatItHasAndLaterFetchesTheRest() {
+    start(3, Map.of("KMS_DATA_DIR", "/data", "SYNC_INTERVAL_SECONDS", "3600"));
+    writeWithout(c);
+
+    Backup alone = backUp(c);
+
+    assertThat(alone.records()).containsKey("2/early").doesNotContainKey(LATE);
+    assertThat(alone.missing().orElseThrow())
+        .contains(a.wallet().toString(), b.wallet().toString());
+    assertThat(c.node().backups().lastCompleted()).isEmpty();
+
+    cluster.isolate(List.of(a));
+    Backup whole = backUp(c);
+
+    assertThat(whole.missing()).isEmpty();
+    assertThat(whole.records()).containsKey(LATE);
+    assertThat(c.node().backups().lastCompleted()).isPresent();
+  }
+
+  @Test
+  void conditionalWriteThatOnlyADeadNodeHadStoredIsInTheBackup() {
+    start(3, Map.of());
+    cluster
+        .nodes()
+        .within(
+            a.process(),
+            () -> {
+              VerifiedSecret secret = a.node().gate().serving().secret();
+              byte[] sealed =
+                  a.node().values().seal(secret.keys().dataKey(AppId.of(2)), new byte[1]);
+              a.node()
+                  .claims()
+                  .write(
+                      secret,
+                      new ConditionalWrite(
+                          AppId.of(2),
+                          "late",
+                          Condition.ABSENT,
+                          Optional.of(new ConditionalWrite.SealedValue(sealed, 0)),
+                          Optional.empty(),
+                          WriteConcern.MAJORITY,
+                          new WriteIdentity("", true, Optional.empty(), Optional.empty(), 0)));
+              cluster.isolate(List.of(a));
+              return secret;
+            });
+    assertThat(List.of(b, c)).noneMatch(node -> History.contents(node).containsKey(LATE));
+
+    Backup backup = backUp(c);
+
+    assertThat(backup.missing()).isEmpty();
+    assertThat(backup.records()).containsKey(LATE);
+  }
+
+  @Test
+  void everyMemberIsNeededIfOneAloneAcknowledgesWrites() {
+    start(3, Map.of("KMS_WRITE_CONCERN", "local"));
+    cluster.isolate(List.of(a));
+    DataCalls.ok(cluster.put(a, "late", "x", false));
+
+    assertThat(backUp(c).missing().orElseThrow()).contains(a.wallet().toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 3600, true", "3, 120, true", "1, 0, true", "3, 0, false"})
+  void backupIsMadeInAnOutageOfTheChain(int size, String graceSeconds, boolean isComplete) {
+    start(size, Map.of("KMS_CHAIN_GRACE_SECONDS", graceSeconds));
+    silenceChain();
+
+    Backup backup = backUp(a);
+
+    assertThat(backup.records()).containsKey("2/early");
+    assertThat(backup.missing().isEmpty()).as(backup.missing().toString()).isEqualTo(isComplete);
+  }
+
+  @Test
+  void inAnOutageOnlyAMemberThatHoldsWhatAMajorityHoldsSucceeds() {
+    start(3, Map.of("KMS_CHAIN_GRACE_SECONDS", "3600"));
+    writeWithout(c);
+    silenceChain();
+    assertThat(backUp(a).missing().orElseThrow()).contains("all members must respond");
+    cluster.reconnect();
+
+    assertThat(backUp(c).missing().orElseThrow()).contains("holds other records");
+    assertThat(backUp(a).missing()).isEmpty();
+  }
+
+  @Test
+  void removedNodeSavesWhatItHas() {
+    start(3, Map.of());
+    cluster.remove(c);
+    cluster.nodes().becomes(() -> c.isClosedFor(Reason.NOT_REGISTERED));
+
+    Backup backup = backUp(c);
+
+    assertThat(backup.records()).containsKey("2/early");
+    assertThat(backup.missing()).isPresent();
+  }
+
+  private void start(int size, Map<String, String> settings) {
+    cluster = new ChangingCluster(1, size, settings);
+    a = cluster.machines().get(0);
+    b = cluster.machines().get(1 % size);
+    c = cluster.machines().get(2 % size);
+    DataCalls.ok(cluster.put(a, "early", "x", false));
+    cluster.pass(Duration.ofSeconds(15));
+  }
+
+  private void writeWithout(Machine absent) {
+    cluster.isolate(List.of(absent));
+    DataCalls.ok(cluster.put(a, "late", "x", false));
+  }
+
+  private void silenceChain() {
+    for (int i = 1; i <= cluster.machines().size(); i++) {
+      cluster.nodes().provider(i).silence(cluster.nodes().now() + Duration.ofDays(1).toNanos());
+    }
+    cluster.pass(Duration.ofMinutes(5));
+  }
+
+  private Backup backUp(Machine machine) {
+    return cluster.nodes().within(machine.process(), () -> BackupCalls.download(machine.node()));
+  }
+}
