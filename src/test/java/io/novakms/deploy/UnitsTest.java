@@ -36,7 +36,7 @@ class UnitsTest {
 
   @ParameterizedTest
   @MethodSource("nodes")
-  @ValueSource(strings = "backup")
+  @ValueSource(strings = "nova-kms-backup")
   void systemdTakesTheUnit(String server) throws IOException, InterruptedException {
     assumeTrue(Tool.isThere("systemd-analyze"), "no systemd-analyze on this machine");
 
