@@ -190,6 +190,27 @@ tests:
           - labels: '{instance="waits"}'
             value: 1
 
+  - name: a lost journal is named unless the others replace it, and a copy of a node at once
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_gate_state{cluster="c",instance="waits",state="journal_lost"}'
+        values: '1x5'
+      - series: 'nova_kms_gate_state{cluster="c",instance="opens",state="journal_lost"}'
+        values: '1 0x4'
+      - series: 'nova_kms_gate_state{cluster="c",instance="copy",state="duplicate_node"}'
+        values: '1x5'
+    promql_expr_test:
+      - expr: sum by (instance) (ALERTS{alertname="KmsJournalLost",alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - labels: '{instance="waits"}'
+            value: 1
+      - expr: sum by (instance) (ALERTS{alertname="KmsDuplicateNode",alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - labels: '{instance="copy"}'
+            value: 1
+
   - name: a drained node is no fault, until it is forgotten
     interval: 1m
     input_series:

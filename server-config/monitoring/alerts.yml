@@ -752,6 +752,29 @@ groups:
             {{ $labels.instance }}.
           runbook: docs/guide/rotate.md#a-journal-from-before-a-rotation
 
+      - alert: KmsJournalLost
+        expr: max by (cluster, instance) (nova_kms_gate_state{state="journal_lost"}) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} has lost its journal, or has an old copy.'
+          description: >-
+            No other member has sent it the data. Check first that the volume of KMS_DATA_DIR is
+            mounted.
+          runbook: docs/guide/recover.md#the-journal-is-lost
+
+      - alert: KmsDuplicateNode
+        expr: max by (cluster, instance) (nova_kms_gate_state{state="duplicate_node"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} is a copy of a node that runs elsewhere.'
+          description: >-
+            Another process with the same keys answers at the registered URL, so this one has
+            closed. Stop it.
+          runbook: docs/guide/members.md#a-copy-of-a-node
+
       - alert: KmsJournalNotRewritten
         expr: >-
           sum by (cluster, instance) (nova_kms_journal_rewrite_state{state=~"rewriting|unread"}) > 0

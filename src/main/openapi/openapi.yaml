@@ -1112,6 +1112,11 @@ paths:
       summary: The status now
       description: Nothing is asked of anyone for it.
       security: []
+      parameters:
+        - name: challenge
+          in: query
+          description: Asks for `process`, which tells nodes which process answers at a URL
+          schema: {type: string, pattern: "^[0-9a-f]{32}$"}
       responses:
         "200":
           description: What was asked for.
@@ -1812,6 +1817,7 @@ components:
               pattern: "^(0|[1-9][0-9]{0,77})$"
             key: {description: "The key, any text", type: string}
         with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -1838,6 +1844,7 @@ components:
           type: integer
           format: int64
         more: {description: Whether there are further ones, type: boolean}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -1894,6 +1901,7 @@ components:
             When each of the latest writes took effect, and what version it made, by its id
           type: object
           additionalProperties: {type: array, items: {}}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -1928,6 +1936,7 @@ components:
         accepted:
           $ref: "#/components/schemas/ProposalData"
           description: The latest proposal that it accepted
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -2112,6 +2121,10 @@ components:
         - vitals
       properties:
         now: {description: When this was said, type: string, format: date-time}
+        problems:
+          description: "`url_problem` and `data_problem` of `/status`, if there are any"
+          type: array
+          items: {type: string}
         vitals:
           $ref: "#/components/schemas/ConsoleResponse.VitalsView"
           description: What an operator asks first
@@ -2984,6 +2997,26 @@ components:
             compare, and for `if_version`
           type: string
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+    ProcessStatement:
+      description: >-
+        Identifies the process that sent a message, since release 1.4.0. A position is
+        `INCARNATION/GENERATION/SEGMENT/OFFSET`.
+      type: object
+      required: [id, cleared]
+      properties:
+        id: {description: "Random, and new with each start", type: string}
+        cleared:
+          description: Whether it may count even if the receiver can't reach its URL
+          type: boolean
+        base: {description: The position of the journal that it found at its start, type: string}
+        position: {description: The position of its journal now, type: string}
+        verdict:
+          description: "In a response: what the responder finds at the requester's URL"
+          type: string
+          enum: [reached, unreached, unconfirmed, duplicate]
+        refused:
+          description: "In a response: whether the request was ignored, so that there is no result"
+          type: boolean
     DeltaRequest:
       description: Records that changed.
       type: object
@@ -3012,6 +3045,7 @@ components:
             Whether the answer is to tell the `epoch`: only towards a node that names `delta_epoch`
             under `node.protocol`
           type: boolean
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3068,6 +3102,7 @@ components:
           type: object
           propertyNames: {$ref: "#/components/schemas/WordKey"}
           additionalProperties: {type: integer, format: int64}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3313,6 +3348,7 @@ components:
           minItems: 1
           maxItems: 128
           items: {$ref: "#/components/schemas/LookupKey"}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3352,6 +3388,7 @@ components:
             The record of each of those keys that has one, under the number of its app in decimal;
             tombstones and expired ones, too
           $ref: "#/components/schemas/RecordsByApp"
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3477,6 +3514,7 @@ components:
         prepared_for:
           description: The membership for which it holds the state of all former ones
           $ref: "#/components/schemas/MembershipRoster"
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3500,6 +3538,7 @@ components:
         prepared_for:
           description: The membership for which it holds the state of all former ones
           $ref: "#/components/schemas/MembershipRoster"
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3868,6 +3907,8 @@ components:
         - journal_loading
         - journal_unusable
         - journal_needs_consent
+        - journal_lost
+        - duplicate_node
         - awaiting_copy
         - awaiting_snapshot
         - snapshot_too_large
@@ -3934,6 +3975,7 @@ components:
           description: The sum of the hashes of the sender's ledgers, which `digest` omits; default 0
           type: string
           pattern: "^[0-9a-f]{16}$"
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -3992,6 +4034,7 @@ components:
           format: int64
           minimum: 0
         with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Ledgers are compared}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -4489,6 +4532,7 @@ components:
           format: int32
           minimum: 1
         with_ledgers: {$ref: "#/components/schemas/WithLedgers", description: Asks for ledgers too}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -4520,6 +4564,7 @@ components:
         next_cursor:
           description: Where the next page begins; null on the last one
           type: [string, "null"]
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -4541,6 +4586,7 @@ components:
           description: The sender's own wallet
           type: [string, "null"]
           pattern: "^(0[xX])?[0-9a-fA-F]{40}$"
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -4556,6 +4602,7 @@ components:
         data:
           description: The records of each app, under its number in decimal
           $ref: "#/components/schemas/RecordsByApp"
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
         membership_digest:
           $ref: "#/components/schemas/MembershipDigest"
           description: Identifies the sender's memberships
@@ -4573,6 +4620,17 @@ components:
       type: object
       required: [node, cluster, chain, last_tick, data_store]
       properties:
+        process:
+          description: The response to `challenge`, if the node has verified the master secret
+          type: object
+          required: [id, mac]
+          properties:
+            id: {description: "Random, and new with each start", type: string}
+            mac:
+              description: >-
+                HMAC of `NovaKMS:Process:WALLET:CHALLENGE:ID` under the sync key, made like that of
+                `holder`
+              type: string
         log:
           description: Whether this node's logs are being written
           type: object
@@ -4789,6 +4847,12 @@ components:
           pattern: "^[0-9a-f]{240}$"
         node_url: {description: Where it listens, type: [string, "null"]}
         is_operator: {description: Whether the registry vouches for it, type: boolean}
+        url_problem:
+          description: Why the registered URL does not lead to this process, if that is known
+          type: [string, "null"]
+        data_problem:
+          description: What to do, while the data of a lost journal is missing
+          type: [string, "null"]
         service_available: {description: Whether the gate is open, type: boolean}
         takes_writes:
           description: >-

@@ -74,6 +74,14 @@ export const REASONS = {
     means: 'this node has only a journal from before a rotation, which could be forged, and too few members have caught up to give it the data',
     todo: 'start the other members; if that does not help, see \'A journal from before a rotation\' in docs/guide/rotate.md',
   },
+  journal_lost: {
+    means: 'this node has had a journal, but KMS_DATA_DIR has none or an old copy, and no member has sent it the data',
+    todo: 'mount the volume, or start another member; see \'The journal is lost\' in docs/guide/recover.md',
+  },
+  duplicate_node: {
+    means: 'another process with this node\'s keys answers at the registered URL',
+    todo: 'stop this copy; see \'A copy of a node\' in docs/guide/members.md',
+  },
   awaiting_copy: {
     means: 'this node generated the master secret, and no other member has a copy yet',
     todo: 'make sure that another member can reach this node to fetch it; if a member responds but will never get the secret, remove it from the registry',

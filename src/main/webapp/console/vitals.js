@@ -11,9 +11,11 @@ const HIDDEN = 'an enclave shows this only to addresses that may read its metric
 /**
  * Shows the first row of cards, and marks a development node.
  *
- * @param {{now: string, vitals: object}} state the node's latest answer
+ * @param {{now: string, vitals: object, problems?: string[]}} state the node's latest answer
  */
-export function renderVitals({ now, vitals }) {
+export function renderVitals({ now, vitals, problems = [] }) {
+  text($('problems'), problems.map((problem) => `${problem[0].toUpperCase()}${problem.slice(1)}.`).join(' '));
+  show($('problems'), problems.length > 0);
   show($('development'), vitals.development);
   card('requests', requests(vitals.requests));
   card('backup', backup(vitals.backup, Date.parse(now)));

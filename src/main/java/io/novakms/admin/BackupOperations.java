@@ -132,6 +132,7 @@ final class BackupOperations {
 
   /** Pushes restored records, so that they do not depend on this node alone. */
   Restoration pushed(BackupReport report) {
+    node.journalLoss().accept("a backup was restored");
     return new Restoration(report, node.maintenance().pushNow(TIME_LIMIT));
   }
 

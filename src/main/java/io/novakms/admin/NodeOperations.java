@@ -21,6 +21,7 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The operations of the {@link NodeBean}, which operators call through JMX or over HTTP. */
@@ -31,6 +32,9 @@ public class NodeOperations {
 
   /** Names all members that this node waits for. */
   private static final String AWAITED = "awaited";
+
+  /** Names this node's own lost journal. */
+  private static final String SELF = "self";
 
   private static final Duration PUSH = Duration.ofSeconds(30);
   private static final Duration PULL = Duration.ofSeconds(60);
@@ -163,6 +167,9 @@ public class NodeOperations {
         wallets == null ? null : Target.peer(wallets),
         () -> {
           catchUp.lost(named(wallets));
+          if (SELF.equals(wallets) || AWAITED.equals(wallets)) {
+            node.journalLoss().accept("an operator accepted the loss");
+          }
           maintenance.tickNow();
           return catchUp.status().waitingFor();
         },
@@ -170,6 +177,9 @@ public class NodeOperations {
   }
 
   private Collection<Wallet> named(String wallets) {
+    if (SELF.equals(wallets)) {
+      return List.of();
+    }
     return AWAITED.equals(wallets)
         ? catchUp.status().waitingFor()
         : Stream.of(String.valueOf(wallets).split(","))

@@ -7,7 +7,7 @@ package io.novakms.config;
  *
  * @param heap how large the heap may become, in bytes
  */
-record HeapShares(long heap) {
+public record HeapShares(long heap) {
   /**
    * What server and node hold with no data in them: Payara Micro some 86 MiB after a few hundred
    * requests.
@@ -17,8 +17,18 @@ record HeapShares(long heap) {
   private static final long LEAST_FOR_REQUESTS = 16L << 20;
 
   /** Those of the heap of this process. */
-  static HeapShares ofThisProcess() {
+  public static HeapShares ofThisProcess() {
     return new HeapShares(Runtime.getRuntime().maxMemory());
+  }
+
+  /** Returns a heap whose default share for the store is at least {@code bytes}. */
+  public static HeapShares forStore(long bytes) {
+    return new HeapShares(SERVER + 2 * bytes);
+  }
+
+  /** Returns the size of a store that leaves the node and the collector only a minimum. */
+  public long maxOfStore() {
+    return left() / 8 * 7;
   }
 
   /** The default of {@code KMS_MAX_STORE_BYTES}. */

@@ -23,12 +23,17 @@ final class Compactor {
   private FrameReader reader;
   private long offset;
   private CompletableFuture<Void> releasing;
-  private long releasingNumber;
+  private volatile long releasingNumber;
   private volatile JournalException problem;
 
   Compactor(SegmentFiles files, JournalWriter writer) {
     this.files = files;
     this.writer = writer;
+  }
+
+  /** Returns the number of the last segment that it has begun to release; 0 if there is none. */
+  long releasing() {
+    return releasingNumber;
   }
 
   /** Why nothing is cleaned any more; empty where that goes on. */

@@ -37,6 +37,14 @@ public interface Disk {
     return open(name);
   }
 
+  /**
+   * Returns a value that differs once another file has taken the name; empty if the disk can't
+   * tell.
+   */
+  default Optional<Object> identity(String name) throws IOException {
+    return Optional.empty();
+  }
+
   /** Gives a file another name, at once, in the place of any other file of that name. */
   void rename(String from, String to) throws IOException;
 

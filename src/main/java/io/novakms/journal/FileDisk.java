@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -39,6 +40,10 @@ public final class FileDisk implements Disk {
   public FileDisk(Path directory) throws IOException {
     this.directory = directory;
     this.posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
+    requireDirectory();
+  }
+
+  private void requireDirectory() throws IOException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory, owner("rwx------"));
       Path parent = directory.toAbsolutePath().getParent();
@@ -92,6 +97,12 @@ public final class FileDisk implements Disk {
   }
 
   @Override
+  public Optional<Object> identity(String name) throws IOException {
+    return Optional.ofNullable(
+        Files.readAttributes(path(name), BasicFileAttributes.class).fileKey());
+  }
+
+  @Override
   public void rename(String from, String to) throws IOException {
     Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
   }
@@ -120,6 +131,8 @@ public final class FileDisk implements Disk {
    */
   @Override
   public Optional<Closeable> lock(String name) throws IOException {
+    // The directory may have been removed under the running node.
+    requireDirectory();
     Optional<FileChannel> ofThisProcess = lockFile(name + WITHIN_PROCESS);
     if (ofThisProcess.isEmpty()) {
       return Optional.empty();

@@ -169,6 +169,29 @@ public final class Journal {
     compactor.step(current, maxBytes);
   }
 
+  /** Returns how far the journal reached when it was opened; empty if it had no incarnation. */
+  Optional<JournalPosition> loadedPosition() {
+    return loaded.position();
+  }
+
+  /** Returns how far the journal reaches on the disk; empty until an incarnation is there. */
+  Optional<JournalPosition> position() {
+    return writer.position();
+  }
+
+  /**
+   * Returns whether a segment was removed or replaced. Writes to such a file still succeed, but no
+   * later start finds them. Must not run at the same time as {@link #maintain}.
+   */
+  boolean hasVanished() {
+    try {
+      return writer.hasVanished(compactor.releasing());
+    } catch (IOException e) {
+      // Unknown. A disk that fails is reported by the next write.
+      return false;
+    }
+  }
+
   /** How it is now. */
   public JournalStatus status() {
     return writer.status(compactor.problem(), others);

@@ -39,6 +39,11 @@ public final class JournalException extends KmsException {
         "this node's journal was written by a later release (%s): start that one again."
             + " Or move the files away, keep them, and restart the node: it gets the data "
             + "from the other members"),
+    /** Its records do not fit the heap. */
+    HEAP(
+        Kind.UNAVAILABLE,
+        "this node's journal has up to %s MiB of records, which do not fit its heap of %s MiB:"
+            + " restart the node with a heap of %sm (--heap, or -Xmx)"),
     /** Another process has it open. */
     LOCKED(
         Kind.UNAVAILABLE,

@@ -39,7 +39,16 @@ final class JournalLoader {
         history.incarnation(),
         history.incarnationSegment(),
         history.isWhole(),
-        history.isRewritten());
+        history.isRewritten(),
+        history
+            .incarnation()
+            .map(
+                mark ->
+                    new JournalPosition(
+                        mark.incarnation(),
+                        files.generation(),
+                        history.last(),
+                        history.end().offset())));
   }
 
   /**

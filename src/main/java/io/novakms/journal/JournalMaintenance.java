@@ -9,6 +9,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,7 @@ final class JournalMaintenance {
   private final IncarnationKeeper incarnations;
   private final Scheduler scheduler;
   private final Executor executor;
+  private final Consumer<JournalOpening> vanished;
   private volatile boolean ended;
   private boolean begun;
 
@@ -41,6 +43,7 @@ final class JournalMaintenance {
    * @param current the journal that was opened last; it is left alone while {@code log} does not
    *     write to it
    * @param executor the threads of the disk
+   * @param vanished is told of a journal whose files were removed or replaced
    */
   JournalMaintenance(
       Supplier<JournalOpening> current,
@@ -48,13 +51,15 @@ final class JournalMaintenance {
       DurableLog log,
       IncarnationKeeper incarnations,
       Scheduler scheduler,
-      Executor executor) {
+      Executor executor,
+      Consumer<JournalOpening> vanished) {
     this.current = current;
     this.store = store;
     this.log = log;
     this.incarnations = incarnations;
     this.scheduler = scheduler;
     this.executor = executor;
+    this.vanished = vanished;
   }
 
   /** Begins, once there is a journal; further calls do nothing. */
@@ -102,6 +107,10 @@ final class JournalMaintenance {
   }
 
   private void maintain(JournalOpening opening, Journal journal, CurrentRecords held) {
+    if (journal.hasVanished()) {
+      vanished.accept(opening);
+      return;
+    }
     if (journal.status().state() != State.FAILED) {
       opening.tidyInherited(store);
     }

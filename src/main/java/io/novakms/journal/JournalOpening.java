@@ -21,7 +21,7 @@ import java.util.concurrent.Executor;
 /** The journal under one master secret, from the moment it begins to be read until it is closed. */
 final class JournalOpening {
   private static final Set<Problem> LASTING =
-      EnumSet.of(Problem.DAMAGED, Problem.LATER, Problem.UNREADABLE);
+      EnumSet.of(Problem.DAMAGED, Problem.LATER, Problem.UNREADABLE, Problem.HEAP);
 
   /** What to do with the files that are there. */
   enum Mode {
@@ -46,9 +46,11 @@ final class JournalOpening {
   private final SecretHash hash;
   private final Mode mode;
   private final Runnable nudged;
+  private final HeapLimit heap;
   private final CompletableFuture<Journal> done = new CompletableFuture<>();
   private volatile long records;
   private volatile boolean nudges;
+  private volatile boolean hasOthers;
   private volatile Throwable failure;
   private volatile InheritedJournals inherited;
   private volatile Journal journal;
@@ -64,7 +66,8 @@ final class JournalOpening {
    *
    * @param nudged called at the end where {@link #nudge} was called before
    */
-  JournalOpening(SecretHash hash, Mode mode, Runnable nudged) {
+  JournalOpening(SecretHash hash, Mode mode, HeapLimit heap, Runnable nudged) {
+    this.heap = heap;
     this.hash = hash;
     this.mode = mode;
     this.nudged = nudged;
@@ -115,6 +118,11 @@ final class JournalOpening {
     return done.copy();
   }
 
+  /** Returns whether there were journals of other wallets or of older generations. */
+  boolean hasOthers() {
+    return hasOthers;
+  }
+
   /** How many records were read by now. */
   long records() {
     return records;
@@ -153,6 +161,7 @@ final class JournalOpening {
     SegmentFiles own = new SegmentFiles(setup, self, secret);
     older = new OlderJournals(setup, self, secret, succession);
     inherited = new InheritedJournals(setup, succession);
+    hasOthers = Journal.whileClosed(setup, own::hasOthers);
     if (memory == Memory.DURABLE && Journal.whileClosed(setup, () -> own.numbers().isEmpty())) {
       source = Source.STORE;
       return Journal.open(setup, self, secret, change -> replay(change, store));
@@ -176,6 +185,7 @@ final class JournalOpening {
     store.beginReplay();
     Journal read = Journal.open(setup, self, secret, change -> replay(change, store));
     try {
+      heap.requireAllAdmitted();
       new UnwrittenRecords(store, read, scheduler).write();
       return read;
     } catch (RuntimeException e) {
@@ -204,7 +214,9 @@ final class JournalOpening {
   }
 
   private void replay(Change change, RecordsUnderSecret store) {
-    store.replay(change.app(), change.record());
+    if (heap.admits(change.record())) {
+      store.replay(change.app(), change.record());
+    }
     records++;
   }
 

@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import io.novakms.config.HeapShares;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -15,9 +16,15 @@ import java.util.random.RandomGenerator;
  * @param clock for the time of the last sync
  * @param segmentBytes the length of new segments, a multiple of 8, {@link #MIN_SEGMENT_BYTES} or
  *     more; a record must fit into one
+ * @param heap the heap that the records have to fit
  */
 public record JournalSetup(
-    Disk disk, Executor executor, RandomGenerator random, Clock clock, int segmentBytes) {
+    Disk disk,
+    Executor executor,
+    RandomGenerator random,
+    Clock clock,
+    int segmentBytes,
+    HeapShares heap) {
   /** The length of a segment where nothing asks for another. */
   public static final int SEGMENT_BYTES = 1 << 24;
 
@@ -33,6 +40,12 @@ public record JournalSetup(
   public static int segmentBytesFor(int valueBytes) {
     return Math.max(
         SEGMENT_BYTES, (valueBytes * 2 + MARGIN_BYTES) / Frame.ALIGNMENT * Frame.ALIGNMENT);
+  }
+
+  /** Creates a setup for the heap of this process. */
+  public JournalSetup(
+      Disk disk, Executor executor, RandomGenerator random, Clock clock, int segmentBytes) {
+    this(disk, executor, random, clock, segmentBytes, HeapShares.ofThisProcess());
   }
 
   /** Checks the length. */

@@ -35,6 +35,9 @@ final class JournalWriter {
   private long seal;
   private Segment sealed;
 
+  /** Changed only by the task that writes. */
+  private volatile Optional<JournalPosition> position;
+
   /**
    * Goes on behind what was loaded.
    *
@@ -46,6 +49,7 @@ final class JournalWriter {
     this.letGo = letGo;
     this.queue = new WriteQueue(loaded, setup.segmentBytes());
     this.seal = loaded.seal();
+    this.position = loaded.position();
   }
 
   /**
@@ -142,6 +146,17 @@ final class JournalWriter {
     change(() -> queue.keepIncarnation(number));
   }
 
+  /** See {@link Journal#position}. */
+  Optional<JournalPosition> position() {
+    return position;
+  }
+
+  /** See {@link Journal#hasVanished}; segments up to {@code released} may be missing. */
+  boolean hasVanished(long released) throws IOException {
+    return files.lacksAny(
+        ask(() -> queue.table().numbers()).stream().filter(number -> number > released).toList());
+  }
+
   JournalStatus status(Optional<JournalException> otherProblem, List<String> others) {
     return ask(() -> queue.status(otherProblem, others));
   }
@@ -205,6 +220,7 @@ final class JournalWriter {
       failAll(batch);
       return;
     }
+    advance(batch);
     Instant now = setup.clock().instant();
     change(
         () -> {
@@ -212,6 +228,25 @@ final class JournalWriter {
           queue.written(batch, now);
         });
     batch.forEach(frame -> frame.durable().complete(null));
+  }
+
+  private void advance(List<Pending> written) {
+    long incarnation = position.map(JournalPosition::incarnation).orElse(0L);
+    for (Pending frame : written) {
+      if (frame.kind() == FrameKind.INCARNATION) {
+        incarnation = IncarnationMark.decode(frame.plaintext()).incarnation();
+      }
+    }
+    if (incarnation > 0 && !written.isEmpty()) {
+      Pending last = written.get(written.size() - 1);
+      position =
+          Optional.of(
+              new JournalPosition(
+                  incarnation,
+                  files.generation(),
+                  last.segment().number(),
+                  last.offset() + last.size()));
+    }
   }
 
   /** Makes the next segment. One at a time. */

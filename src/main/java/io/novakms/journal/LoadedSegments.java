@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param incarnationSegment the segment that says so; 0 where none does
  * @param isWhole whether nothing was cut since that incarnation began
  * @param isRewritten whether it has the completion mark of a rewrite
+ * @param position how far it reaches; empty if no incarnation wrote to it
  */
 record LoadedSegments(
     TreeMap<Long, Long> segments,
@@ -26,4 +27,5 @@ record LoadedSegments(
     Optional<IncarnationMark> incarnation,
     long incarnationSegment,
     boolean isWhole,
-    boolean isRewritten) {}
+    boolean isRewritten,
+    Optional<JournalPosition> position) {}

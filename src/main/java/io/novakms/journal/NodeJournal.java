@@ -57,6 +57,8 @@ public final class NodeJournal {
   private final JournalMaintenance maintenance;
   private volatile JournalOpening current;
   private volatile boolean ended;
+  private volatile JournalListener listener = JournalListener.NONE;
+  private volatile Optional<JournalPosition> base = Optional.empty();
   private SecretHash aside;
   private boolean isOutdated;
 
@@ -98,7 +100,25 @@ public final class NodeJournal {
     this.opened = opened;
     this.maintenance =
         new JournalMaintenance(
-            () -> current, store, log, incarnations, scheduler, setup.executor());
+            () -> current, store, log, incarnations, scheduler, setup.executor(), this::vanished);
+  }
+
+  /** Reports to {@code next} from now on; to be called before the first tick. */
+  public void reportTo(JournalListener next) {
+    listener = next;
+  }
+
+  /** Returns how far the journal reached that this process found at its start, if it found one. */
+  public Optional<JournalPosition> base() {
+    return base;
+  }
+
+  /** Returns how far the journal in use reaches on the disk; empty while none is in use. */
+  public Optional<JournalPosition> position() {
+    return Optional.ofNullable(current)
+        .flatMap(JournalOpening::journal)
+        .filter(journal -> ended || log.isOf(journal))
+        .flatMap(Journal::position);
   }
 
   /**
@@ -200,6 +220,28 @@ public final class NodeJournal {
     return last == null ? CompletableFuture.completedFuture(null) : last.close(setup.executor());
   }
 
+  /** Refuses all records at once, and has the next tick write the journal anew from memory. */
+  private void vanished(JournalOpening opening) {
+    synchronized (this) {
+      if (ended || current != opening) {
+        return;
+      }
+      log.shut();
+      isOutdated = true;
+      // A store that lacks data replaces nothing: the new files may be a volume that mounted late.
+      if (!listener.isLost() && opening.rewriteState() != RewriteState.UNREAD) {
+        aside = opening.hash();
+      }
+    }
+    LOG.log(
+        Level.ERROR,
+        "files of the journal were removed from KMS_DATA_DIR, or replaced, while this node ran. It"
+            + " refuses writes until it has written the journal anew from memory. Do not restart it"
+            + " before it is ready, and find out what changed the directory");
+    listener.vanished();
+    opened.run();
+  }
+
   private static Optional<NotReady> loading(JournalOpening opening) {
     return Optional.of(
         new NotReady(
@@ -219,7 +261,12 @@ public final class NodeJournal {
   private JournalOpening begin(MasterSecret secret, JournalOpening former) {
     log.shut();
     isOutdated = false;
-    JournalOpening next = new JournalOpening(secret.hash(), mode(secret), opened);
+    JournalOpening next =
+        new JournalOpening(
+            secret.hash(),
+            mode(secret),
+            new HeapLimit(setup.heap(), () -> store.totals().bytes()),
+            opened);
     boolean isHandedOver = former != null && handOver(former, secret);
     usedBy = null;
     CompletableFuture<Boolean> isSealed =
@@ -283,6 +330,10 @@ public final class NodeJournal {
               store.under(secret.hash()),
               memory(isDurable),
               scheduler);
+      if (opening.mode() != Mode.AFRESH) {
+        base = base.or(journal::loadedPosition);
+        listener.found(secret.firstHash(), journal.loadedPosition(), opening.hasOthers());
+      }
       JournalStatus status = journal.status();
       LOG.log(Level.INFO, "read the journal: {0} records", status.loadedRecords());
       if (status.tornBytes() > 0) {
@@ -335,7 +386,7 @@ public final class NodeJournal {
 
   /** Unless the node ended, or the secret changed, while it was read. */
   private synchronized void use(Journal journal, JournalOpening opening) {
-    if (ended || current != opening) {
+    if (ended || current != opening || isOutdated) {
       return;
     }
     store.whileUnder(opening.hash(), () -> writeTo(journal, opening));

@@ -7,12 +7,17 @@ import io.novakms.journal.SegmentHeader.Purpose;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /** The segments of one identity as files of a disk. */
@@ -29,6 +34,9 @@ final class SegmentFiles {
   private final List<SecretHash> earlier;
   private final RandomGenerator random;
   private final int bytes;
+
+  /** The identities of the segments that this object has created and not deleted, by number. */
+  private final Map<Long, Object> created = new ConcurrentHashMap<>();
 
   /** The segments of the node with {@code wallet} under {@code secret}. */
   SegmentFiles(JournalSetup setup, Wallet wallet, MasterSecret secret) {
@@ -104,6 +112,36 @@ final class SegmentFiles {
     return disk.list().stream().anyMatch(name -> isSegment(name) && isUnderSecret(name));
   }
 
+  /** Returns whether another wallet, or an older generation of this secret, has a segment. */
+  boolean hasOthers() throws IOException {
+    return disk.list().stream()
+        .filter(name -> isSegment(name) && !name.startsWith(identity.filePrefix()))
+        .anyMatch(
+            name -> isUnderSecret(name) || earlier.stream().anyMatch(one -> isUnder(one, name)));
+  }
+
+  /** Returns whether one of the segments with these numbers was removed or replaced. */
+  boolean lacksAny(List<Long> expected) throws IOException {
+    try {
+      Set<String> names = new HashSet<>(disk.list());
+      for (long number : expected) {
+        Object file = created.get(number);
+        if (!names.contains(name(number))
+            || file != null && !disk.identity(name(number)).equals(Optional.of(file))) {
+          return true;
+        }
+      }
+      return false;
+    } catch (NoSuchFileException e) {
+      return true;
+    }
+  }
+
+  /** Returns the generation of the master secret that seals the segments. */
+  int generation() {
+    return earlier.size();
+  }
+
   /** Returns whether this identity has a segment, finished or not. */
   boolean hasAnyFile() throws IOException {
     return disk.list().stream().anyMatch(name -> name.startsWith(identity.filePrefix()));
@@ -161,6 +199,7 @@ final class SegmentFiles {
     DiskFile file = prepare(name(number) + UNFINISHED, header.encoded());
     disk.rename(name(number) + UNFINISHED, name(number));
     disk.sync();
+    disk.identity(name(number)).ifPresent(found -> created.put(number, found));
     return new Segment(name(number), header, file, key);
   }
 
@@ -221,6 +260,7 @@ final class SegmentFiles {
   /** Deletes the segment {@code number}; it may come back until the disk is synced. */
   void delete(long number) throws IOException {
     disk.delete(name(number));
+    created.remove(number);
   }
 
   /** Gives all that there are names that begin with {@code former-} and {@code atMs}. */

@@ -1,5 +1,6 @@
 package io.novakms.journal;
 
+import java.util.List;
 import java.util.TreeMap;
 
 /** Which segments there are. Guarded by the journal's lock. */
@@ -64,6 +65,11 @@ final class SegmentTable {
   void release(long number) {
     bytes -= bytesByNumber.remove(number);
     released++;
+  }
+
+  /** Returns the numbers of all segments. */
+  List<Long> numbers() {
+    return List.copyOf(bytesByNumber.keySet());
   }
 
   int count() {

@@ -45,6 +45,10 @@ public enum Reason {
   JOURNAL_UNUSABLE("journal_unusable"),
   /** Only a journal of an earlier generation exists, and no operator has allowed reading it. */
   JOURNAL_NEEDS_CONSENT("journal_needs_consent"),
+  /** This node has had a journal, and finds none or an old copy. */
+  JOURNAL_LOST("journal_lost"),
+  /** Another process with this node's keys answers at the registered URL. */
+  DUPLICATE_NODE("duplicate_node"),
   /** This node made the master secret, and no other member has it yet. */
   AWAITING_COPY("awaiting_copy"),
   /** No peer gave a snapshot of the data yet. */

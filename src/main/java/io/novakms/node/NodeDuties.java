@@ -20,6 +20,7 @@ import io.novakms.sync.claim.Claims;
 import io.novakms.sync.claim.CreateOnlyKeys;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.membership.MembershipChange;
+import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.repair.Repair;
 import java.time.Duration;
@@ -45,6 +46,8 @@ public record NodeDuties(
     Claims claims,
     LedgerSweeper ledgers,
     OpeningConditions conditions,
+    JournalLoss journalLoss,
+    ProcessWatch process,
     ExpirySweeper expiry,
     StaleData stale,
     DeltaPush push,
@@ -74,6 +77,7 @@ public record NodeDuties(
             // Step 1: discover the members.
             new Duty(NOT_A_MEMBER, "hand over the records", this::handOverOnce),
             new Duty(NOT_A_MEMBER, "note the absence", t -> stale.removed(t.members())),
+            new Duty(MEMBER, "read the journal's note", t -> journalLoss.load()),
             new Duty(MEMBER, "end an outage", t -> grace.chainRead(t.members())),
             new Duty(MEMBER, "probe the peers", t -> health.refresh(t.members())),
             new Duty(MEMBER, "learn the chain's id", t -> outage.learnChainIdSoon()),
@@ -81,17 +85,20 @@ public record NodeDuties(
 
             // Steps 2 and 3: verify this node, and check the master secret. Claims come before the
             // opening conditions, because a claim that this node forgot blocks the others' writes.
+            new Duty(SECRET_VERIFIED, "check the registered URL", this::checkUrl),
             new Duty(SECRET_VERIFIED, "read the membership", this::readMembership),
             new Duty(SECRET_VERIFIED, "settle claims", t -> claims.tick(t.secret(), t.members())),
             new Duty(SECRET_VERIFIED, "delete ended ledgers", t -> ledgers.tick(t.secret())),
             new Duty(SECRET_VERIFIED, "exchange recent callers", this::exchangeCallers),
             new Duty(SECRET_VERIFIED, "complete the origin records", this::completeOrigins),
             new Duty(SECRET_VERIFIED, "load the journal and a snapshot", this::catchUp),
+            new Duty(SECRET_VERIFIED, "note the journal's position", this::notePosition),
 
             // Steps 4 and 5: open the gate, and push.
             new Duty(READY, "delete expired records", t -> expiry.run()),
             new Duty(READY, "note the presence", t -> stale.member(t.members())),
             new Duty(READY, "push changes", t -> t.summarize(push.push(t.secret(), t.members()))),
+            new Duty(READY, "exchange journal positions", this::exchangePositions),
             new Duty(READY, "pull from older nodes", t -> legacy.pull(t.secret(), t.members())),
             new Duty(READY, "compare and repair", t -> repair.run(t.secret(), t.members())),
             new Duty(READY, "advance a membership change", this::advanceMembership),
@@ -107,6 +114,20 @@ public record NodeDuties(
     if (tick.wasMember()) {
       handOver.run();
     }
+  }
+
+  private void checkUrl(TickFindings tick) {
+    tick.require(() -> process.duplicate(tick.secret(), tick.members()));
+  }
+
+  private void notePosition(TickFindings tick) {
+    if (tick.missing().isEmpty()) {
+      journalLoss.notePosition(tick.secret());
+    }
+  }
+
+  private void exchangePositions(TickFindings tick) {
+    process.exchangePositions(tick.secret(), tick.members());
   }
 
   private void readMembership(TickFindings tick) {

@@ -1,5 +1,6 @@
 package io.novakms.node;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.handover.Handovers;
 import io.novakms.journal.NodeJournal;
 import io.novakms.peer.PeerCache;
@@ -12,6 +13,7 @@ import io.novakms.secret.SecretStanding;
 import io.novakms.secret.rotation.RotationStatus;
 import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
+import io.novakms.sync.process.OwnProcess;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.tee.Tee;
 import java.net.URI;
@@ -40,6 +42,8 @@ public final class NodeObserver {
   private final NodeVitals vitals;
   private final Clock clock;
   private volatile CertificateStatus certificates = CertificateStatus.NONE;
+  private volatile Optional<OwnProcess> process = Optional.empty();
+  private volatile Optional<JournalLoss> loss = Optional.empty();
   private volatile Supplier<RotationStatus> rotation = () -> RotationStatus.NONE;
   private volatile Supplier<SecretStanding> standing = () -> SecretStanding.UNKNOWN;
 
@@ -87,6 +91,27 @@ public final class NodeObserver {
   public void watch(Rotations rotations, SecretContinuity continuity) {
     standing = continuity::standing;
     rotation = rotations::status;
+  }
+
+  /** Reports on {@code own} and {@code journalLoss} from now on. */
+  public void watch(OwnProcess own, JournalLoss journalLoss) {
+    process = Optional.of(own);
+    loss = Optional.of(journalLoss);
+  }
+
+  /** See {@link OwnProcess#prove}. */
+  public Optional<ObjectNode> proveProcess(String challenge) {
+    return process.flatMap(own -> own.prove(challenge));
+  }
+
+  /** See {@link OwnProcess#urlProblem}. */
+  public Optional<String> urlProblem() {
+    return process.flatMap(OwnProcess::urlProblem);
+  }
+
+  /** See {@link JournalLoss#problem}. */
+  public Optional<String> dataProblem() {
+    return loss.flatMap(JournalLoss::problem);
   }
 
   /** The state now. */

@@ -6,6 +6,7 @@ import io.novakms.peer.PeerSet;
 import io.novakms.secret.SecondHolder;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.legacy.LegacyMembers;
+import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.snapshot.SnapshotPull;
 import java.util.Optional;
 
@@ -20,6 +21,8 @@ public final class OpeningConditions {
   private final Optional<NodeJournal> journal;
   private final SecondHolder second;
   private final SnapshotPull pull;
+  private final JournalLoss loss;
+  private final ProcessWatch process;
   private final WarmUp warmUp;
 
   /**
@@ -34,12 +37,16 @@ public final class OpeningConditions {
       Optional<NodeJournal> journal,
       SecondHolder second,
       SnapshotPull pull,
+      JournalLoss loss,
+      ProcessWatch process,
       WarmUp warmUp) {
     this.members = members;
     this.stale = stale;
     this.journal = journal;
     this.second = second;
     this.pull = pull;
+    this.loss = loss;
+    this.process = process;
     this.warmUp = warmUp;
   }
 
@@ -54,8 +61,9 @@ public final class OpeningConditions {
                 journal.flatMap(
                     own ->
                         own.missing(secret.secret(), () -> stale.withUnreadJournal(secret, peers))))
+        .or(() -> process.introduce(secret, peers))
         .or(() -> second.missing(secret, peers))
-        .or(() -> pull.missing(secret, peers))
+        .or(() -> loss.missingSnapshot(secret, peers))
         .or(warmUp::missing);
   }
 }

@@ -284,7 +284,8 @@ public final class CatchUp {
   private void refresh() {
     long now = incarnations.incarnation();
     if (now != incarnation) {
-      boolean wasCreated = created;
+      // Another process with this wallet may have acknowledged writes since the secret was created.
+      boolean wasCreated = created && !incarnations.wasSuperseded();
       startOver(now);
       created = wasCreated;
       isCaughtUp = wasCreated || incarnations.isComplete(now);

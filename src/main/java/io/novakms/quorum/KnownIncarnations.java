@@ -57,6 +57,8 @@ public final class KnownIncarnations implements IncarnationKeeper {
   private long savedAtMs;
   private boolean hasBegun;
   private volatile boolean requiresCaughtUpMembers;
+  private volatile boolean hasLostJournal;
+  private volatile boolean wasSuperseded;
 
   /**
    * Begins an incarnation that ends with the process. No other has been known yet.
@@ -150,6 +152,7 @@ public final class KnownIncarnations implements IncarnationKeeper {
           before.others().join(reported).only((member, incarnation) -> isOtherMember.test(member));
       long named = Math.max(before.named(), reported.of(wallet));
       IncarnationState after = before.after(others, named);
+      wasSuperseded |= before.named() == before.incarnation() && named > before.named();
       if (after.incarnation() > before.incarnation() || !others.equals(before.others())) {
         become(after);
       } else {
@@ -221,7 +224,26 @@ public final class KnownIncarnations implements IncarnationKeeper {
 
   /** Returns what {@link #requireCaughtUpMembers} has set. */
   boolean requiresCaughtUpMembers() {
-    return requiresCaughtUpMembers;
+    return requiresCaughtUpMembers || hasLostJournal;
+  }
+
+  /**
+   * Sets whether this node has lost a journal. It then catches up only from enough members that
+   * have caught up, since the others may have lost their copies too.
+   */
+  public void setLostJournal(boolean isLost) {
+    hasLostJournal = isLost;
+  }
+
+  /** Ends the present incarnation, and any that the journal would continue. */
+  public synchronized void end() {
+    IncarnationState now = current();
+    become(now.after(now.others(), Math.max(clock.millis(), now.incarnation() + 1)));
+  }
+
+  /** Returns whether members have ended an incarnation that they knew this process to be in. */
+  boolean wasSuperseded() {
+    return wasSuperseded;
   }
 
   @Override

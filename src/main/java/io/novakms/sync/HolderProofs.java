@@ -87,7 +87,7 @@ public final class HolderProofs {
   }
 
   /** Returns this node's secret, if its hash has been verified. */
-  Optional<VerifiedSecret> secret() {
+  public Optional<VerifiedSecret> secret() {
     return challenge.secret();
   }
 

@@ -5,6 +5,7 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
+import io.novakms.secret.rotation.Candidate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -49,6 +50,7 @@ public final class SealedSecretFile implements SealedSecrets {
 
   private final Pkcs12 file;
   private final SealedCandidateFile candidates;
+  private final JournalNoteFile note;
 
   /**
    * The file beside {@code keystore}.
@@ -58,6 +60,7 @@ public final class SealedSecretFile implements SealedSecrets {
   public SealedSecretFile(Path keystore, String password) {
     this.file = new Pkcs12(beside(keystore), password, REMEDY);
     this.candidates = new SealedCandidateFile(keystore, password);
+    this.note = new JournalNoteFile(keystore);
   }
 
   /** Where the secrets are of the node that has its keys in {@code keystore}. */
@@ -110,6 +113,17 @@ public final class SealedSecretFile implements SealedSecrets {
   @Override
   public synchronized void keepCandidates(List<Candidate> kept) {
     candidates.write(kept);
+  }
+
+  @Override
+  public Optional<String> journalNote() throws IOException {
+    return note.read();
+  }
+
+  @Override
+  public void keepJournalNote(String line) throws IOException {
+    note.write(line);
+    file.syncDirectory();
   }
 
   private Optional<MasterSecret> read(

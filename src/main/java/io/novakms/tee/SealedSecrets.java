@@ -2,6 +2,7 @@ package io.novakms.tee;
 
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -77,4 +78,19 @@ public interface SealedSecrets {
    * @throws TeeException if they cannot be written, or the former ones cannot be read
    */
   void keepCandidates(List<Candidate> candidates);
+
+  /**
+   * Returns the text that {@link #keepJournalNote} stored last; empty if there is none.
+   *
+   * @throws IOException if it can't be read
+   */
+  default Optional<String> journalNote() throws IOException {
+    return Optional.empty();
+  }
+
+  /**
+   * Stores a line about the node's journal with the secrets, where it outlives the journal's disk.
+   * The line is not secret. When this returns, it outlives a loss of power.
+   */
+  default void keepJournalNote(String line) throws IOException {}
 }

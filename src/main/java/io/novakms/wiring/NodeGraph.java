@@ -34,6 +34,7 @@ import io.novakms.node.DrainSwitch;
 import io.novakms.node.Duties;
 import io.novakms.node.Gate;
 import io.novakms.node.Heartbeat;
+import io.novakms.node.JournalLoss;
 import io.novakms.node.Maintenance;
 import io.novakms.node.NodeDuties;
 import io.novakms.node.NodeObserver;
@@ -67,6 +68,7 @@ import io.novakms.sync.ExpirySweeper;
 import io.novakms.sync.SyncService;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.repair.Repair;
@@ -132,6 +134,7 @@ public final class NodeGraph implements AutoCloseable {
   private final ReplicationGraph replication;
   private final BudgetGraph budgets;
   private final StaleData stale;
+  private final JournalLoss journalLoss;
   private final WarmUp warmUp;
 
   // The node.
@@ -194,6 +197,14 @@ public final class NodeGraph implements AutoCloseable {
     PeerGraph.Local local = new PeerGraph.Local(tee, crypto, envelopes, secret, handovers);
     PeerGraph calls = new PeerGraph(config, world, local, http, peers, peerClocks);
     this.transport = calls.transport;
+    ProcessGraph processes =
+        new ProcessGraph(
+            config,
+            world,
+            tee,
+            storage,
+            disk,
+            new ProcessGraph.Connections(http, urls, peers, calls));
     this.health =
         new PeerHealthMonitor(
             transport, scheduler, ticker, clock, config.peers().cacheTtl(), PROBES_AT_ONCE);
@@ -244,7 +255,7 @@ public final class NodeGraph implements AutoCloseable {
                 this::tickSoon),
             new ReplicationGraph.Cluster(
                 peers,
-                transport,
+                processes.fence,
                 calls.proofs,
                 health,
                 storage.incarnations,
@@ -270,6 +281,16 @@ public final class NodeGraph implements AutoCloseable {
             storage.forgetting,
             disk);
 
+    this.journalLoss =
+        new JournalLoss(
+            new JournalLoss.Parts(
+                tee,
+                storage.journal,
+                storage.log,
+                storage.incarnations,
+                replication.catchUp,
+                replication.pull));
+    storage.journal.ifPresent(journal -> journal.reportTo(journalLoss));
     this.warmUp = new WarmUp(config.http().warmUp(), ticker, this::tickSoon);
     this.clocks =
         new ClockSkewMonitor(
@@ -279,7 +300,7 @@ public final class NodeGraph implements AutoCloseable {
             config.chain().confirmations(),
             peerClocks::offsets,
             peerClocks::provenOffsets);
-    Duties duties = duties(world).list();
+    Duties duties = duties(world, processes).list();
     NodeTick tick =
         new NodeTick(
             registry.chain,
@@ -333,6 +354,7 @@ public final class NodeGraph implements AutoCloseable {
                     ::wei),
             clock);
     observer.watch(rotation.rotations, secrets.continuity);
+    observer.watch(processes.own, journalLoss);
     metrics
         .watch(observer, gate, config)
         .watch(clocks)
@@ -349,7 +371,9 @@ public final class NodeGraph implements AutoCloseable {
     }
   }
 
-  private NodeDuties duties(World world) {
+  private NodeDuties duties(World world, ProcessGraph processes) {
+    ProcessWatch process =
+        new ProcessWatch(processes.own, processes.fence, processes.positions, replication.context);
     OpeningConditions conditions =
         new OpeningConditions(
             replication.legacy,
@@ -357,6 +381,8 @@ public final class NodeGraph implements AutoCloseable {
             storage.journal,
             secrets.secondHolder,
             replication.pull,
+            journalLoss,
+            process,
             warmUp);
     return new NodeDuties(
         grace.period,
@@ -366,6 +392,8 @@ public final class NodeGraph implements AutoCloseable {
         replication.keptClaims,
         budgets.sweeper,
         conditions,
+        journalLoss,
+        process,
         new ExpirySweeper(storage.store, scheduler),
         stale,
         replication.push,
@@ -440,6 +468,11 @@ public final class NodeGraph implements AutoCloseable {
   /** Monotonic time. */
   public Ticker ticker() {
     return ticker;
+  }
+
+  /** Knows whether this node has lost its journal, and takes an operator's consent to that. */
+  public JournalLoss journalLoss() {
+    return journalLoss;
   }
 
   /** Wall time. */
@@ -736,6 +769,7 @@ public final class NodeGraph implements AutoCloseable {
     stopOrWarn(replication.push::stop);
     stopOrWarn(replication.repair::stop);
     stopOrWarn(this::closeJournal);
+    stopOrWarn(journalLoss::note);
     stopOrWarn(http::close);
     stopOrWarn(registry.chain::close);
     stopOrWarn(custody::destroy);

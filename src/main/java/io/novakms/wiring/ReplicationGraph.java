@@ -22,7 +22,6 @@ import io.novakms.node.ReplicationSnapshot;
 import io.novakms.peer.HolderStatement;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
-import io.novakms.peer.PeerTransport;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.registry.RegisteredApps;
@@ -51,6 +50,7 @@ import io.novakms.sync.membership.Departures;
 import io.novakms.sync.membership.KnownMemberships;
 import io.novakms.sync.membership.MembershipChange;
 import io.novakms.sync.membership.MembershipGossip;
+import io.novakms.sync.process.ProcessFence;
 import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.repair.ReceivedRecords;
@@ -85,7 +85,7 @@ public final class ReplicationGraph {
   /** What this node knows of the cluster, and how it reaches the members. */
   record Cluster(
       PeerCache peers,
-      PeerTransport transport,
+      ProcessFence transport,
       HolderProofs proofs,
       PeerHealthMonitor health,
       KnownIncarnations incarnations,
@@ -251,7 +251,7 @@ public final class ReplicationGraph {
     Map<String, SyncHandler> handlers =
         recordHandlers(config, store, cluster.incarnations(), clock);
     handlers.put(MembershipReport.TYPE, membership::answer);
-    handlers.replaceAll((type, handler) -> gossip.around(handler));
+    handlers.replaceAll((type, handler) -> cluster.transport().around(gossip.around(handler)));
     handlers.putAll(secretHandlers);
     Function<VerifiedSecret, HolderStatement.State> state =
         secret ->

@@ -53,6 +53,7 @@ class RoomOrderTest {
           "sync.lookup",
           "sync.claim",
           "sync.membership",
+          "sync.process",
           "budget",
           "node",
           "metrics",

@@ -222,6 +222,7 @@ class ConsoleRouteTest extends ServedNode {
             "secrets",
             "batches",
             "cluster",
+            "problems",
             "vitals");
     assertThat(state.at("/gate/open").booleanValue()).isFalse();
     assertThat(state.at("/gate/reason").textValue()).isEqualTo("starting");

@@ -2,6 +2,7 @@ package io.novakms.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.novakms.config.HeapShares;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.AppId;
 import io.novakms.model.NotReady;
@@ -55,6 +56,11 @@ final class JournaledNode {
 
   /** One with {@code wallet}, which begins {@code incarnation}, where it is {@code nowMs}. */
   JournaledNode(SimulatedDisk disk, Wallet wallet, long incarnation, long nowMs) {
+    this(disk, wallet, incarnation, nowMs, HeapShares.ofThisProcess());
+  }
+
+  /** As above, in a process with {@code heap}. */
+  JournaledNode(SimulatedDisk disk, Wallet wallet, long incarnation, long nowMs, HeapShares heap) {
     Clock clock = Clock.fixed(Instant.ofEpochMilli(nowMs), ZoneOffset.UTC);
     this.store = new DataStore(() -> wallet, LIMITS, clock, clock, new Random(3), log);
     this.incarnations = new RecordingKeeper(incarnation);
@@ -62,7 +68,7 @@ final class JournaledNode {
     Random salts = new Random(disk.operations());
     this.journal =
         new NodeJournal(
-            new JournalSetup(disk, threads.disk, salts, clock, Fixtures.SEGMENT_BYTES),
+            new JournalSetup(disk, threads.disk, salts, clock, Fixtures.SEGMENT_BYTES, heap),
             () -> wallet,
             store,
             log,

@@ -95,7 +95,7 @@ final class AppWork {
 
   private void go() {
     while (!over) {
-      Machine node = chance.oneOf(cluster.machines());
+      Machine node = chance.oneOf(cluster.accidents().addressable());
       int choice = chance.below(100);
       if (!hasWallet) {
         put(node, wallet, 0);

@@ -54,6 +54,7 @@ final class Cluster {
   private final List<Violation> violations = new ArrayList<>();
   private final MistypedRecords records;
   private final Disturbances disturbances;
+  private final Accidents accidents;
   private final Duration lease;
   private final Watch watch = new Watch(this);
   private final Releases releases = new Releases(this);
@@ -114,6 +115,7 @@ final class Cluster {
     }
     this.disturbances =
         new Disturbances(plan, this, faults, network, chain, providers, world, chance.of("events"));
+    this.accidents = new Accidents(this, faults, world, chance.of("accidents"));
     this.records = new MistypedRecords(chain, world, chance.of("records"));
     machines.forEach(machine -> machine.onTaken(disturbances::answered));
   }
@@ -191,6 +193,7 @@ final class Cluster {
       }
       new BackupWork(this, history, world, apps.get(0)::isOver).begin();
       world.after(Duration.ofSeconds(90), disturbances::begin);
+      world.after(Duration.ofSeconds(90), accidents::begin);
       if (!Releases.areMixed()) {
         // A member that nothing can be sent to leaves misses undecided for as long as that lasts.
         records.begin(machines);
@@ -200,6 +203,7 @@ final class Cluster {
       end();
     } finally {
       machines.stream().filter(Machine::isRunning).forEach(machine -> machine.process().kill());
+      accidents.stopClone();
       apps.forEach(app -> app.client().process().kill());
       legacy.forEach(member -> member.process().kill());
       world.kill();
@@ -240,6 +244,7 @@ final class Cluster {
     legacyEnds.forEach(Runnable::run);
     faults.end();
     disturbances.end();
+    accidents.end();
     records.end();
     network.mendAll();
     machines.forEach(machine -> machine.clock().setOffset(Duration.ZERO));
@@ -464,6 +469,10 @@ final class Cluster {
     return disturbances;
   }
 
+  Accidents accidents() {
+    return accidents;
+  }
+
   private void uncaught(Process process, RuntimeException thrown) {
     if (!process.name().startsWith("node-")) {
       throw thrown;
@@ -504,9 +513,11 @@ final class Cluster {
                         || History.has(History.contents(machine), key, write))
             .count();
     held += legacy.stream().filter(member -> member.holds(key, write)).count();
+    held += accidents.mayCount(write.node) ? 1 : 0;
     if (held < replicas) {
       broken(
-          "kept", key.place() + ": " + write + " is held by " + held + ", and not by " + replicas);
+          machines.contains(write.node) ? "kept" : "noticed",
+          key.place() + ": " + write + " is held by " + held + ", and not by " + replicas);
     }
     kept(write, replicas);
     if (!write.node.isRunning() || write.node.incarnations() != write.incarnation) {
@@ -538,6 +549,7 @@ final class Cluster {
         if (write.node == machine
             && write.isDone()
             && write.journalled
+            && !machine.hasLostJournalOf(write.incarnation)
             && machine.keepsJournal()
             && write.wallet.equals(machine.wallet())
             && !(write.ttlMs > 0 && plan.hasSmallQuota())
@@ -587,7 +599,7 @@ final class Cluster {
             machines.stream()
                 .filter(machine -> chain.members().contains(machine.wallet()))
                 .toList());
-    if (plan.bounded()) {
+    if (plan.bounded() && !accidents.hasDestroyedTheOnlyCopy()) {
       lost.forEach(what -> broken("kept", what + " was lost, although few lost their memory"));
     }
   }

@@ -107,7 +107,7 @@ final class Disturbances {
         .forEach(machine -> machine.process().slow(plan.slowness()));
   }
 
-  private void every(Faults.Kind kind, Runnable event) {
+  void every(Faults.Kind kind, Runnable event) {
     double inAnHour = faults.rate(kind);
     if (inAnHour > 0 && !over) {
       world.after(
@@ -137,7 +137,7 @@ final class Disturbances {
     }
   }
 
-  private Optional<Machine> victim() {
+  Optional<Machine> victim() {
     return one(victims());
   }
 
@@ -160,7 +160,7 @@ final class Disturbances {
   }
 
   /** As {@link #victims}, or the sole machine, where all that it has is in its journal. */
-  private List<Machine> restartable() {
+  List<Machine> restartable() {
     Machine first = cluster.machines().get(0);
     if (cluster.machines().size() > 1) {
       return victims();
@@ -169,7 +169,7 @@ final class Disturbances {
     return keepsAll ? List.of(first) : List.of();
   }
 
-  private void weaken(Machine machine, Duration time) {
+  void weaken(Machine machine, Duration time) {
     long end = cluster.now() + time.plusSeconds(60 + 3L * plan.longestSyncSeconds()).toNanos();
     weakUntil.merge(machine, end, Math::max);
   }

@@ -44,7 +44,12 @@ final class Faults {
     HASH_RESET,
     HASH_CHANGED,
     UPGRADE,
-    ENCLAVES_LOST;
+    ENCLAVES_LOST,
+    // Accidents of an operator, also by how many there are in an hour.
+    CLONE,
+    OLD_COPY,
+    JOURNAL_REMOVED,
+    JOURNAL_MISSING;
 
     /** Whether its rate is a probability, and not a number of events in an hour. */
     boolean isOfOneMessage() {

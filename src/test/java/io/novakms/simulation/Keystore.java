@@ -4,6 +4,7 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
+import io.novakms.secret.rotation.Candidate;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ final class Keystore implements SealedSecrets {
   private final CryptoProviders crypto;
   private List<Map.Entry<byte[], byte[]>> candidates = List.of();
   private boolean isUnreadable;
+  private Optional<String> note = Optional.empty();
 
   /** An empty keystore; {@code crypto} derives keys from what it gives. */
   Keystore(CryptoProviders crypto) {
@@ -28,6 +30,7 @@ final class Keystore implements SealedSecrets {
   void clear() {
     secrets.clear();
     candidates = List.of();
+    note = Optional.empty();
   }
 
   /** Returns the keystore of a machine that has a disk. */
@@ -92,5 +95,23 @@ final class Keystore implements SealedSecrets {
     requireReadable();
     secrets.keySet().removeIf(secret::continues);
     secrets.put(secret.hash(), InsecureSecretAccess.bytes(secret));
+  }
+
+  @Override
+  public Optional<String> journalNote() {
+    return note;
+  }
+
+  @Override
+  public void keepJournalNote(String line) {
+    note = Optional.of(line);
+  }
+
+  /** Replaces all files with copies of those of {@code other}. */
+  void overwriteWith(Keystore other) {
+    secrets.clear();
+    secrets.putAll(other.secrets);
+    candidates = other.candidates;
+    note = other.note;
   }
 }

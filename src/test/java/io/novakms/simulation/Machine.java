@@ -60,6 +60,12 @@ final class Machine implements Network.Host {
   private int incarnations;
   private long startedAt;
 
+  /** Whether the files of the present process's journal were removed while it ran. */
+  private boolean wasJournalRemoved;
+
+  /** The last process whose journal an accident has destroyed; 0 if there is none. */
+  private int journalLostIn;
+
   Machine(
       int number,
       KmsConfig config,
@@ -196,6 +202,58 @@ final class Machine implements Network.Host {
                 former,
                 (one, other) -> one.updatedAtMs() >= other.updatedAtMs() ? one : other));
     journalled = keepsJournal() ? all : Map.of();
+    if (wasJournalRemoved
+        && (!disk.hasJournal() || node.journal().orElseThrow().position().isEmpty())) {
+      loseJournal();
+    }
+    wasJournalRemoved = false;
+  }
+
+  /** Removes the data directory's files under the running process. */
+  void removeJournal() {
+    timeline.trace("the journal of " + name + " is removed");
+    wasJournalRemoved = true;
+    disk.removeAll();
+  }
+
+  /** Records that the journal of the processes so far is gone. */
+  void loseJournal() {
+    journalled = Map.of();
+    journalLostIn = incarnations;
+  }
+
+  /** Returns whether an accident has destroyed the journal of its process with this number. */
+  boolean hasLostJournalOf(int incarnation) {
+    return incarnation <= journalLostIn;
+  }
+
+  /** Returns whether a process after the one with this number has served apps. */
+  boolean hasOpenedSince(int incarnation) {
+    return openedIn > incarnation || incarnations > incarnation && isOpen();
+  }
+
+  /** Returns a machine at another address, with the same keys and copies of all files. */
+  Machine copy(int number) {
+    Machine copy =
+        new Machine(
+            number,
+            config,
+            other,
+            timeline,
+            network,
+            providers,
+            audit,
+            chance.of("copy " + number),
+            slowness);
+    copy.keys = keys;
+    copy.restoreFrom(this);
+    return copy;
+  }
+
+  /** Replaces the data directory and the files beside the keystore with those of {@code source}. */
+  void restoreFrom(Machine source) {
+    disk.overwriteWith(source.disk);
+    keystore.ifPresent(own -> own.overwriteWith(source.keystore.orElseThrow()));
   }
 
   /** Gives it other keys, for its next process, which finds what is on the disk. */

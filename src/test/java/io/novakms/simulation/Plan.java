@@ -74,7 +74,7 @@ record Plan(
     for (Faults.Kind kind : Faults.Kind.values()) {
       double most = kind == Faults.Kind.PROVIDER_PARTIAL ? MOST_PARTIAL : MOST_MESSAGES;
       // A kind that came later draws numbers of its own, so that each seed stays what it was.
-      Chance own = kind == Faults.Kind.ENCLAVES_LOST ? chance.of(kind.name()) : chance;
+      Chance own = kind.compareTo(Faults.Kind.ENCLAVES_LOST) >= 0 ? chance.of(kind.name()) : chance;
       double rate = kind.isOfOneMessage() ? own.spread(0.001, most) : own.spread(0.5, 20);
       if (!calm && own.once(likely)) {
         rates.put(kind, rate);

@@ -60,6 +60,23 @@ final class SparseDisk implements Disk {
     durableNames = new TreeMap<>(names);
   }
 
+  /** Removes all files. Those that are open can still be written, as on a real file system. */
+  void removeAll() {
+    names.clear();
+    durableNames = new TreeMap<>();
+  }
+
+  /** Returns a disk with copies of all files. */
+  SparseDisk copy() {
+    SparseDisk copy = new SparseDisk(chance.of("copy"));
+    copy.overwriteWith(this);
+    return copy;
+  }
+
+  boolean hasJournal() {
+    return names.keySet().stream().anyMatch(name -> name.matches("journal-.*\\.segment"));
+  }
+
   /** Has no room for new files, and maybe to overwrite any, or has it again. */
   void setFull(boolean isFull) {
     full = isFull;
@@ -154,6 +171,9 @@ final class SparseDisk implements Disk {
   @Override
   public void rename(String from, String to) throws IOException {
     change();
+    if (!names.containsKey(from)) {
+      throw new IOException("no such file");
+    }
     names.put(to, names.remove(from));
   }
 

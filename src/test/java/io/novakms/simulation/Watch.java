@@ -106,7 +106,8 @@ final class Watch {
           case CLOCK_SKEW ->
               cluster.plan().rates().containsKey(Faults.Kind.CLOCK_JUMP)
                   || cluster.plan().rates().containsKey(Faults.Kind.CLOCK_DRIFT);
-          case TEE_KEY_MISMATCH, TEE_UNREACHABLE, INTERNAL_ERROR -> false;
+          case TEE_KEY_MISMATCH, TEE_UNREACHABLE, INTERNAL_ERROR, DUPLICATE_NODE -> false;
+          case JOURNAL_LOST -> cluster.accidents().hasTouchedJournalOf(machine);
           case HASH_REFUSED ->
               cluster.plan().rates().containsKey(Faults.Kind.HASH_RESET) || wasHashJustSet();
           case AWAITING_BOOTSTRAP -> cluster.hashesShownLately().contains(Optional.empty());

@@ -24,13 +24,19 @@ import java.util.function.Function;
  */
 final class WithoutMemberships implements Substitutes {
   private static final List<String> FIELDS =
-      List.of("membership_digest", "memberships", "without_claims", HolderStatement.FIELD);
+      List.of(
+          "membership_digest", "memberships", "without_claims", "process", HolderStatement.FIELD);
 
   @Override
   public Map<String, SyncHandler> handlers(Map<String, SyncHandler> real) {
     Map<String, SyncHandler> earlier = new HashMap<>(real);
     earlier.remove(MembershipReport.TYPE);
-    earlier.replaceAll((type, handler) -> request -> handler.answer(request).remove(FIELDS));
+    earlier.replaceAll(
+        (type, handler) ->
+            request -> {
+              ((ObjectNode) request.inner()).remove("process");
+              return handler.answer(request).remove(FIELDS);
+            });
     return earlier;
   }
 

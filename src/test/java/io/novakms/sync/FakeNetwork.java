@@ -142,7 +142,14 @@ public final class FakeNetwork {
         (peer, body, mac, time) ->
             peer.fault().isPresent()
                 ? CompletableFuture.failedFuture(PeerFaults.of(Fault.UNREACHABLE))
-                : send(from, peer.wallet(), body, mac.orElseThrow()));
+                : send(from, peer.wallet(), withoutProcess(body), mac.orElseThrow()));
+  }
+
+  /** This network has no URLs at which a process could be confirmed; the simulation has them. */
+  private static ObjectNode withoutProcess(ObjectNode body) {
+    ObjectNode rest = JsonNodeFactory.instance.objectNode().setAll(body);
+    rest.remove("process");
+    return rest;
   }
 
   /** How {@code from} asks for a status. */

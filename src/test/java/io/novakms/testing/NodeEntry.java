@@ -109,7 +109,10 @@ public final class NodeEntry {
   private Response route(PeerHttp.Request request, HttpServletRequest received) {
     String path = request.url().getPath();
     if (path.equals("/status")) {
-      return Response.ok(status.status()).build();
+      String query = request.url().getQuery();
+      return Response.ok(
+              status.status(query == null ? null : query.substring("challenge=".length())))
+          .build();
     }
     if (path.equals("/.well-known/cluster-key")) {
       return Response.ok(clusterKey.clusterKey()).build();

@@ -80,7 +80,7 @@ final class ClusterStatusCommand extends Subcommand {
             .put("wallet", member.wallet().address())
             .put("url", member.url())
             .put("state", member.state())
-            .put("problem", member.problem().isEmpty() ? null : member.problem());
+            .put("problem", member.trouble().orElse(null));
     json.put("consent_command", member.consentCommand().orElse(null));
     json.put("grace_left_ms", member.graceLeft().map(Duration::toMillis).orElse(null));
     json.set("version", status.path("node").get("version"));

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the node at a registered URL says about itself.
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
  */
 record MemberReport(Wallet wallet, String url, JsonNode status, String problem) {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int NOT_FOUND = 404;
 
   /** Returns {@code url} in the form in which nodes compare URLs. */
   static URI baseOf(URI url) {
@@ -44,7 +46,11 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
       PeerHttp.Answer response =
           transport.send(PeerHttp.Request.get(URI.create(url + "/status")), TIMEOUT);
       if (response.status() != PeerHttp.Head.OK) {
-        return silent(wallet, url.toString(), "HTTP " + response.status());
+        String hint =
+            response.status() == NOT_FOUND
+                ? ": the registered URL does not lead to a node. Check the context root and any proxy"
+                : "";
+        return silent(wallet, url.toString(), "HTTP " + response.status() + hint);
       }
       String body = new String(response.body(), StandardCharsets.UTF_8);
       return new MemberReport(wallet, url.toString(), StrictJson.value(body), "");
@@ -120,6 +126,19 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
     return isRunning() && reason.equals(Reason.JOURNAL_NEEDS_CONSENT.code())
         ? Optional.of("nova-kms node read-older-journal --node " + url)
         : Optional.empty();
+  }
+
+  /** Returns why it gave no status, or else what it reports about its URL and its data. */
+  Optional<String> trouble() {
+    return Optional.of(
+            Stream.of(problem, reported("url_problem"), reported("data_problem"))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining(". ")))
+        .filter(text -> !text.isEmpty());
+  }
+
+  private String reported(String field) {
+    return isRunning() ? status.path("node").path(field).asText("") : "";
   }
 
   /** Returns the state in a few words. */

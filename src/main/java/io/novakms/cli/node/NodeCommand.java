@@ -126,7 +126,8 @@ public final class NodeCommand {
     @Parameters(
         arity = "1..*",
         paramLabel = "WALLET",
-        description = "The members' wallets, or 'awaited' for all that the node waits for.")
+        description =
+            "The members' wallets, 'awaited' for all that the node waits for, or 'self' to accept the loss of the node's own journal.")
     private List<String> wallets;
 
     @Override

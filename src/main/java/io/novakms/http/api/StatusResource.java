@@ -1,18 +1,22 @@
 package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.audit.AuditLog;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.LogOutput;
 import io.novakms.http.guard.PubliclyLimited;
 import io.novakms.node.NodeObserver;
+import io.novakms.peer.ProcessProbe;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
+import java.util.Optional;
 
 /** {@code GET /status}: what this node knows and does, for peers and for people. */
 @ApplicationScoped
@@ -37,14 +41,28 @@ public class StatusResource {
     this.audit = audit;
   }
 
-  /** The status now. No peer, chain or TEE is asked for it. */
+  /** The status now, with a proof of this process if the request has a {@code challenge}. */
   @GET
+  public JsonNode status(@QueryParam("challenge") String challenge) {
+    Optional<ObjectNode> proof = Optional.ofNullable(challenge).flatMap(observer::proveProcess);
+    ObjectNode status = (ObjectNode) status();
+    proof.ifPresent(field -> status.set(ProcessProbe.FIELD, field));
+    return status;
+  }
+
+  /** The status now. No peer, chain or TEE is asked for it. */
   public JsonNode status() {
     Facts logs =
         new Facts()
             .with("audit", log(audit.status()))
             .with("general", log(LogContext.output().status()));
-    return StatusResponse.of(observer.snapshot(), config.chain()).with("log", logs).json();
+    JsonNode status =
+        StatusResponse.of(observer.snapshot(), config.chain()).with("log", logs).json();
+    status
+        .withObjectProperty("node")
+        .put("url_problem", observer.urlProblem().orElse(null))
+        .put("data_problem", observer.dataProblem().orElse(null));
+    return status;
   }
 
   private static Facts log(LogOutput.Status status) {

@@ -29,6 +29,7 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.Status;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * {@code /console/}: a page that shows this node and its cluster to people. It only reads, and
@@ -112,6 +113,9 @@ public class ConsoleResource {
     Optional<Totals> requests =
         showsTraffic ? Optional.of(metrics.requests().recent()) : Optional.empty();
     return ConsoleResponse.of(observer.snapshot(), config, metrics)
+        .with(
+            "problems",
+            Stream.concat(observer.urlProblem().stream(), observer.dataProblem().stream()).toList())
         .with("vitals", ConsoleVitals.of(observer.vitals(), observer.certificates(), requests))
         .json();
   }

@@ -53,6 +53,7 @@ public final class Repair {
   // All guarded by the lock of this object.
   private final Map<Wallet, PeerRepair> peers = new TreeMap<>();
   private long seenOpenings;
+  private long seenIncarnation;
   private boolean stopped;
 
   /**
@@ -175,7 +176,12 @@ public final class Repair {
     peers.values().stream()
         .filter(peer -> peer.session != null)
         .forEach(peer -> peer.session.checkTime(now));
-    if (openings.getAsLong() != seenOpenings) {
+    // An incarnation that begins while the gate is open must not wait a whole interval to catch up.
+    long incarnation = catchUp.incarnation();
+    boolean startsOver =
+        seenIncarnation != 0 && incarnation != seenIncarnation && !catchUp.status().isCaughtUp();
+    seenIncarnation = incarnation;
+    if (openings.getAsLong() != seenOpenings || startsOver) {
       seenOpenings = openings.getAsLong();
       peers.values().forEach(peer -> peer.demand(now));
     }

@@ -68,6 +68,7 @@ public final class SnapshotPull {
   // The secret under which this node has all data; null while it has not.
   private volatile SecretHash completeUnder;
   private volatile boolean reliesOnOthers;
+  private volatile boolean hasLostJournal;
   private SecretHash under;
 
   /**
@@ -129,6 +130,11 @@ public final class SnapshotPull {
     reliesOnOthers = relies;
   }
 
+  /** Sets whether this node has lost a journal, which has the effect of {@link #relyOnOthers}. */
+  public void setLostJournal(boolean isLost) {
+    hasLostJournal = isLost;
+  }
+
   private Optional<NotReady> alone(Supplier<Optional<NotReady>> work) {
     if (!attempts.tryAcquire(attemptTime)) {
       boolean isInterrupted = Thread.currentThread().isInterrupted();
@@ -146,7 +152,7 @@ public final class SnapshotPull {
     if (completeUnder != null) {
       return Optional.empty();
     }
-    if (peers.isAlone() && !reliesOnOthers) {
+    if (peers.isAlone() && !reliesOnOthers && !hasLostJournal) {
       return open(Level.INFO, "no snapshot is needed: the registry lists no other member");
     }
     sources.retain(peers);
@@ -161,7 +167,7 @@ public final class SnapshotPull {
       return open(
           Level.WARNING, "opens without a snapshot: an operator declared the other members lost");
     }
-    if (reliesOnOthers) {
+    if (reliesOnOthers || hasLostJournal) {
       return peers.isAlone()
           ? awaiting(
               "this node set its data aside because other members had caught up, and the"

@@ -1,0 +1,195 @@
+package io.novakms.sync.process;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.JournalPosition;
+import io.novakms.journal.NodeJournal;
+import io.novakms.model.KmsException;
+import io.novakms.model.NotReady;
+import io.novakms.model.Reason;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.peer.PeerSet;
+import io.novakms.peer.ProcessProbe;
+import io.novakms.peer.UrlPolicy;
+import io.novakms.quorum.KnownIncarnations;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.process.OwnUrl.Target;
+import java.lang.System.Logger.Level;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * This process among all that may have its keys: its id, and whether it may count for its wallet.
+ *
+ * <p>A process is <em>cleared</em> if it answers at the registered URL. One that does not, as with
+ * a mistyped URL, may be a copy whose original is down. It is cleared once it has caught up in a
+ * new incarnation, because enough members then know that the original's incarnation is over. An
+ * enclave is always cleared, since its keys can't be copied. Thread-safe.
+ */
+public final class OwnProcess {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.node");
+  private static final Duration PROBE_INTERVAL = Duration.ofMinutes(1);
+
+  /** For how long a tick waits for the first probe, so that a copy does not open at all. */
+  private static final Duration FIRST_WAIT = Duration.ofSeconds(1);
+
+  private final Parts parts;
+  private final String id;
+  private final OwnUrl url;
+  private volatile boolean isCaughtUpAnew;
+  private volatile Optional<String> problem = Optional.empty();
+
+  // Used only by the tick.
+  private CompletableFuture<Void> probing;
+  private String checkedUrl = "";
+  private long probedAt;
+
+  /** The parts of the node; {@code journal} is empty if it keeps none. */
+  public record Parts(
+      Supplier<Wallet> self,
+      boolean inEnclave,
+      ProcessProbe probe,
+      UrlPolicy urls,
+      Supplier<Optional<VerifiedSecret>> secret,
+      Optional<NodeJournal> journal,
+      KnownIncarnations incarnations,
+      Scheduler scheduler,
+      Ticker ticker) {}
+
+  /** Creates the process, with a random id. */
+  public OwnProcess(Parts parts) {
+    this.parts = parts;
+    this.id = parts.probe().newToken();
+    this.url = new OwnUrl(id, parts.ticker());
+  }
+
+  /**
+   * Answers the challenge of a {@link ProcessProbe}; empty while the master secret is not verified.
+   *
+   * @throws KmsException BAD_REQUEST if the challenge is malformed
+   */
+  public Optional<ObjectNode> prove(String challenge) {
+    if (!ProcessProbe.TOKEN.matcher(challenge).matches()) {
+      throw new KmsException(
+          KmsException.Kind.BAD_REQUEST, "'challenge' must be 32 hex digits in lower case");
+    }
+    return parts
+        .secret()
+        .get()
+        .map(secret -> ProcessProbe.proof(parts.self().get(), id, challenge, secret.syncMac()));
+  }
+
+  /** Returns why the registered URL does not lead to this process; empty unless that is known. */
+  public Optional<String> urlProblem() {
+    return problem;
+  }
+
+  /** Checks the registered URL if that is due, and returns why this process must stay closed. */
+  Optional<NotReady> check(VerifiedSecret secret, PeerSet members) {
+    url.retain(members);
+    String registered = members.self().map(self -> self.instance().url()).orElse("");
+    if (!registered.equals(checkedUrl)) {
+      checkedUrl = registered;
+      url.reset();
+    }
+    Optional<URI> address = usable(registered);
+    address.ifPresent(found -> probe(found, secret));
+    String shown = "the registered URL" + address.map(found -> " " + found).orElse("");
+    if (isDuplicate()) {
+      String detail =
+          "another process with this node's keys answers at "
+              + shown
+              + ". Only that one counts. Stop this copy; to use it instead, stop the other one and"
+              + " let the URL lead here";
+      report(Optional.of(detail), Level.ERROR);
+      return Optional.of(new NotReady(Reason.DUPLICATE_NODE, detail));
+    }
+    Optional<String> fault = url.lastingFault();
+    report(
+        fault.map(
+            why ->
+                shown
+                    + " does not lead to this node: "
+                    + why
+                    + ". Check the context root, the port and any proxy, or run 'nova-kms registry update'"),
+        Level.WARNING);
+    if (fault.isPresent() && url.says(Verdict.UNCONFIRMED) && isContinued()) {
+      parts.incarnations().end();
+    }
+    isCaughtUpAnew = !isContinued() && parts.incarnations().hasCaughtUp();
+    return Optional.empty();
+  }
+
+  private Optional<URI> usable(String registered) {
+    try {
+      return Optional.of(parts.urls().check(registered));
+    } catch (IllegalArgumentException e) {
+      // The list of peers reports a malformed URL, and a private one must not be contacted.
+
+      return Optional.empty();
+    }
+  }
+
+  private void probe(URI address, VerifiedSecret secret) {
+    boolean isFirst = probing == null;
+    boolean isSettled = url.target() == Target.THIS_PROCESS && !url.says(Verdict.DUPLICATE);
+    long now = parts.ticker().nanos();
+    if (isFirst || probing.isDone() && (!isSettled || now - probedAt >= PROBE_INTERVAL.toNanos())) {
+
+      probedAt = now;
+      probing =
+          parts.probe().ask(address, parts.self().get(), secret.syncMac()).thenAccept(url::sighted);
+    }
+    if (isFirst) {
+      Waits.atMost(FIRST_WAIT, probing, parts.scheduler());
+    }
+  }
+
+  private void report(Optional<String> now, Level level) {
+    if (!now.equals(problem)) {
+      LOG.log(
+          now.isPresent() ? level : Level.INFO,
+          "{0}",
+          now.orElse("the registered URL no longer leads elsewhere"));
+      problem = now;
+    }
+  }
+
+  /** Returns whether this process is in the incarnation that it found in its journal. */
+  boolean isContinued() {
+    return parts
+        .journal()
+        .flatMap(NodeJournal::base)
+        .filter(base -> base.incarnation() == parts.incarnations().incarnation())
+        .isPresent();
+  }
+
+  boolean isDuplicate() {
+    return !parts.inEnclave() && url.target() == Target.ANOTHER_PROCESS;
+  }
+
+  void heard(Wallet member, Verdict verdict) {
+    url.heard(member, verdict);
+  }
+
+  /** Returns whether the members' verdicts are needed at every tick. */
+  boolean isInQuestion() {
+    return isDuplicate() || url.says(Verdict.UNCONFIRMED) || url.seesSomethingElse();
+  }
+
+  ProcessStatement statement() {
+    Target target = url.target();
+    boolean isCleared =
+        parts.inEnclave()
+            || target == Target.THIS_PROCESS
+            || target != Target.ANOTHER_PROCESS && isCaughtUpAnew;
+    Optional<JournalPosition> position = parts.journal().flatMap(NodeJournal::position);
+    return new ProcessStatement(
+        id, isCleared, parts.journal().flatMap(NodeJournal::base), position);
+  }
+}

@@ -1,0 +1,111 @@
+package io.novakms.sync.process;
+
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.peer.PeerSet;
+import io.novakms.peer.ProcessProbe.Sighting;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Whether this node's registered URL leads to this process. The node's own probe decides if it
+ * finds a process. Many nodes can't reach their own public address, so otherwise the members'
+ * verdicts do. Thread-safe.
+ */
+final class OwnUrl {
+  /** A server may still be starting, so a URL counts as wrong only after this time. */
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final Duration VERDICT_LIFETIME = Duration.ofMinutes(5);
+
+  private static final Sighting UNTRIED = Sighting.silence("this node has not tried it");
+
+  private final String id;
+  private final Ticker ticker;
+
+  // Guarded by the lock of this object.
+  private final Map<Wallet, Heard> verdicts = new HashMap<>();
+  private Sighting seen = UNTRIED;
+  private boolean isInDoubt;
+  private long doubtSince;
+
+  private record Heard(Verdict verdict, long at) {}
+
+  /** Where the URL leads. */
+  enum Target {
+    THIS_PROCESS,
+    ANOTHER_PROCESS,
+    /** Something else answers there, or no member reaches it. */
+    NOWHERE,
+    UNKNOWN
+  }
+
+  OwnUrl(String id, Ticker ticker) {
+    this.id = id;
+    this.ticker = ticker;
+  }
+
+  /** Forgets everything, because another URL is registered now. */
+  synchronized void reset() {
+    seen = UNTRIED;
+    verdicts.clear();
+    isInDoubt = false;
+  }
+
+  synchronized void sighted(Sighting sighting) {
+    seen = sighting;
+  }
+
+  synchronized void heard(Wallet member, Verdict verdict) {
+    verdicts.put(member, new Heard(verdict, ticker.nanos()));
+  }
+
+  /** Drops the verdicts that are old, or come from former members. */
+  synchronized void retain(PeerSet members) {
+    long now = ticker.nanos();
+    verdicts
+        .entrySet()
+        .removeIf(
+            one ->
+                !members.mayBePeer(one.getKey())
+                    || now - one.getValue().at() > VERDICT_LIFETIME.toNanos());
+  }
+
+  synchronized Target target() {
+    if (seen.process().isPresent()) {
+      return seen.shows(id) ? Target.THIS_PROCESS : Target.ANOTHER_PROCESS;
+    }
+    if (says(Verdict.REACHED)) {
+      return Target.THIS_PROCESS;
+    }
+    if (says(Verdict.DUPLICATE)) {
+      return Target.ANOTHER_PROCESS;
+    }
+    return seen.isAnswered() || !verdicts.isEmpty() ? Target.NOWHERE : Target.UNKNOWN;
+  }
+
+  /**
+   * Returns whether this node's own probe got a response that was not from a process of its wallet.
+   */
+  synchronized boolean seesSomethingElse() {
+    return seen.isAnswered() && seen.process().isEmpty();
+  }
+
+  /** Returns whether the latest verdict of some member is {@code verdict}. */
+  synchronized boolean says(Verdict verdict) {
+    return verdicts.values().stream().anyMatch(heard -> heard.verdict() == verdict);
+  }
+
+  /** Returns why the URL is wrong, once every call for half a minute has found that. */
+  synchronized Optional<String> lastingFault() {
+    boolean wasInDoubt = isInDoubt;
+    isInDoubt = target() == Target.NOWHERE;
+    doubtSince = wasInDoubt ? doubtSince : ticker.nanos();
+    if (!isInDoubt || ticker.nanos() - doubtSince < PATIENCE.toNanos()) {
+      return Optional.empty();
+    }
+    return Optional.of(seen.isAnswered() ? seen.detail() : "no other member reaches it there");
+  }
+}

@@ -1,0 +1,252 @@
+package io.novakms.sync.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.SyncMac;
+import io.novakms.journal.JournalPosition;
+import io.novakms.message.ClaimPageRequest;
+import io.novakms.message.ClaimRequest;
+import io.novakms.message.LookupRequest;
+import io.novakms.message.MembershipReport;
+import io.novakms.message.RepairRequest;
+import io.novakms.message.SnapshotPageRequest;
+import io.novakms.message.SnapshotRequest;
+import io.novakms.model.KmsException;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
+import io.novakms.model.Wallet;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerException;
+import io.novakms.peer.PeerException.Fault;
+import io.novakms.peer.PeerSet;
+import io.novakms.peer.PeerStatus;
+import io.novakms.peer.PeerTransport;
+import io.novakms.peer.ProcessProbe;
+import io.novakms.peer.Removal;
+import io.novakms.sync.SyncHandler;
+import io.novakms.sync.SyncRequest;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Adds a {@link ProcessStatement} to requests and responses, and passes on only those of the
+ * process that counts for its wallet. Requests go to the registered URL, so a copy elsewhere can
+ * enter a majority only by its own requests. Messages without a statement pass. Thread-safe.
+ */
+public final class ProcessFence implements PeerTransport {
+  private static final String VERDICT = "verdict";
+  private static final String REFUSED = "refused";
+  private static final Duration PROBE_WAIT = Duration.ofSeconds(2);
+
+  /** The requests with which a process catches up. It counts itself in none of them. */
+  private static final Set<String> CATCHING_UP =
+      Set.of(
+          SnapshotRequest.TYPE,
+          SnapshotPageRequest.TYPE,
+          RepairRequest.TYPE,
+          ClaimPageRequest.TYPE,
+          MembershipReport.TYPE);
+
+  /** The requests whose responses can confirm that a key has no value. */
+  private static final Set<String> CONFIRMING =
+      Set.of(
+          LookupRequest.TYPE,
+          ClaimRequest.CLAIM,
+          ClaimRequest.LEDGER_CLAIM,
+          RepairRequest.TYPE,
+          SnapshotPageRequest.TYPE);
+
+  private final PeerTransport transport;
+  private final OwnProcess own;
+  private final MemberPositions positions;
+  private final Parts parts;
+  private final Map<Wallet, MemberProcess> members = new ConcurrentHashMap<>();
+
+  /** The position that each member has last accepted from this process. */
+  private final Map<Wallet, JournalPosition> told = new ConcurrentHashMap<>();
+
+  private volatile boolean isIntroduced;
+
+  /** What the fence needs to probe a member's URL. */
+  public record Parts(
+      Supplier<PeerSet> peers, ProcessProbe probe, Scheduler scheduler, Ticker ticker) {}
+
+  /** Wraps {@code transport}. */
+  public ProcessFence(
+      PeerTransport transport, OwnProcess own, MemberPositions positions, Parts parts) {
+    this.transport = transport;
+    this.own = own;
+    this.positions = positions;
+    this.parts = parts;
+  }
+
+  /** Returns a handler that passes a request to {@code handler} only if its process counts. */
+  public SyncHandler around(SyncHandler handler) {
+    return request -> {
+      Optional<ProcessStatement> sender = ProcessStatement.of(request.inner());
+      Optional<Peer> peer = parts.peers().get().peer(request.caller());
+      if (sender.isEmpty() || peer.isEmpty()) {
+        return answer(handler, request);
+      }
+      Verdict verdict = judge(peer.get(), sender.get(), request.secret().syncMac());
+      if (verdict.counts()) {
+        positions.accept(request.caller(), sender.get());
+      }
+      boolean passes =
+          verdict.counts()
+              || verdict == Verdict.UNCONFIRMED
+                  && CATCHING_UP.contains(request.inner().path("type").asText());
+      ObjectNode response =
+          passes ? answer(handler, request) : JsonNodeFactory.instance.objectNode();
+      own.statement().addTo(response).put(VERDICT, verdict.word()).put(REFUSED, !passes);
+      return response;
+    };
+  }
+
+  private ObjectNode answer(SyncHandler handler, SyncRequest request) {
+    // A member that knows the journal to be old must be heard before any absence is confirmed.
+    if (!isIntroduced
+        && own.isContinued()
+        && CONFIRMING.contains(request.inner().path("type").asText())) {
+      throw new KmsException(
+          KmsException.Kind.UNAVAILABLE, "this node has just started: try again");
+    }
+    return handler.answer(request);
+  }
+
+  private Verdict judge(Peer peer, ProcessStatement sender, SyncMac mac) {
+    MemberProcess member = member(peer);
+    Optional<String> atUrl = member.probe(sender.id(), () -> probe(peer, mac)).flatMap(this::await);
+    return member.judge(sender, atUrl);
+  }
+
+  private CompletableFuture<ProcessProbe.Sighting> probe(Peer peer, SyncMac mac) {
+    return peer.address()
+        .map(url -> parts.probe().ask(url, peer.wallet(), mac))
+        .orElseGet(
+            () ->
+                CompletableFuture.completedFuture(
+                    ProcessProbe.Sighting.silence("it has no usable URL")));
+  }
+
+  private Optional<String> await(MemberProcess.Probing probing) {
+    Duration left = PROBE_WAIT.minusNanos(parts.ticker().nanos() - probing.startedAt());
+    if (!left.isNegative()) {
+      Waits.atMost(left, probing.result(), parts.scheduler());
+    }
+    return Optional.ofNullable(probing.result().getNow(null))
+        .flatMap(ProcessProbe.Sighting::process);
+  }
+
+  private MemberProcess member(Peer peer) {
+    return members.computeIfAbsent(peer.wallet(), wallet -> new MemberProcess(parts.ticker()));
+  }
+
+  /** Returns whether the members have had their chance to object to this process's journal. */
+  boolean isIntroduced() {
+    return isIntroduced;
+  }
+
+  void introduced() {
+    isIntroduced = true;
+  }
+
+  /** Returns whether {@code peer} runs a release that keeps positions, and lacks this node's. */
+  boolean lacksPosition(Peer peer) {
+    JournalPosition known = told.get(peer.wallet());
+    return known != null && own.statement().position().filter(known::isBefore).isPresent();
+  }
+
+  /** Forgets former members. */
+  void retain(PeerSet peers) {
+    members.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
+    told.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
+  }
+
+  @Override
+  public CompletableFuture<PeerStatus> status(Peer peer) {
+    return transport.status(peer);
+  }
+
+  @Override
+  public Optional<PeerStatus> confirmed(Peer peer, PeerStatus status) {
+    return transport.confirmed(peer, status);
+  }
+
+  @Override
+  public CompletableFuture<Removal> removal(Peer peer, long block) {
+    return transport.removal(peer, block);
+  }
+
+  @Override
+  public CompletableFuture<JsonNode> sync(
+      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
+    return exchange(peer, body, request -> transport.sync(peer, request, mac, deadline));
+  }
+
+  @Override
+  public CompletableFuture<JsonNode> syncFromWorker(
+      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
+    return exchange(peer, body, request -> transport.syncFromWorker(peer, request, mac, deadline));
+  }
+
+  @Override
+  public CompletableFuture<JsonNode> syncProven(
+      Peer peer, Function<String, ObjectNode> body, Duration deadline) {
+    return transport.syncProven(peer, body, deadline);
+  }
+
+  private CompletableFuture<JsonNode> exchange(
+      Peer peer, ObjectNode body, Function<ObjectNode, CompletableFuture<JsonNode>> send) {
+    MemberProcess member = member(peer);
+    long askedAt = parts.ticker().nanos();
+    ProcessStatement sent = own.statement();
+    ObjectNode request = JsonNodeFactory.instance.objectNode().setAll(body);
+    sent.addTo(request);
+    CompletableFuture<JsonNode> call = send.apply(request);
+    CompletableFuture<JsonNode> result =
+        call.thenApply(
+            response -> {
+              Optional<ProcessStatement> responder = ProcessStatement.of(response);
+              if (responder.isEmpty()) {
+                told.remove(peer.wallet());
+                return response;
+              }
+              requireCounted(peer, member, responder.get(), askedAt);
+              readVerdict(peer, sent, response.path(ProcessStatement.FIELD));
+              return response;
+            });
+    result.whenComplete((response, failure) -> call.cancel(true));
+    return result;
+  }
+
+  private void requireCounted(
+      Peer peer, MemberProcess member, ProcessStatement responder, long askedAt) {
+    if (!member.answered(responder.id(), askedAt)) {
+      throw new PeerException(Fault.UNREACHABLE, "another process has taken its place");
+    }
+    if (!positions.accept(peer.wallet(), responder)) {
+      throw new PeerException(Fault.UNREACHABLE, "its journal is an old copy");
+    }
+  }
+
+  private void readVerdict(Peer peer, ProcessStatement sent, JsonNode field) {
+    Optional<Verdict> verdict = Verdict.of(field.path(VERDICT).asText());
+    verdict.ifPresent(given -> own.heard(peer.wallet(), given));
+    if (field.path(REFUSED).booleanValue()) {
+      throw new PeerException(
+          Fault.UNREACHABLE, "it does not find this process at this node's registered URL");
+    }
+    verdict
+        .filter(Verdict::counts)
+        .flatMap(counts -> sent.position())
+        .ifPresent(at -> told.put(peer.wallet(), at));
+  }
+}

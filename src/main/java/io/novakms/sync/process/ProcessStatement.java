@@ -1,0 +1,45 @@
+package io.novakms.sync.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.journal.JournalPosition;
+import io.novakms.peer.ProcessProbe;
+import java.util.Optional;
+
+/**
+ * The field {@code process} of sealed requests and responses, which identifies their sender.
+ *
+ * @param id random, and new with each start
+ * @param isCleared whether it may count even if the receiver can't reach its URL
+ * @param base how far the journal reached that it found at its start
+ * @param position how far its journal reaches now; empty while none is in use
+ */
+record ProcessStatement(
+    String id,
+    boolean isCleared,
+    Optional<JournalPosition> base,
+    Optional<JournalPosition> position) {
+  static final String FIELD = "process";
+
+  /** Reads the field; empty if {@code message} has none, as in releases before 1.4.0. */
+  static Optional<ProcessStatement> of(JsonNode message) {
+    JsonNode field = message.path(FIELD);
+    return Optional.of(field.path("id").asText())
+        .filter(id -> ProcessProbe.TOKEN.matcher(id).matches())
+        .map(
+            id ->
+                new ProcessStatement(
+                    id,
+                    field.path("cleared").booleanValue(),
+                    JournalPosition.parse(field.path("base").asText()),
+                    JournalPosition.parse(field.path("position").asText())));
+  }
+
+  /** Adds the field to {@code message}, and returns the field. */
+  ObjectNode addTo(ObjectNode message) {
+    ObjectNode field = message.putObject(FIELD).put("id", id).put("cleared", isCleared);
+    base.ifPresent(found -> field.put("base", found.toString()));
+    position.ifPresent(now -> field.put("position", now.toString()));
+    return field;
+  }
+}

@@ -1,0 +1,99 @@
+package io.novakms.sync.process;
+
+import io.novakms.message.DeltaRequest;
+import io.novakms.message.DeltaResponse;
+import io.novakms.message.RecordData;
+import io.novakms.model.NotReady;
+import io.novakms.model.Wallet;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerSet;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.SyncContext;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The periodic work against copies of a node. It tells members of this process by a push without
+ * records, which every release answers. Not thread-safe: only the tick uses it.
+ */
+public final class ProcessWatch {
+  /** For how long a starting node waits for the members' objections to its journal. */
+  private static final Duration INTRODUCTION = Duration.ofSeconds(3);
+
+  private final OwnProcess own;
+  private final ProcessFence fence;
+  private final MemberPositions positions;
+  private final SyncContext context;
+  private final Map<Wallet, CompletableFuture<?>> underWay = new HashMap<>();
+
+  /** Creates a watch; the transport of {@code context} must pass through {@code fence}. */
+  public ProcessWatch(
+      OwnProcess own, ProcessFence fence, MemberPositions positions, SyncContext context) {
+    this.own = own;
+    this.fence = fence;
+    this.positions = positions;
+    this.context = context;
+  }
+
+  /** Returns why this process must stay closed; empty unless another one answers at its URL. */
+  public Optional<NotReady> duplicate(VerifiedSecret secret, PeerSet peers) {
+    fence.retain(peers);
+    underWay.values().removeIf(CompletableFuture::isDone);
+    if (own.isInQuestion()) {
+      peers.peers().forEach(peer -> announce(peer, secret));
+    }
+    return own.check(secret, peers);
+  }
+
+  /**
+   * Lets the members object if this process continues an incarnation, once and in bounded time. The
+   * journal must be open.
+   *
+   * @return as {@link #duplicate}
+   */
+  public Optional<NotReady> introduce(VerifiedSecret secret, PeerSet peers) {
+    if (fence.isIntroduced()) {
+      return Optional.empty();
+    }
+    if (own.isContinued()) {
+      underWay.clear();
+      CompletableFuture<?>[] all =
+          peers.peers().stream()
+              .map(peer -> announce(peer, secret))
+              .toArray(CompletableFuture<?>[]::new);
+      Waits.atMost(INTRODUCTION, CompletableFuture.allOf(all), context.scheduler());
+    }
+    fence.introduced();
+    return own.isDuplicate() ? own.check(secret, peers) : Optional.empty();
+  }
+
+  /** Tells the members how far this node's journal reaches, and stores how far theirs do. */
+  public void exchangePositions(VerifiedSecret secret, PeerSet peers) {
+    peers.peers().stream().filter(fence::lacksPosition).forEach(peer -> announce(peer, secret));
+    positions.save(peers);
+  }
+
+  private CompletableFuture<?> announce(Peer peer, VerifiedSecret secret) {
+    return underWay.computeIfAbsent(peer.wallet(), wallet -> push(peer, secret));
+  }
+
+  private CompletableFuture<?> push(Peer peer, VerifiedSecret secret) {
+    DeltaRequest empty =
+        new DeltaRequest(
+            Optional.of(context.self().get()),
+            RecordData.of(List.of()),
+            false,
+            context.catchUp().reported());
+    return context
+        .tryAsk(peer, empty.toJson(), secret, context.requestTime())
+        .thenAccept(
+            response ->
+                DeltaResponse.of(response, 0, peer.wallet())
+                    .view()
+                    .ifPresent(context.catchUp()::learn));
+  }
+}

@@ -1,0 +1,23 @@
+package io.novakms.sync.process;
+
+import io.novakms.model.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/** Waits for results that are recorded elsewhere when they arrive. */
+final class Waits {
+  private Waits() {}
+
+  /** Returns when {@code work} has ended in any way, or {@code time} has passed. */
+  static void atMost(Duration time, CompletableFuture<?> work, Scheduler scheduler) {
+    try {
+      scheduler.await(work, time);
+    } catch (TimeoutException | ExecutionException e) {
+      // The caller goes on with what is known.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.novakms.tee;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/** The file {@code KEYSTORE.journal}, which holds {@link SealedSecrets#journalNote}. */
+final class JournalNoteFile {
+  private static final int MAX_BYTES = 512;
+
+  private final Path path;
+
+  JournalNoteFile(Path keystore) {
+    this.path = keystore.toAbsolutePath().resolveSibling(keystore.getFileName() + ".journal");
+  }
+
+  Optional<String> read() throws IOException {
+    try (InputStream in = Files.newInputStream(path)) {
+      return Optional.of(new String(in.readNBytes(MAX_BYTES), StandardCharsets.US_ASCII).strip());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Replaces the file, so that a crash leaves the old line or the new one. */
+  void write(String line) throws IOException {
+    Path draft = Files.createTempFile(path.getParent(), "." + path.getFileName(), ".new");
+    try {
+      Files.writeString(draft, line + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+      Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+}
