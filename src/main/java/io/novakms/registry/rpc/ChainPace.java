@@ -15,6 +15,8 @@ public record ChainPace(BigInteger id, boolean minesOnDemand, Optional<Duration>
   /** Timestamps have whole seconds, so an interval of a quarter of a second needs many blocks. */
   private static final int SAMPLE_BLOCKS = 200;
 
+  private static final Duration MAX_LIMITED = Duration.ofSeconds(16);
+
   /**
    * Measures the chain behind {@code rpc} from the timestamps of two blocks, without waiting for a
    * new one.
@@ -51,7 +53,9 @@ public record ChainPace(BigInteger id, boolean minesOnDemand, Optional<Duration>
   private static ChainBlock block(JsonRpc rpc, String number) {
     try {
       return ChainBlock.translate(
-          rpc.result(rpc.call(RpcCall.of("eth_getBlockByNumber", number, false))));
+          rpc.result(
+              RateLimitRetry.ask(
+                  rpc, RpcCall.of("eth_getBlockByNumber", number, false), MAX_LIMITED)));
     } catch (UnreadableException e) {
       throw new ChainException(rpc.name() + " returned no usable block: " + e.getMessage(), e);
     }

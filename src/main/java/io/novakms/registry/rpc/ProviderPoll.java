@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -34,6 +36,9 @@ public final class ProviderPoll {
   private final Scheduler scheduler;
   private final Duration time;
   private final Ticker ticker;
+
+  /** The providers whose limit is in the log, and that have not answered since. */
+  private final Set<Provider> limited = ConcurrentHashMap.newKeySet();
 
   /**
    * A poll of {@code providers}.
@@ -114,10 +119,16 @@ public final class ProviderPoll {
     }
   }
 
-  private static <T> Reply<T> reply(Provider provider, Function<Provider, T> question) {
+  private <T> Reply<T> reply(Provider provider, Function<Provider, T> question) {
     try {
-      return new Reply<>(provider.name(), Optional.of(question.apply(provider)), Optional.empty());
+      T answer = question.apply(provider);
+      limited.remove(provider);
+      return new Reply<>(provider.name(), Optional.of(answer), Optional.empty());
     } catch (ChainException e) {
+      // No reading fails while a majority answers, so nothing else would report it.
+      if (e instanceof ProviderLimitException && limited.add(provider)) {
+        LOG.log(Level.WARNING, "{0}", e.getMessage());
+      }
       return new Reply<>(provider.name(), Optional.empty(), Optional.of(e));
     } catch (RuntimeException e) {
       // The outermost entry of this task: no caller would see the exception.

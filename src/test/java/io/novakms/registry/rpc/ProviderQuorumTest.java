@@ -10,10 +10,12 @@ import io.novakms.model.KmsException;
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.ChainSnapshot;
 import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.RealReply;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.registry.SkippedPauses;
 import io.novakms.registry.Structs;
 import io.novakms.registry.Web3Chain;
+import io.novakms.testing.LogLines;
 import io.novakms.transport.RpcHttp;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.net.URI;
@@ -141,6 +143,24 @@ class ProviderQuorumTest {
 
     // It would take its time-out of 10 s for each of three requests.
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(9));
+  }
+
+  @Test
+  void exhaustedQuotaOfOneProviderIsLoggedOnceAlthoughTheOthersSuffice() {
+    nodes.get(0).follow(RealReply.meaning("quota").findFirst().orElseThrow()::to);
+
+    try (LogLines log = new LogLines("io.novakms.registry")) {
+      // This question waits for every provider, and a reading only for a majority.
+      chain.chainId();
+      assertThat(chain.read().members()).hasSize(3);
+
+      assertThat(log.lines())
+          .filteredOn(line -> line.contains("quota of calls is used up"))
+          .singleElement()
+          .asString()
+          .contains(host(nodes.get(0)))
+          .doesNotContain("s3cret");
+    }
   }
 
   @ParameterizedTest
