@@ -1,5 +1,6 @@
 // An account as an EIP-1193 provider, for libraries that take no viem account or ethers signer.
-import { NovaKmsError, PolicyDenied, Refused } from './errors.js';
+import { Connection } from './connection.js';
+import { PolicyDenied, Refused } from './errors.js';
 import { fromHex, type Hex } from './ethereum.js';
 import { isObject, optionalText, parseObject } from './json.js';
 import { chainOf, INTERNAL_ERROR, ProviderRpcError, type Chain, type Rpc } from './rpc.js';
@@ -8,10 +9,13 @@ import type { KmsAccount } from './viem.js';
 
 const UNAUTHORIZED = 4100;
 const UNSUPPORTED_METHOD = 4200;
+const METHOD_NOT_FOUND = -32601;
 const INVALID_PARAMS = -32602;
 const OF_WALLETS = /^(wallet_|personal_|eth_sign|eth_decrypt|eth_getEncryptionPublicKey)/;
+/** viem tries these, and falls back or reports its first error only if they are "not found". */
+const PROBED = ['wallet_sendTransaction', 'wallet_sendCalls'];
 
-/** A provider of EIP-1193. Its account and chain never change, so it emits no events. */
+/** A provider of EIP-1193. Its account and chain never change, so it emits only `connect` and `disconnect`. */
 export interface Eip1193Provider {
   request: (request: { readonly method: string; readonly params?: unknown }) => Promise<unknown>;
   on: (event: string, listener: (...values: never[]) => void) => Eip1193Provider;
@@ -22,17 +26,24 @@ export interface Eip1193Provider {
  * Returns a provider that signs with `account` and passes all other methods to `rpc`. Concurrent
  * calls of `eth_sendTransaction` take their nonces in turn, so a denial delays no other transaction.
  * A denial is a `ProviderRpcError` with the code 4100, whose `cause` is the `PolicyDenied`.
+ * An error of the chain keeps its code, and 4900 means that the chain did not answer.
  */
 export function eip1193Provider(account: KmsAccount, rpc: Rpc): Eip1193Provider {
-  const chain = chainOf(rpc);
+  const { call, events } = new Connection(chainOf(rpc));
   const provider: Eip1193Provider = {
     request: ({ method, params }) =>
-      perform(account, chain, method, params).catch((error: unknown) => {
-        if (!(error instanceof NovaKmsError || error instanceof TypeError)) throw error;
+      perform(account, call, method, params).catch((error: Error & { code?: unknown }) => {
+        if (typeof error.code === 'number') throw error;
         throw new ProviderRpcError(codeOf(error), error.message, undefined, error);
       }),
-    on: () => provider,
-    removeListener: () => provider,
+    on(event, listener) {
+      events.on(event, listener as () => void);
+      return provider;
+    },
+    removeListener(event, listener) {
+      events.removeListener(event, listener as () => void);
+      return provider;
+    },
   };
   return provider;
 }
@@ -73,7 +84,7 @@ async function perform(
     default:
       if (!OF_WALLETS.test(method)) return chain(method, params);
       throw new ProviderRpcError(
-        UNSUPPORTED_METHOD,
+        PROBED.includes(method) ? METHOD_NOT_FOUND : UNSUPPORTED_METHOD,
         `a key of Nova KMS does not support ${method}`,
       );
   }
@@ -94,5 +105,8 @@ function checkAddress({ address }: KmsAccount, given: unknown): void {
 
 function codeOf(error: Error): number {
   if (error instanceof PolicyDenied) return UNAUTHORIZED;
-  return error instanceof Refused || error instanceof TypeError ? INVALID_PARAMS : INTERNAL_ERROR;
+  const isInvalid = [Refused, TypeError, SyntaxError, RangeError].some(
+    (kind) => error instanceof kind,
+  );
+  return isInvalid ? INVALID_PARAMS : INTERNAL_ERROR;
 }

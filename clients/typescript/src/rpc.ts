@@ -65,7 +65,8 @@ function overHttp(url: URL): Chain {
         data,
       );
     }
-    if (!('result' in json)) throw failure(`it answered ${method} with status ${status}`);
+    if (!('result' in json))
+      throw Object.assign(failure(`it answered ${method} with status ${status}`), { status });
     return json.result as never;
   };
 }
