@@ -7,6 +7,8 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
+import rlp  # type: ignore[import-untyped, unused-ignore]
+from hexbytes import HexBytes
 from programs import anvil_url
 from safe_eth.eth.contracts import get_proxy_contract, get_safe_V1_4_1_contract
 from test_libraries import PAYEE, connect
@@ -19,6 +21,9 @@ from nova_kms.testing import FakeKms
 ETHER = 10**18
 ZERO = "0x" + "00" * 20
 ORACLE = "0x420000000000000000000000000000000000000F"
+SCROLL_ORACLE = "0x5300000000000000000000000000000000000002"
+MORPH_ORACLE = "0x530000000000000000000000000000000000000F"
+L1_FEE = 10**15
 L1_BLOCK = "0x4200000000000000000000000000000000000015"
 
 
@@ -103,17 +108,87 @@ def test_sweep_leaves_room_for_the_l1_fee_of_a_rollup() -> None:
         recovery = w3.eth.account.create().address
         account = FakeKms().account("k", policy=way_out(recovery))
         fund(w3, account.address)
-        # anvil has no oracle. This one answers getL1Fee with the fee of 100 bytes, the minimum
-        # size, and reverts for any other function.
+        # anvil has no oracle. This one states the fee of 100 bytes, the minimum size.
         l1_fee = 100 * 16 * 10**11
-        code = f"0x60003560e01c6349948e0e14601357600080fd5b7f{l1_fee:064x}60005260206000f3"
-        w3.manager.request_blocking("anvil_setCode", [ORACLE, code])
+        w3.manager.request_blocking("anvil_setCode", [ORACLE, oracle_of(l1_fee)])
 
         receipt = account.sweep(w3)
 
         gas_fee = receipt["gasUsed"] * receipt["effectiveGasPrice"]
         assert w3.eth.get_balance(recovery) == ETHER - gas_fee - 2 * l1_fee
         assert w3.eth.get_balance(account.address) == l1_fee
+
+
+class Rollup(Web3.HTTPProvider):
+    """Refuses a transaction that leaves less than ``l1_fee``.
+
+    The check and the text are those of VerifyFee in scroll-tech/go-ethereum, rollup/fees.
+    """
+
+    l1_fee = 0
+
+    def make_request(self, method: Any, params: Any) -> Any:
+        if method == "eth_sendRawTransaction":
+            _, price, gas, _, value, *_ = (
+                int.from_bytes(field, "big") for field in rlp.decode(HexBytes(params[0]))
+            )
+            if value + gas * price + self.l1_fee > ETHER:
+                message = "invalid transaction: insufficient funds for l1fee + gas * price + value"
+                return {"jsonrpc": "2.0", "id": 1, "error": {"code": -32000, "message": message}}
+        return super().make_request(method, params)
+
+
+def oracle_of(l1_fee: int) -> str:
+    """Returns code that answers getL1Fee, and reverts for any other function."""
+    return f"0x60003560e01c6349948e0e14601357600080fd5b7f{l1_fee:064x}60005260206000f3"
+
+
+@pytest.mark.parametrize(
+    ("contracts", "most_left"),
+    [
+        ({SCROLL_ORACLE: oracle_of(L1_FEE)}, 2 * L1_FEE),
+        ({MORPH_ORACLE: oracle_of(L1_FEE), SCROLL_ORACLE: "0x60006000fd"}, 2 * L1_FEE),
+        ({MORPH_ORACLE: "0x60006000fd", SCROLL_ORACLE: oracle_of(L1_FEE)}, 2 * L1_FEE),
+        ({}, 4 * L1_FEE),
+    ],
+    ids=["scroll", "morph", "another contract first", "unknown"],
+)
+def test_sweep_pays_the_l1_fee_of_other_rollups(
+    w3: Web3, anvil: str, name: str, contracts: dict[str, str], most_left: int
+) -> None:
+    recovery, rollup = w3.eth.account.create().address, Rollup(anvil, {"timeout": 60})
+    account = FakeKms().account(name, policy=way_out(recovery))
+    fund(w3, account.address)
+    try:
+        for address, code in contracts.items():
+            w3.manager.request_blocking("anvil_setCode", [address, code])
+        rollup.l1_fee = ETHER // 50
+        with pytest.raises(ValueError, match=r"more than the expected fee.*some rollups"):
+            account.sweep(Web3(rollup))
+
+        rollup.l1_fee = L1_FEE
+        account.sweep(Web3(rollup))
+    finally:
+        for address in contracts:
+            w3.manager.request_blocking("anvil_setCode", [address, "0x"])
+
+    left = w3.eth.get_balance(account.address)
+    assert left == most_left if contracts else L1_FEE <= left <= most_left
+
+
+@pytest.mark.parametrize(
+    ("struct", "holder"),
+    [("SafeTx", f"the Safe {PAYEE.lower()}"), ("PackedUserOperation", "the key's smart account")],
+)
+def test_sweep_that_finds_nothing_names_where_funds_may_be(
+    w3: Web3, name: str, caplog: pytest.LogCaptureFixture, struct: str, holder: str
+) -> None:
+    policy = way_out(PAYEE)
+    rule = {"chain_id": 1, "verifying_contract": PAYEE, "type": f"{struct}(uint256 nonce)"}
+    policy["allow"].append({"typed_data": rule})
+
+    assert FakeKms().account(name, policy=policy).sweep(w3) is None
+    assert f"does not reach the funds in {holder}" in caplog.text
 
 
 def test_unclear_recipient_or_token_is_named(w3: Web3, name: str) -> None:

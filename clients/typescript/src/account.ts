@@ -25,7 +25,8 @@ export interface SweepingAccount extends KmsAccount {
   /**
    * Sends the whole balance of a token, or all ether less the fee, to the recovery address, and waits
    * until that is mined. Send the tokens first, because they need ether for their fees. A contract as
-   * the recipient or an OP Stack chain leaves the fee's safety margin in the account.
+   * the recipient or a rollup's L1 fee leaves the fee's safety margin in the account. Funds in a Safe or
+   * a smart account that the key controls do not move.
    *
    * @returns undefined if there is nothing to send, or less ether than its fee
    */

@@ -12,6 +12,11 @@ interface Rule {
   arguments?: { one_of?: Hex[] }[];
 }
 
+interface TypedDataRule {
+  type: string;
+  verifying_contract: Hex;
+}
+
 /** Returns the recovery address for a token or for ether, or throws unless there is exactly one. */
 export function recoveryAddress(policy: Policy | undefined, token: Hex | undefined): Hex {
   const allow = (policy?.toJSON().allow ?? []) as { transaction?: Rule }[];
@@ -24,6 +29,16 @@ export function recoveryAddress(policy: Policy | undefined, token: Hex | undefin
   throw new TypeError(
     `the key's policy has ${only ? 'several recovery addresses' : 'no recovery address'} for ${token ?? 'ether'}; name the recipient with 'to'`,
   );
+}
+
+/** Names the Safe or smart account that the policy lets its key control, if there is one. */
+export function otherFunds(policy: Policy | undefined): string | undefined {
+  const allow = (policy?.toJSON().allow ?? []) as { typed_data?: TypedDataRule }[];
+  for (const { type, verifying_contract } of allow.flatMap((rule) => rule.typed_data ?? [])) {
+    if (type.startsWith('SafeTx(')) return `the Safe ${verifying_contract}`;
+    if (type.startsWith('PackedUserOperation(')) return "the key's smart account";
+  }
+  return undefined;
 }
 
 function ofEther({ to, max_value, function: called }: Rule): Hex[] {

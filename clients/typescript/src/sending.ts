@@ -1,5 +1,5 @@
 // Completes a transaction with what the chain knows, and sends it.
-import type { Hex } from './ethereum.js';
+import { fromHex, toNumber, type Hex } from './ethereum.js';
 import { defined, type Json } from './json.js';
 import type { Chain } from './rpc.js';
 import { wireTransaction } from './transactions.js';
@@ -20,6 +20,12 @@ export async function countOf(chain: Chain, address: Hex, block: string): Promis
 export async function baseFee(chain: Chain): Promise<bigint | undefined> {
   const block = await chain<{ baseFeePerGas?: string }>('eth_getBlockByNumber', ['latest', false]);
   return block.baseFeePerGas ? BigInt(block.baseFeePerGas) : undefined;
+}
+
+/** Returns the first word of a call's result, if it has one. */
+export async function readWord(chain: Chain, call: object): Promise<bigint | undefined> {
+  const result = fromHex('result', await chain('eth_call', [call, 'latest']));
+  return result.length < 32 ? undefined : toNumber(result.subarray(0, 32));
 }
 
 /**

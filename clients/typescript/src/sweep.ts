@@ -1,30 +1,24 @@
 // Sends an account's whole balance of a token or of ether.
 import { Deadline } from './deadline.js';
-import { encodeTransaction } from './encoding.js';
 import { Refused, Undecided } from './errors.js';
-import {
-  callData,
-  checksummed,
-  fromHex,
-  prefixed,
-  readAddress,
-  toNumber,
-  type Hex,
-} from './ethereum.js';
+import { callData, checksummed, prefixed, readAddress, type Hex } from './ethereum.js';
 import { readText } from './json.js';
 import { checkOptions, milliseconds } from './options.js';
 import type { Policy } from './policy.js';
-import { recoveryAddress, TRANSFER } from './recovery.js';
+import { otherFunds, recoveryAddress, TRANSFER } from './recovery.js';
+import { rollupFee } from './rollups.js';
 import { chainOf, type Chain, type Rpc } from './rpc.js';
-import { baseFee, countOf, quantity } from './sending.js';
-import { wireTransaction } from './transactions.js';
+import { baseFee, countOf, quantity, readWord } from './sending.js';
 import { inTurn } from './turns.js';
 import type { KmsAccount } from './viem.js';
+import { warnOnce } from './warnings.js';
 
 const PLAIN_TRANSFER_GAS = 21_000n;
 const POLL_MS = 500;
-// https://specs.optimism.io/protocol/predeploys.html#gaspriceoracle
-const GAS_PRICE_ORACLE = '0x420000000000000000000000000000000000000f';
+/** The most of a balance that may stay behind for a fee that no oracle stated. */
+const MAX_RESERVE_PERCENT = 1n;
+const MIN_RESERVE = 10n ** 9n;
+const MAX_ATTEMPTS = 10;
 
 export interface SweepOptions {
   /** The chain that holds the funds. */
@@ -88,16 +82,47 @@ export async function sweep(
         'insufficient_funds',
       );
     }
-    const amount = token ? draft.amount : ether - fee;
-    if (amount <= 0n) throw new NothingToSend();
-    const raw = await account.signTransaction({ ...transaction, value: token ? 0n : amount });
-    signal?.throwIfAborted();
-    const hash = await chain<Hex>('eth_sendRawTransaction', [raw]);
-    return { hash, to: checksummed(to), amount };
+    if (!token && ether <= fee) throw new NothingToSend();
+    for (const reserve of token ? [fee] : reserves(fee, ether)) {
+      const amount = token ? draft.amount : ether - reserve;
+      const raw = await account.signTransaction({ ...transaction, value: token ? 0n : amount });
+      signal?.throwIfAborted();
+      const hash = await chain<Hex>('eth_sendRawTransaction', [raw]).catch((error: Error) =>
+        /insufficient (funds|balance)/i.test(error.message) ? undefined : Promise.reject(error),
+      );
+      if (hash) return { hash, to: checksummed(to), amount };
+    }
+    throw new Refused(
+      `chain ${chainId} asks for more than the expected fee of ${fee} wei, as some rollups do, and ${from} has ${ether}; ${token ? 'send it ether' : 'send a smaller amount with a transaction of your own'}`,
+      'insufficient_funds',
+    );
   }).then(
     (swept) => mined(chain, swept.hash, deadline).then(() => swept),
-    (error: Error) => (error instanceof NothingToSend ? undefined : Promise.reject(error)),
+    (error: Error) => {
+      if (!(error instanceof NothingToSend)) throw error;
+      const holder = otherFunds(policy);
+      if (holder) {
+        warnOnce(
+          'NOVA_KMS_SWEEP',
+          `sweep found nothing to send at ${from}, and does not reach the funds in ${holder}; see "Empty a Safe or a smart account" in the client's README`,
+        );
+      }
+      return undefined;
+    },
   );
+}
+
+/** Returns the amounts to keep for the fee: the expected one, then more for an unknown rollup. */
+function reserves(fee: bigint, balance: bigint): bigint[] {
+  const amounts = [fee];
+  const most = (balance * MAX_RESERVE_PERCENT) / 100n;
+  for (
+    let extra = fee + MIN_RESERVE;
+    fee + extra <= most && amounts.length < MAX_ATTEMPTS;
+    extra *= 4n
+  )
+    amounts.push(fee + extra);
+  return amounts;
 }
 
 /** Ends a turn without using its nonce. */
@@ -110,14 +135,14 @@ function optionalAddress(name: string, value: unknown): Hex | undefined {
 }
 
 async function allTokens(chain: Chain, from: Hex, token: Hex, to: Hex): Promise<Draft> {
-  const amount = await read(chain, {
+  const amount = await readWord(chain, {
     to: token,
     data: callData('balanceOf(address)', BigInt(from)),
   });
   if (amount === undefined) throw new Refused(`${token} is not an ERC-20 token on this chain`);
   const data = callData(TRANSFER, BigInt(to), amount);
   // Some tokens return nothing, and some return false instead of reverting.
-  if (amount > 0n && (await read(chain, { from, to: token, data })) === 0n)
+  if (amount > 0n && (await readWord(chain, { from, to: token, data })) === 0n)
     throw new Refused(`the token ${token} refuses the transfer`, 'reverted');
   return { call: { to: token, value: 0n, data }, amount };
 }
@@ -133,25 +158,6 @@ async function gasOf(chain: Chain, from: Hex, { call }: Draft) {
     // The base fee rises by at most an eighth in each block.
     gasPrice: price + ((await baseFee(chain)) ?? 0n) / 3n,
   };
-}
-
-/** Returns what an OP Stack chain takes beyond the gas. The L1 part is doubled, because it varies. */
-async function rollupFee(chain: Chain, from: Hex, transaction: { gas: bigint }): Promise<bigint> {
-  const to = GAS_PRICE_ORACLE;
-  if ((await chain('eth_getCode', [to, 'latest'])) === '0x') return 0n;
-  const unsigned = encodeTransaction(wireTransaction(transaction));
-  const padded = Buffer.concat([unsigned], 32 * Math.ceil(unsigned.length / 32));
-  const data = callData('getL1Fee(bytes)', 32n, BigInt(unsigned.length)) + padded.toString('hex');
-  const l1Fee = (await read(chain, { from, to, data })) ?? 0n;
-  const operatorFee = await read(chain, {
-    from,
-    to,
-    data: callData('getOperatorFee(uint256)', transaction.gas),
-  }).catch(
-    // Before the Isthmus upgrade, the oracle has no such function.
-    (error: Error) => (/revert/i.test(error.message) ? 0n : Promise.reject(error)),
-  );
-  return 2n * l1Fee + (operatorFee ?? 0n);
 }
 
 async function mined(chain: Chain, hash: Hex, deadline: Deadline): Promise<void> {
@@ -172,10 +178,4 @@ async function poll<T>(deadline: Deadline, ask: () => Promise<T>): Promise<T> {
     if (result || deadline.remaining() <= 0) return result;
     await deadline.sleep(POLL_MS);
   }
-}
-
-/** Returns the first word of a call's result, if it has one. */
-async function read(chain: Chain, call: object): Promise<bigint | undefined> {
-  const result = fromHex('result', await chain('eth_call', [call, 'latest']));
-  return result.length < 32 ? undefined : toNumber(result.subarray(0, 32));
 }

@@ -11,6 +11,7 @@ import { front, keysOf, type Asked } from './front.js';
 import { generations } from './generations.js';
 import { libraries } from './libraries.js';
 import { installedPackage } from './package.js';
+import { providers } from './providers.js';
 import { sending } from './sending.js';
 import { startAnvil, startDev, type Dev } from './programs.js';
 
@@ -57,6 +58,8 @@ test('with a real node and anvil', async (t) => {
   await t.test('budgets', (t) => budgets(t, real, dev, anvil));
 
   await t.test('sending', (t) => sending(t, real, anvil));
+
+  await t.test('providers and rollups', (t) => providers(t, anvil));
 
   await t.test('a hostile front', (t) => binding(t, real, dev));
 

@@ -23,7 +23,7 @@ const smallPayments = {
   allow: [{ transaction: { chain_id: foundry.id, to: [PAYEE], max_value: 10, max_fee: ETHER } }],
 };
 
-function wayOut(recovery: string) {
+export function wayOut(recovery: string) {
   const anywhere = { chain_id: 'any', max_fee: ETHER };
   const transfer = {
     function: 'transfer(address,uint256)',
@@ -162,6 +162,8 @@ export async function sending(t: TestContext, kms: NovaKms, url: string): Promis
       [-32602, 'eth_sendTransaction', { to: PAYEE, chainId: '0x1' }],
       [-32602, 'eth_sendTransaction', { to: PAYEE, feeCurrency: TOKEN }],
       [-32602, 'eth_signTypedData_v4', account.address, '{'],
+      [-32602, 'eth_sendTransaction', { to: PAYEE, chainId: 'one' }],
+      [-32601, 'wallet_sendTransaction', { to: PAYEE }],
       [4200, 'wallet_switchEthereumChain', { chainId: '0x1' }],
     ] as const) {
       await assert.rejects(provider.request({ method, params }), {

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import logging
 from collections.abc import Callable, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, NoReturn
 
@@ -18,7 +19,7 @@ from .ethereum import checksummed, keccak256, prefixed, read_address
 from .operations import malformed
 from .policy import Policy
 from .privacy import stays_in_process
-from .recovery import recovery_address
+from .recovery import other_funds, recovery_address
 from .transactions import authorization_fields, transaction_fields
 from .typed_data import DOMAIN, hash_parts, typed_data_fields
 from .values import Signature
@@ -161,6 +162,7 @@ class KmsAccount(LocalAccount):
 
         Sweep tokens first, because their transfers cost ether. A little ether stays behind if the
         recipient is a contract or the chain is a rollup, where the fee is not known in advance.
+        Funds in a Safe or a smart account that the key controls do not move.
 
         Args:
             w3: The connection to the chain. It needs no signing middleware.
@@ -173,14 +175,22 @@ class KmsAccount(LocalAccount):
 
         Raises:
             ValueError: If the recipient is not clear, ``token`` is not a token, or the account
-                can't pay the fee of a token's transfer.
+                can't pay the fee of a token's transfer or an unknown rollup's L1 fee.
         """
         from .sweep import sweep  # noqa: PLC0415
 
         contract = None if token is None else read_address("token", prefixed(token))
         if to is None:
             to = recovery_address(self._policy, w3.eth.chain_id, contract)
-        return sweep(w3, self, contract, read_address("to", prefixed(to)), timeout)
+        receipt = sweep(w3, self, contract, read_address("to", prefixed(to)), timeout)
+        if receipt is None and (holder := other_funds(self._policy)):
+            logging.getLogger("nova_kms").warning(
+                "sweep found nothing to send at %s, and does not reach the funds in %s; see "
+                '"Empty a Safe or a smart account" in the client\'s README',
+                self.address,
+                holder,
+            )
+        return receipt
 
     def _sign(self, *message: bytes, **content: Any) -> Signature:
         signed = self._request_signature(*message, **content)

@@ -32,6 +32,17 @@ def recovery_address(policy: Policy | None, chain_id: int, token: str | None) ->
     return found.pop()
 
 
+def other_funds(policy: Policy | None) -> str | None:
+    """Names the Safe or smart account that the policy lets its key control, if there is one."""
+    rules = policy.to_dict().get("allow", ()) if policy else ()
+    for rule in (rule["typed_data"] for rule in rules if "typed_data" in rule):
+        if rule["type"].startswith("SafeTx("):
+            return f"the Safe {rule['verifying_contract']}"
+        if rule["type"].startswith("PackedUserOperation("):
+            return "the key's smart account"
+    return None
+
+
 def _recipients(rule: Mapping[str, Any], token: str | None) -> list[str]:
     if token is None:
         is_free = "function" not in rule and rule["max_value"] == _EVERYTHING
