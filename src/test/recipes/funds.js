@@ -25,9 +25,17 @@ export async function createSafe(saltNonce) {
   return kit.getAddress();
 }
 
+/** Lets the person add an owner, who can then sign alone. */
+export async function addOwner(safeAddress, ownerAddress) {
+  const person = await Safe.init({ provider: chain.url, signer: chain.person, safeAddress });
+  const adding = await person.createAddOwnerTx({ ownerAddress, threshold: 1 });
+  await chain.mined((await person.executeTransaction(adding)).hash);
+}
+
 export const usdc = await deployDollar();
 /** A token that no policy names. */
 export const stray = await deployToken();
+export const TOKENS = [usdc.address, stray.address];
 export const recovery = await createSafe('1');
 export const seller = `0x${'5e'.repeat(20)}`;
 export const ADDRESSES = { USDC: usdc.address, MULTISIG: recovery };

@@ -9,6 +9,7 @@ import { createTestClient, createWalletClient, http, publicActions, walletAction
 import { base } from 'viem/chains';
 import { NovaKms, Policy, PolicyDenied } from '../../../clients/typescript/dist/index.js';
 
+export const IS_LONG = process.env.NOVA_KMS_RECIPES === 'long';
 const TIMEOUT_MS = 120_000;
 const children = [];
 
@@ -95,9 +96,14 @@ const [dev, started] = await Promise.all([
   startChain(base),
 ]);
 export const chain = started;
-export const kms = NovaKms.configured(JSON.parse(dev).env);
+/** The variables with which a client finds the node. */
+export const { env: nodeVariables } = JSON.parse(dev);
+export const kms = NovaKms.configured(nodeVariables);
 
-const guide = readFileSync(inRepository('docs/guide/policies.md'), 'utf8').replaceAll('\\\n', '');
+export const guide = readFileSync(inRepository('docs/guide/policies.md'), 'utf8').replaceAll(
+  '\\\n',
+  '',
+);
 
 /** The arguments of each `nova-kms policy new` in the manual, by the recipe's name. */
 export const MANUAL = new Map(
@@ -112,11 +118,17 @@ export async function recipe(name, addresses, ...more) {
   const args = MANUAL.get(name).map((word) =>
     word.startsWith('$') ? addresses[word.slice(1)] : word,
   );
-  const { stdout } = await promisify(execFile)(command, [...args, ...more], {
+  return new Policy((await novaKms(...args, ...more)).stdout);
+}
+
+/** Runs a program to its end, and rejects unless it succeeds. */
+export const run = (program, args, variables = {}) =>
+  promisify(execFile)(program, args, {
+    env: { ...process.env, ...variables },
     timeout: TIMEOUT_MS,
   });
-  return new Policy(stdout);
-}
+
+export const novaKms = (...args) => run(command, args);
 
 /** Expects the node to refuse `attempt`, with a message that matches `reason`. */
 export async function refused(attempt, reason) {

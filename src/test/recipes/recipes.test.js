@@ -2,6 +2,8 @@
 // job, a thief's attempts, and the way out. They share one node and one chain, which start slowly.
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import agentKit from './agentkit.js';
+import generated from './generated.js';
 import { MANUAL, stopPrograms } from './lab.js';
 import payer from './payer.js';
 import safeOwner from './safe-owner.js';
@@ -16,4 +18,6 @@ describe('the recipes of the manual', () => {
   it('all have a suite', () => assert.deepEqual([...MANUAL.keys()], Object.keys(SUITES)));
 
   Object.values(SUITES).forEach((suite) => suite());
+  agentKit();
+  generated();
 });

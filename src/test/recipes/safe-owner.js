@@ -4,6 +4,7 @@ import Safe from '@safe-global/protocol-kit';
 import { eip1193Provider } from '../../../clients/typescript/dist/index.js';
 import { balance, dollars, tokenCall } from './contracts.js';
 import {
+  addOwner,
   ADDRESSES,
   assertRecovers,
   assertSweeps,
@@ -12,13 +13,15 @@ import {
   recovery,
   seller,
   stray,
+  TOKENS,
   usdc,
 } from './funds.js';
 import { chain, kms, recipe, refused } from './lab.js';
+import { emptySafe, inPython, NEEDS_PYTHON } from './readmes.js';
 
 export default () =>
   describe('safe-owner', () => {
-    let safeAddress, agent, kit, relay;
+    let safeAddress, policy, agent, kit, relay;
     const payment = (amount) => tokenCall(usdc, 'transfer', seller, dollars(amount));
     const create = (calls, options) =>
       kit.createTransaction({
@@ -33,11 +36,9 @@ export default () =>
     before(async () => {
       // The manual's order: create the Safe, write the policy, add the owner.
       safeAddress = await createSafe('2');
-      const policy = await recipe('safe-owner', { ...ADDRESSES, SAFE: safeAddress });
+      policy = await recipe('safe-owner', { ...ADDRESSES, SAFE: safeAddress });
       agent = await kms.account('safe-owner', { policy });
-      const person = await Safe.init({ provider: chain.url, signer: chain.person, safeAddress });
-      const adding = await person.createAddOwnerTx({ ownerAddress: agent.address, threshold: 1 });
-      await chain.mined((await person.executeTransaction(adding)).hash);
+      await addOwner(safeAddress, agent.address);
 
       kit = await Safe.init({
         provider: eip1193Provider(agent, chain.url),
@@ -93,17 +94,29 @@ export default () =>
       assertRecovers(
         safeAddress,
         [usdc, stray],
-        async () => {
-          for (const token of [usdc, stray]) {
-            await submit(
-              create([tokenCall(token, 'transfer', recovery, await balance(token, safeAddress))]),
-            );
-          }
-          const value = await chain.client.getBalance({ address: safeAddress });
-          await submit(create([{ to: recovery, value, data: '0x' }]));
-        },
+        () => emptySafe(chain.client, agent, safeAddress, TOKENS, recovery, chain.deployer),
         0n,
       ));
+
+    it("empties the Safe as the Python client's README says", NEEDS_PYTHON, async () => {
+      await fund(safeAddress, dollars(5000));
+
+      await assertRecovers(
+        safeAddress,
+        [usdc, stray],
+        () =>
+          inPython(
+            'empty_safe',
+            'safe-owner',
+            policy,
+            safeAddress,
+            TOKENS,
+            recovery,
+            chain.deployer,
+          ),
+        0n,
+      );
+    });
 
     it("empties the key's own address", () => assertSweeps(agent, [usdc, stray]));
   });

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { before, describe, it } from 'node:test';
-import { toSimpleSmartAccount } from 'permissionless/accounts';
-import { parseEther, parseEventLogs, parseGwei } from 'viem';
-import { entryPoint08Address, toPackedUserOperation } from 'viem/account-abstraction';
-import { balance, deployEntryPoint, dollars, tokenCall } from './contracts.js';
+import { parseEther, parseGwei } from 'viem';
+import { entryPoint08Address } from 'viem/account-abstraction';
+import { balance, dollars, tokenCall } from './contracts.js';
 import {
   ADDRESSES,
   assertRecovers,
@@ -13,18 +12,13 @@ import {
   recovery,
   seller,
   stray,
+  TOKENS,
   usdc,
 } from './funds.js';
 import { chain, inRepository, kms, recipe, refused } from './lab.js';
+import { accountAbi, accountOf, BUNDLER, entryPoint, sign, submit } from './operations.js';
+import { emptySmartAccount, inPython, NEEDS_PYTHON } from './readmes.js';
 
-const BUNDLER = `0x${'b0'.repeat(20)}`;
-const ESTIMATE = {
-  verificationGasLimit: 312_345n,
-  callGasLimit: 123_456n,
-  preVerificationGas: 54_321n,
-  maxFeePerGas: parseGwei('0.0123'),
-  maxPriorityFeePerGas: parseGwei('0.001'),
-};
 const HIGHEST = {
   verificationGasLimit: 500_000n,
   callGasLimit: 200_000n,
@@ -35,52 +29,17 @@ const HIGHEST = {
 
 export default () =>
   describe('smart-account', () => {
-    let entryPoint, factory, accountAbi, policy, agent, smart;
+    let policy, agent, smart;
     const payment = (amount) => tokenCall(usdc, 'transfer', seller, dollars(amount));
 
     async function open(name) {
       const owner = await kms.account(name, { policy });
-      const account = await toSimpleSmartAccount({
-        client: chain.client,
-        owner,
-        factoryAddress: factory.address,
-        entryPoint: { address: entryPoint.address, version: '0.8' },
-      });
+      const account = await accountOf(owner);
       await fund(account.address, dollars(100));
       return [owner, account];
     }
 
-    async function sign(account, calls, changes = {}) {
-      const operation = {
-        sender: account.address,
-        nonce: await account.getNonce({ key: 0n }),
-        ...(await account.getFactoryArgs()),
-        callData: await account.encodeCalls(calls),
-        ...ESTIMATE,
-        ...changes,
-      };
-      return toPackedUserOperation({
-        ...operation,
-        signature: await account.signUserOperation(operation),
-      });
-    }
-
-    async function submit(account, calls, changes) {
-      const { logs } = await chain.call(
-        chain.thief,
-        entryPoint,
-        'handleOps',
-        [await sign(account, calls, changes)],
-        BUNDLER,
-      );
-      assert.ok(
-        parseEventLogs({ abi: entryPoint.abi, logs, eventName: 'UserOperationEvent' })[0].args
-          .success,
-      );
-    }
-
     before(async () => {
-      ({ entryPoint, factory, accountAbi } = await deployEntryPoint());
       policy = await recipe('smart-account', ADDRESSES, '--entry-point', entryPoint.address);
       [agent, smart] = await open('smart-account');
     });
@@ -156,37 +115,30 @@ export default () =>
       await assertRecovers(
         smart.address,
         [usdc, stray],
-        async () => {
-          for (const token of [usdc, stray]) {
-            const { data } = tokenCall(
-              token,
-              'transfer',
-              recovery,
-              await balance(token, smart.address),
-            );
-            await chain.call(agent, account, 'execute', token.address, 0n, data);
-          }
-          await chain.call(
-            agent,
-            account,
-            'execute',
-            recovery,
-            await chain.client.getBalance(account),
-            '0x',
-          );
-          await chain.call(
-            agent,
-            account,
-            'withdrawDepositTo',
-            recovery,
-            await chain.read(account, 'getDeposit'),
-          );
-        },
+        () => emptySmartAccount(chain.client, agent, smart.address, TOKENS, recovery),
         0n,
       );
 
       assert.equal(await chain.read(account, 'getDeposit'), 0n);
       await assertSweeps(agent, [usdc, stray]);
+    });
+
+    it("empties an account as the Python client's README says", NEEDS_PYTHON, async () => {
+      const [owner, account] = await open('python');
+      await submit(account, [payment(1)]);
+      await fund(owner.address, 1n);
+
+      await assertRecovers(
+        account.address,
+        [usdc, stray],
+        () => inPython('empty_smart_account', 'python', policy, account.address, TOKENS, recovery),
+        0n,
+      );
+
+      assert.equal(
+        await chain.read({ abi: accountAbi, address: account.address }, 'getDeposit'),
+        0n,
+      );
     });
 
     it('empties an account by user operations, if the key has no ether', async () => {

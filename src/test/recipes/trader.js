@@ -69,7 +69,10 @@ export default () =>
 
       await refused(send(expiring({ ...fair, fee: 10_000 })), /10000, but the rule lists 500/);
       await refused(send(expiring({ ...fair, recipient: chain.thief })), /items\[3\]/);
-      await refused(send(expiring({ ...fair, recipient: pad('0x02', { size: 20 }) })), /items\[3\]/);
+      await refused(
+        send(expiring({ ...fair, recipient: pad('0x02', { size: 20 }) })),
+        /items\[3\]/,
+      );
       await refused(send(expiring({ ...fair, tokenOut: stray.address })), /items\[1\]/);
       await refused(send(expiring(buy(101, 3300))), /items\[4\]/);
       await refused(send(encode('multicall', maxUint256, [swap(fair)])), /too far ahead/);

@@ -2,7 +2,9 @@ package io.novakms.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.cli.TestShell;
+import io.novakms.crypto.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,18 @@ class PoliciesDocTest {
       String policy = new TestShell().run((Object[]) recipe.group(1).split(" +")).ok().out();
       assertThat(EXAMPLES.resolve(recipe.group(2))).hasContent(policy);
       assertThat(strictCheck(policy)).isZero();
+    }
+  }
+
+  @Test
+  void wayOutOfThePayerIsItsLastThreeRules() throws IOException {
+    JsonNode rules = StrictJson.value(Files.readString(EXAMPLES.resolve("agent.json"))).get("allow");
+
+    assertThat(manual()).contains("In `payer`, those are the last three");
+    for (int i = 0; i < rules.size(); i++) {
+      assertThat(rules.get(i).toString().contains("0x" + "3".repeat(40)))
+          .as("rule %d names the recovery address", i)
+          .isEqualTo(i >= rules.size() - 3);
     }
   }
 
