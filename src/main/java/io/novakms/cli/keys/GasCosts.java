@@ -57,8 +57,8 @@ final class GasCosts {
         .max(Comparator.comparing(TransactionRule::maxFee))
         .map(
             rule ->
-                ("No budget counts the key's own gas. A compromised app can burn %s as fees, up to"
-                        + " %s in each transaction%s. Keep only as much there as gas needs.")
+                ("A compromised app can burn %s as fees that no budget counts, up to %s in each"
+                        + " transaction%s. Keep only as much there as gas needs.")
                     .formatted(
                         (isUnlimited ? "all the " : "the ")
                             + (rule.isAnyChain() ? "ether" : Currency.name(rule.chainId()))
