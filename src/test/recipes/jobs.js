@@ -78,7 +78,9 @@ async function swap(agent, options, [sold, bought], amountIn, amountOutMinimum) 
   const data = encode('multicall', BigInt(deadline), [encode('exactInputSingle', order)]);
   const before = await balance(bought, agent.address);
   await send(agent, tokenCall(sold, 'approve', options.router, maxUint256));
-  await send(agent, { to: options.router, data });
+  // The command assumes this gas limit. An estimate can be too low, because a pool's first swap in
+  // each second also updates its oracle.
+  await send(agent, { to: options.router, data, gas: 200_000n });
   assert.ok((await balance(bought, agent.address)) - before >= amountOutMinimum);
 }
 

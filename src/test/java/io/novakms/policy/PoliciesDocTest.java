@@ -35,7 +35,8 @@ class PoliciesDocTest {
 
   @Test
   void wayOutOfThePayerIsItsLastThreeRules() throws IOException {
-    JsonNode rules = StrictJson.value(Files.readString(EXAMPLES.resolve("agent.json"))).get("allow");
+    JsonNode rules =
+        StrictJson.value(Files.readString(EXAMPLES.resolve("agent.json"))).get("allow");
 
     assertThat(manual()).contains("In `payer`, those are the last three");
     for (int i = 0; i < rules.size(); i++) {
