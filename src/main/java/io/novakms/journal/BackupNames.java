@@ -16,15 +16,16 @@ import java.util.stream.Stream;
 
 /**
  * Names backups, and chooses those that may be deleted, on a node's disk and among downloads. A
- * name holds the time and the first digits of the master secret's hash.
+ * name holds the time and ends with the first digits of the master secret's hash, by which every
+ * release recognizes the traces of a secret on its disk.
  */
 public final class BackupNames {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int SECRET_DIGITS = 8;
-  private static final String INCOMPLETE = "-incomplete.backup";
+  private static final String INCOMPLETE = "-incomplete";
   private static final Pattern GENERATED =
-      Pattern.compile("backup-\\d{8}-\\d{6}-\\d{3}-([0-9a-f]{8})(-incomplete)?\\.backup");
+      Pattern.compile("backup-\\d{8}-\\d{6}-\\d{3}(?:-incomplete)?-([0-9a-f]{8})\\.backup");
 
   private BackupNames() {}
 
@@ -32,9 +33,8 @@ public final class BackupNames {
   static String of(BackupSource source, Instant time) {
     return "backup-"
         + TIME.format(time)
-        + "-"
-        + digits(source.secret().hash())
-        + (source.isComplete() ? ".backup" : INCOMPLETE);
+        + (source.isComplete() ? "" : INCOMPLETE)
+        + ("-" + digits(source.secret().hash()) + ".backup");
   }
 
   /** Returns whether a node could have chosen {@code name}. Such a name has no directory. */
@@ -71,7 +71,7 @@ public final class BackupNames {
       }
       if (kept >= keep) {
         surplus.add(name);
-      } else if (!name.endsWith(INCOMPLETE)) {
+      } else if (!name.contains(INCOMPLETE)) {
         kept++;
       }
     }

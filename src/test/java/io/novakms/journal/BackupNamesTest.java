@@ -29,7 +29,7 @@ class BackupNamesTest {
 
   @Test
   void incompleteBackupsDisplaceNoCompleteOne() {
-    String incomplete = OURS + "-incomplete";
+    String incomplete = "incomplete-" + OURS;
     List<String> names =
         List.of(of(1, incomplete), of(2, OURS), of(3, incomplete), of(4, incomplete), of(5, OURS));
 

@@ -91,7 +91,7 @@ class BackupCommandsTest {
     assertThat(metric()).isEqualTo(metric).doesNotContain("NaN");
     String saved = StrictJson.object(alone.out()).path("file").asText();
     Result drill = run("restore", "--upload", saved, "--dry-run");
-    assertThat(saved).endsWith("-incomplete.backup");
+    assertThat(saved).contains("-incomplete-");
     assertThat(drill.out()).contains("holds 2 records");
     assertThat(drill.err()).contains("incomplete");
     assertThat(drill.status()).isEqualTo(1);
