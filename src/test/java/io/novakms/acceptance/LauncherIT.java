@@ -156,7 +156,7 @@ class LauncherIT {
     // More than a pipe's buffer, so the write fails whenever the reader leaves.
     reference.piping("x".repeat(200_000)).run("kv", "put", "large").ok();
 
-    Result result = launcher.run("{ nova-kms kv get large; echo $? > status; } | head -c 1");
+    Result result = launcher.run("{ nova-kms kv get large || echo $? > status; } | head -c 1");
 
     assertThat(result.ok()).isEqualTo("x");
     assertThat(result.err()).contains("reader left early");
@@ -178,7 +178,7 @@ class LauncherIT {
       DevApps.app(small, 0).put("key", new byte[3_000], 0);
       launcher.with("NOVA_KMS_KEY_FILE", small.description().at("/owner/key_file").asText());
       String backup =
-          "{ nova-kms node backup --download - --unregistered --node "
+          "set +e; { nova-kms node backup --download - --unregistered --node "
               + small.url()
               + "; echo $? >> status; } | ";
 
