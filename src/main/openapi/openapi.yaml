@@ -2724,7 +2724,7 @@ components:
           description: For `pull`, the node to merge from.
           type: string
         wallets:
-          description: For `lost`, wallets separated by commas, or `awaited`.
+          description: For `lost`, wallets separated by commas, `awaited` or `self`.
           type: string
         file:
           description: >-

@@ -199,8 +199,8 @@ final class NodeBean {
         wallets -> node.declareLost((String) wallets),
         text(
             "wallets",
-            "The wallets of the members, separated by commas, or 'awaited' for all that"
-                + " this node waits for"));
+            "The wallets of the members, separated by commas; 'awaited' for all that"
+                + " this node waits for; or 'self' to accept the loss of its own journal"));
     bean.operation(
         "drain",
         "Closes the gate for apps until resume or a restart, waits until their requests have ended,"

@@ -51,7 +51,8 @@ public final class AccidentMutants implements Callable<String> {
     drawn.rates().forEach((kind, rate) -> rates.put(kind, rate / 10));
     rates.remove(Faults.Kind.SLOW);
     ACCIDENTS.forEach(kind -> rates.put(kind, 20.0));
-    return drawn.with(Math.min(drawn.nodes(), 3), drawn.time(), drawn.apps(), rates);
+    // Two members tolerate no fault, so hardly any accident would strike them.
+    return drawn.with(drawn.nodes() < 3 ? 1 : 3, drawn.time(), drawn.apps(), rates);
   }
 
   /** Returns those plans in which nodes keep journals. */

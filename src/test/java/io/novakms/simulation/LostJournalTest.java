@@ -2,7 +2,13 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.novakms.admin.AdminOperation;
+import io.novakms.admin.NodeOperations;
+import io.novakms.admin.RemoteAdmin;
 import io.novakms.model.Reason;
+import io.novakms.wiring.NodeGraph;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +65,7 @@ class LostJournalTest {
     restart(node, () -> {});
     assertThat(node.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
 
-    node.node().journalLoss().accept("consent");
+    consent(node);
     restart(node, () -> {});
     assertThat(read(node, "wallet")).isEqualTo(404);
   }
@@ -111,7 +117,7 @@ class LostJournalTest {
     assertThat(read(node, "other")).isEqualTo(503);
     assertThat(cluster.status(node).at("/node/data_problem").asText()).contains("node lost self");
 
-    node.node().journalLoss().accept("consent");
+    consent(node);
     cluster.awaitSettled();
     assertThat(read(node, "other")).isEqualTo(404);
   }
@@ -123,6 +129,39 @@ class LostJournalTest {
     restartEmpty(cluster.machines());
 
     assertThat(cluster.machines()).allMatch(node -> node.isClosedFor(Reason.JOURNAL_LOST));
+  }
+
+  @Test
+  void restoredBackupOpensASoleNode() {
+    Machine node = withValue(1);
+    BackupCalls.Backup backup =
+        cluster.nodes().within(node.process(), () -> BackupCalls.download(node.node()));
+    restart(node, node.disk()::removeAll);
+
+    cluster
+        .nodes()
+        .within(
+            node.process(),
+            () -> admin(node).pushRestored(BackupCalls.restore(node.node(), backup)));
+    cluster.awaitServing(node);
+
+    assertThat(read(node, "wallet")).isEqualTo(200);
+  }
+
+  /** Does what {@code nova-kms node lost self} does. */
+  private void consent(Machine node) {
+    JsonNode request = JsonNodeFactory.instance.objectNode().put("wallets", "self");
+    cluster
+        .nodes()
+        .within(
+            node.process(),
+            () -> admin(node).run(AdminOperation.LOST, request, target -> {}, summary -> {}));
+  }
+
+  private static RemoteAdmin admin(Machine machine) {
+    NodeGraph node = machine.node();
+    return new RemoteAdmin(
+        node.observer(), new NodeOperations(node), node.config(), node.custody());
   }
 
   private Machine withValue(int size) {

@@ -127,7 +127,8 @@ public final class NodeCommand {
         arity = "1..*",
         paramLabel = "WALLET",
         description =
-            "The members' wallets, 'awaited' for all that the node waits for, or 'self' to accept the loss of the node's own journal.")
+            "The members' wallets, 'awaited' for all that the node waits for, or 'self' to accept"
+                + " the loss of the node's own journal.")
     private List<String> wallets;
 
     @Override

@@ -43,6 +43,21 @@ class MemberReportTest {
         .contains("nova-kms node read-older-journal --node https://node");
   }
 
+  @Test
+  void troubleNamesWhatTheMemberSaysAboutItsUrlAndItsData() {
+    MemberReport member = servingWith(null);
+    member.status().withObjectProperty("node").putNull("url_problem");
+    assertThat(member.trouble()).isEmpty();
+
+    member
+        .status()
+        .withObjectProperty("node")
+        .put("url_problem", "wrong")
+        .put("data_problem", "lost");
+
+    assertThat(member.trouble()).contains("wrong. lost");
+  }
+
   private static MemberReport servingWith(Long graceLeftMs) {
     ObjectNode status = Output.object();
     status.putObject("cluster").put("total_instances", 1);
