@@ -64,7 +64,8 @@ class RequestIdsTest {
 
     calls.restartAll();
 
-    assertThat(calls.send(1, create("mine", "a")).code()).isEqualTo("undecided");
+    Reply repeated = calls.send(1, create("mine", "a"));
+    assertThat(repeated.code()).as(repeated.toString()).isEqualTo("undecided");
     assertThat(calls.send(1, released).code()).isEqualTo("undecided");
     assertThat(ok(calls.send(1, retry(held))).path("version")).isEqualTo(granted.path("version"));
     ok(calls.send(2, calls.once(value("released", "next").put("if_absent", true))));
