@@ -26,6 +26,15 @@ public final class SmallFile {
     disk.sync();
   }
 
+  /** Returns whether the file is known to be missing; false if the disk can't tell. */
+  public boolean isMissing() {
+    try {
+      return !disk.list().contains(name);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /** What it has, up to {@code most} bytes; empty where there is none. */
   public Optional<byte[]> read(int most) throws IOException {
     if (!disk.list().contains(name)) {

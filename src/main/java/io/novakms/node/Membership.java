@@ -74,7 +74,8 @@ record Membership(long lastMs, Phase phase, long usedMs, boolean isEmptied) {
           && written.phase() == now.phase()
           && written.isEmptied() == now.isEmptied()
           && isNear(now.lastMs(), written.lastMs())
-          && isNear(now.usedMs(), written.usedMs())) {
+          && isNear(now.usedMs(), written.usedMs())
+          && !file.isMissing()) {
         return true;
       }
       try {

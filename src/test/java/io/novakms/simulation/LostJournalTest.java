@@ -34,6 +34,7 @@ class LostJournalTest {
     node.removeJournal();
     cluster.pass(TICK);
     assertThat(cluster.put(node, "later", "b", false).status()).isEqualTo(200);
+    assertThat(node.disk().list()).contains("membership");
     restart(node, () -> {});
 
     assertThat(read(node, "wallet")).isEqualTo(200);

@@ -63,6 +63,8 @@ class RequestIdsTest {
     JsonNode granted = ok(calls.send(0, held));
 
     calls.restartAll();
+    // The nodes share one provider, whose rate limit their starts have just used up.
+    calls.nodes.pass(Duration.ofSeconds(15));
 
     Reply repeated = calls.send(1, create("mine", "a"));
     assertThat(repeated.code()).as(repeated.toString()).isEqualTo("undecided");
