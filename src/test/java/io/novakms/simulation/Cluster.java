@@ -499,6 +499,11 @@ final class Cluster {
 
   /** A write was answered with 200, as one that {@code replicas} members hold. */
   void written(History.Key key, Write write, int replicas) {
+    if (!machines.contains(write.node) && !accidents.mayCount(write.node)) {
+      broken(
+          "noticed",
+          key.place() + ": " + write + " was acknowledged by a clone whose original answers");
+    }
     // A node counts the members that it read of last, be it before this write or during it.
     int members = Math.min(write.members, write.node.membersInView());
     if (replicas < needed(members)) {
@@ -516,8 +521,7 @@ final class Cluster {
     held += accidents.mayCount(write.node) ? 1 : 0;
     if (held < replicas) {
       broken(
-          machines.contains(write.node) ? "kept" : "noticed",
-          key.place() + ": " + write + " is held by " + held + ", and not by " + replicas);
+          "kept", key.place() + ": " + write + " is held by " + held + ", and not by " + replicas);
     }
     kept(write, replicas);
     if (!write.node.isRunning() || write.node.incarnations() != write.incarnation) {
