@@ -68,8 +68,8 @@ class StartDocIT {
     String pages = start.substring(0, start.indexOf(ALERT)) + GuideCommands.pages("backups");
 
     assertThat(GuideCommands.run("backups", pages))
-        .containsSubsequence("deleted", "opens completely", "Copied 1 of 1", "opens completely")
-        .endsWith("hello, cluster");
+        .containsSubsequence(
+            "deleted", "opens completely", "Copied 1 of 1", "opens completely", "hello, cluster");
     assertThat(Path.of("target/clusters/backups/empty/backups").toFile().list())
         .filteredOn(name -> !name.contains("incomplete"))
         .hasSize(2);

@@ -1,13 +1,19 @@
 package io.novakms.simulation;
 
+import io.novakms.model.WriteConcern;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
 
-/** Mutants that break {@code noticed} for backups. The search takes runs with partitions. */
+/**
+ * Mutants that break {@code noticed} for backups. The search takes short runs with busy apps and
+ * frequent partitions.
+ */
 public final class BackupMutants implements Callable<String> {
   private static final String PREPARATION = "node/BackupPreparation.java";
+  private static final Duration TIME = Duration.ofMinutes(8);
 
   static List<Mutant> all() {
     return List.of(
@@ -24,8 +30,10 @@ public final class BackupMutants implements Callable<String> {
   public String call() {
     return MutantMain.Search.among(
         LongStream.iterate(1, seed -> seed + 1)
-            .mapToObj(seed -> Plan.of(seed, Duration.ofMinutes(30), 0))
-            .filter(BackupWork::isPartOf)
-            .filter(plan -> plan.nodes() == 3 && plan.rates().containsKey(Faults.Kind.PARTITION)));
+            .mapToObj(seed -> Plan.of(seed, TIME, 3))
+            .filter(
+                plan -> BackupWork.isPartOf(plan) && plan.writeConcern() == WriteConcern.MAJORITY)
+            .filter(plan -> !plan.deployed() && !plan.hasLiar() && plan.think().toSeconds() < 15)
+            .map(plan -> plan.with(3, TIME, plan.apps(), Map.of(Faults.Kind.PARTITION, 40.0))));
   }
 }
