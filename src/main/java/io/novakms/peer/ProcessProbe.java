@@ -9,6 +9,7 @@ import io.novakms.model.Wallet;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
@@ -26,7 +27,7 @@ public final class ProcessProbe {
   public static final String FIELD = "process";
 
   private static final int TOKEN_BYTES = 16;
-  private static final int TOO_MANY_REQUESTS = 429;
+  private static final Set<Integer> BUSY = Set.of(429, 503);
   private static final int MAX_STATUS_BYTES = 256 * 1024;
 
   private final PeerHttp http;
@@ -100,7 +101,7 @@ public final class ProcessProbe {
       PeerHttp.Answer answer, Wallet wallet, String challenge, SyncMac mac) {
     if (answer.status() != PeerHttp.Head.OK) {
       // A busy node or front says nothing about where the URL leads.
-      boolean isBusy = answer.status() == TOO_MANY_REQUESTS;
+      boolean isBusy = BUSY.contains(answer.status());
       return new Sighting(
           Optional.empty(), !isBusy, "/status there has HTTP status " + answer.status());
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
+import io.novakms.http.exchange.Answer;
 import io.novakms.model.Wallet;
 import io.novakms.peer.ProcessProbe.Sighting;
 import io.novakms.secret.TestSecrets;
@@ -54,7 +55,8 @@ class ProcessProbeTest {
   }
 
   @Test
-  void rateLimitSaysNothingAboutTheUrl() {
+  void busyNodeSaysNothingAboutTheUrl() {
+    assertThat(ask(503, challenge -> null).isAnswered()).isFalse();
     assertThat(ask(429, challenge -> null).isAnswered()).isFalse();
   }
 

@@ -18,6 +18,11 @@ final class OwnUrl {
   /** A server may still be starting, so a URL counts as wrong only after this time. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  /**
+   * A tick sees the results of the one before it, so the third is the first with a second opinion.
+   */
+  private static final int MIN_DOUBTS = 3;
+
   private static final Duration VERDICT_LIFETIME = Duration.ofMinutes(5);
 
   private static final Sighting UNTRIED = Sighting.silence("this node has not tried it");
@@ -28,7 +33,7 @@ final class OwnUrl {
   // Guarded by the lock of this object.
   private final Map<Wallet, Heard> verdicts = new HashMap<>();
   private Sighting seen = UNTRIED;
-  private boolean isInDoubt;
+  private long doubts;
   private long doubtSince;
 
   private record Heard(Verdict verdict, long at) {}
@@ -51,7 +56,7 @@ final class OwnUrl {
   synchronized void reset() {
     seen = UNTRIED;
     verdicts.clear();
-    isInDoubt = false;
+    doubts = 0;
   }
 
   synchronized void sighted(Sighting sighting) {
@@ -98,12 +103,11 @@ final class OwnUrl {
     return verdicts.values().stream().anyMatch(heard -> heard.verdict() == verdict);
   }
 
-  /** Returns why the URL is wrong, once every call for half a minute has found that. */
+  /** Returns why the URL is wrong, once every tick for half a minute has found that. */
   synchronized Optional<String> lastingFault() {
-    boolean wasInDoubt = isInDoubt;
-    isInDoubt = target() == Target.NOWHERE;
-    doubtSince = wasInDoubt ? doubtSince : ticker.nanos();
-    if (!isInDoubt || ticker.nanos() - doubtSince < PATIENCE.toNanos()) {
+    doubtSince = doubts > 0 ? doubtSince : ticker.nanos();
+    doubts = target() == Target.NOWHERE ? doubts + 1 : 0;
+    if (doubts < MIN_DOUBTS || ticker.nanos() - doubtSince < PATIENCE.toNanos()) {
       return Optional.empty();
     }
     return Optional.of(seen.isAnswered() ? seen.detail() : "no other member reaches it there");
