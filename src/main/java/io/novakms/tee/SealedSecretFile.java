@@ -5,7 +5,6 @@ import io.novakms.crypto.MasterSecret;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Hex;
 import io.novakms.model.SecretHash;
-import io.novakms.secret.rotation.Candidate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

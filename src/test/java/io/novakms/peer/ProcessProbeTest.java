@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
-import io.novakms.http.exchange.Answer;
 import io.novakms.model.Wallet;
 import io.novakms.peer.ProcessProbe.Sighting;
 import io.novakms.secret.TestSecrets;

@@ -4,7 +4,6 @@ import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.InsecureSecretAccess;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.model.SecretHash;
-import io.novakms.secret.rotation.Candidate;
 import io.novakms.tee.SealedSecrets;
 import io.novakms.tee.TeeException;
 import java.util.Comparator;
