@@ -12,10 +12,11 @@ import jakarta.ejb.Singleton;
 import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
-import jakarta.enterprise.concurrent.ManagedScheduledExecutorService;
+import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.inject.Inject;
 import java.lang.management.ManagementFactory;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,10 +32,10 @@ public class NodeRegistration {
   @Inject private KmsConfig config;
   @Inject private NodeOperations operations;
   @Inject private Custody custody;
-  @Resource private ManagedScheduledExecutorService timer;
+  @Resource private ManagedThreadFactory threads;
 
   private Registration registration;
-  private Future<?> keeper;
+  private ScheduledExecutorService keeper;
 
   /** With the start of the application. */
   @PostConstruct
@@ -43,13 +44,14 @@ public class NodeRegistration {
         Registration.of(
             ManagementFactory.getPlatformMBeanServer(),
             NodeBean.of(observer, operations, config, custody));
-    keeper = timer.scheduleWithFixedDelay(registration::keep, 1, 1, TimeUnit.SECONDS);
+    keeper = Executors.newSingleThreadScheduledExecutor(threads);
+    keeper.scheduleWithFixedDelay(registration::keep, 1, 1, TimeUnit.SECONDS);
   }
 
   /** With its end. */
   @PreDestroy
   void stop() {
-    keeper.cancel(false);
+    keeper.shutdown();
     registration.close();
   }
 }

@@ -44,6 +44,9 @@ public final class KmsConfigLoader {
         .ifPresent((isChosen(values, Settings.METRICS_ALLOW) ? warnings : effective)::add);
     warnings.addAll(profiles.warnings());
     warnings.addAll(new UnusedSettings(config).warnings());
+    if (!loaded.inEnclave() && isChosen(values, Settings.CAPSULE_API_URL)) {
+      warnings.add("CAPSULE_API_URL has no effect, because IN_ENCLAVE is false");
+    }
     new StrictTrust(values).warning().ifPresent(warnings::add);
     mistypedAddresses(values).forEach(warnings::add);
     new RelativePaths(config, values).describe(effective, warnings);

@@ -14,14 +14,12 @@ import jakarta.ejb.Singleton;
 import jakarta.ejb.Startup;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
-import jakarta.enterprise.concurrent.ManagedScheduledExecutorService;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -44,11 +42,14 @@ public class HeartbeatTimer {
   @Inject private Heartbeat heartbeat;
   @Inject private OpenPorts ports;
   @Inject private Certificates certificates;
-  @Resource private ManagedScheduledExecutorService monotonic;
   @Resource private ManagedThreadFactory threads;
   private ScheduledExecutorService watchdog;
-  private ScheduledFuture<?> keeper;
-  private ScheduledFuture<?> renewal;
+
+  /**
+   * Not the server's executor. Payara starts that one's thread for the application that first uses
+   * it, and the thread keeps that application's class loader for good.
+   */
+  private ScheduledExecutorService upkeep;
 
   /** The first beat, with the start of the application; and the watchdog's. */
   @PostConstruct
@@ -57,9 +58,10 @@ public class HeartbeatTimer {
     try {
       watchdog = Executors.newSingleThreadScheduledExecutor(threads);
       watchdog.scheduleWithFixedDelay(this::watch, 1, 1, TimeUnit.SECONDS);
-      // A task of its own: the server may take its time to open a port.
-      keeper = monotonic.scheduleWithFixedDelay(ports::keep, 1, 1, TimeUnit.SECONDS);
-      renewal = monotonic.scheduleWithFixedDelay(certificates::check, 1, 1, TimeUnit.SECONDS);
+      // A thread of its own: the server may take its time to open a port.
+      upkeep = Executors.newSingleThreadScheduledExecutor(threads);
+      upkeep.scheduleWithFixedDelay(ports::keep, 1, 1, TimeUnit.SECONDS);
+      upkeep.scheduleWithFixedDelay(certificates::check, 1, 1, TimeUnit.SECONDS);
     } catch (RejectedExecutionException e) {
       LOG.log(
           Level.WARNING,
@@ -97,11 +99,8 @@ public class HeartbeatTimer {
     if (watchdog != null) {
       watchdog.shutdown();
     }
-    if (keeper != null) {
-      keeper.cancel(false);
-    }
-    if (renewal != null) {
-      renewal.cancel(false);
+    if (upkeep != null) {
+      upkeep.shutdown();
     }
     heartbeat.stop();
   }

@@ -96,6 +96,13 @@ class UnusedSettingsTest {
   }
 
   @Test
+  void addressOfATeeThatTheNodeDoesNotUseIsReported() {
+    properties.putAll(Map.of("IN_ENCLAVE", "false", "CAPSULE_API_URL", "http://127.0.0.1:1"));
+
+    assertThat(load().warnings()).singleElement().asString().startsWith("CAPSULE_API_URL has no");
+  }
+
+  @Test
   void drainCountsOnlyAsASystemPropertyOrAVariable() {
     environment.put("KMS_DRAIN", "true");
     properties.put("KMS_DRAIN", "false");
