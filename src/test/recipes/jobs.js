@@ -15,7 +15,7 @@ import {
   usdc,
 } from './funds.js';
 import { chain } from './lab.js';
-import { accountOf, entryPoint, submit } from './operations.js';
+import { accountOf, BUNDLER, entryPoint, submit } from './operations.js';
 import { ROUTER, USDC, WETH } from './options.js';
 import { emptySafe, emptySmartAccount } from './readmes.js';
 
@@ -36,6 +36,8 @@ export async function prepare() {
   for (const fee of [500, 3000]) await uniswap.openPool(fee, 3000);
   router = await copy(uniswap.router, ROUTER);
   safe = await createSafe('3');
+  // Paying an empty address costs 25,000 gas more, and no real bundler's address is empty.
+  await chain.client.setBalance({ address: BUNDLER, value: parseEther('1') });
   const common = { chain: '8453', decimals: '6', recovery };
   return {
     payer: common,
