@@ -109,7 +109,9 @@ refused="the server refused a command, see above; restore.sh undoes the earlier 
 
 if [ "$target" != server ]; then
   # An instance has no settings of an administration server, which must still reach it from another machine.
-  sed -E -e '/das-config|phone-home|admin-listener\.address/d' \
+  # Its configuration has no element for MicroProfile Health until that command creates one.
+  sed -E -e '/das-config|phone-home|admin-listener\.address|healthcheck-configuration\.endpoint/d' \
+    -e 's/^set .*healthcheck-configuration\.enabled=.*/set-microprofile-healthcheck-configuration --enabled=true --endpoint=health/' \
     -e "s/configs\\.config\\.server-config\\./configs.config.$settings./" \
     -e "s/^(create-[a-z-]+|delete-[a-z-]+|set-[a-z-]+) /\\1 --target=$settings /" \
     "$work/commands" > "$work/targeted"
