@@ -3,17 +3,20 @@
 mvn -q -Pconformance -Dclient='python clients/python/conformance.py'
 
 With --registry the client finds the nodes on the chain, and knows all of them in each scene.
+With --async instead, the client for asyncio calls the nodes.
 """
 
 from __future__ import annotations
 
+import asyncio
 import base64
 import json
 import sys
-from typing import Any
+from collections.abc import Callable
+from typing import Any, cast
 
 import nova_kms
-from nova_kms import AppKeys, Node, NovaKms, NovaKmsError, Policy, Registry
+from nova_kms import AppKeys, AsyncNovaKms, Node, NovaKms, NovaKmsError, Policy, Registry
 
 ERRORS = {
     nova_kms.Undecided: "undecided",
@@ -29,6 +32,21 @@ ERRORS = {
 NOT_FOUND = {"error": "not_found", "message": "there is no value"}
 
 
+class Awaited:
+    """Runs each call of an asynchronous client to its end, always in the same event loop."""
+
+    _loop = asyncio.new_event_loop()
+
+    def __init__(self, client: AsyncNovaKms) -> None:
+        """Wraps ``client``."""
+        self._client = client
+
+    def __getattr__(self, name: str) -> Callable[..., Any]:
+        """Returns the blocking form of a method."""
+        method = getattr(self._client, name)
+        return lambda *args, **options: self._loop.run_until_complete(method(*args, **options))
+
+
 def connect(ask: dict[str, Any]) -> NovaKms:
     """Makes the client of a scene."""
     if ask.get("mode") == "capsule":
@@ -39,6 +57,8 @@ def connect(ask: dict[str, Any]) -> NovaKms:
         registry = Registry(ask["novaAppRegistry"], ask["kmsAppId"], ask["rpcUrl"])
         return NovaKms.nodes(registry, keys)
     nodes = [Node(node["url"], node["wallet"], node["teePubkey"]) for node in ask["nodes"]]
+    if "--async" in sys.argv:
+        return cast(NovaKms, Awaited(AsyncNovaKms.nodes(nodes, keys)))
     return NovaKms.nodes(nodes, keys)
 
 

@@ -81,7 +81,7 @@ public final class CertificateAuthority {
    * Writes a key store with its certificate, for {@code javax.net.ssl.trustStore}. Java reads it
    * without a password.
    */
-  void writeTrustStore(Path file) {
+  public void writeTrustStore(Path file) {
     try (OutputStream out = Files.newOutputStream(file)) {
       KeyStore store = KeyStore.getInstance("JKS");
       store.load(null, null);
