@@ -98,6 +98,10 @@ final class AnswerCheck {
       content = Json.object(keys.open(node.teePubkey(), envelope));
     } catch (IllegalArgumentException e) {
       throw notBelieved(answer, "its body is not the node's envelope", e);
+    } catch (NodeException e) {
+      // That the enclave's runtime got no request must not pass for a request that the node never
+      // got.
+      throw notBelieved(answer, "the instance's keys could not open it: " + e.said(), e);
     }
     boolean isOfThisRequest =
         content.has("bound") || node.binds()

@@ -89,17 +89,18 @@ final class Http {
     if (Thread.currentThread().isInterrupted()) {
       throw NodeException.noAnswer(label + ": interrupted", null).beforeRequest();
     }
-    HttpRequest complete = withProxyPassword(request);
+    WatchedBody body = new WatchedBody(withProxyPassword(request));
     Future<HttpResponse<byte[]>> answer =
-        exchanges.submit(() -> client.send(complete, head -> new BoundedBody(MAX_ANSWER_BYTES)));
+        exchanges.submit(
+            () -> client.send(body.request(), head -> new BoundedBody(MAX_ANSWER_BYTES)));
     try {
       HttpResponse<byte[]> response = answer.get(limit.toNanos(), TimeUnit.NANOSECONDS);
       if (response.statusCode() == 407) {
-        throw misconfigured(label, EnvironmentProxy.REJECTED, null);
+        throw misconfigured(label, EnvironmentProxy.REJECTED, null, !body.withdraw());
       }
       return response;
     } catch (ExecutionException e) {
-      throw failed(label, e.getCause());
+      throw failed(label, e.getCause(), !body.withdraw());
     } catch (TimeoutException e) {
       answer.cancel(true);
       throw NodeException.noAnswer(label + ": no response within " + limit.toMillis() + " ms", e);
@@ -130,7 +131,7 @@ final class Http {
             .build();
   }
 
-  private static NodeException failed(String label, Throwable failure) {
+  private static NodeException failed(String label, Throwable failure, boolean sent) {
     String detail = "";
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateException) {
@@ -139,18 +140,21 @@ final class Http {
             "the TLS certificate was rejected ("
                 + cause.getMessage()
                 + "); for a private CA, set nova-kms.client.ca-file or use a trust store",
-            failure);
+            failure,
+            sent);
       }
       if (cause instanceof SSLException) {
         detail = ": " + cause.getMessage();
       }
     }
     String kind = failure.getClass().getSimpleName();
-    return NodeException.noAnswer(label + ": the exchange failed (" + kind + detail + ")", failure);
+    return NodeException.noAnswer(
+        label + ": the exchange failed (" + kind + detail + ")", failure, sent);
   }
 
-  private static NodeException misconfigured(String label, String why, Throwable cause) {
-    return NodeException.noAnswer(label + ": " + why, new Misconfigured(why, cause));
+  private static NodeException misconfigured(
+      String label, String why, Throwable cause, boolean sent) {
+    return NodeException.noAnswer(label + ": " + why, new Misconfigured(why, cause), sent);
   }
 
   /** Encodes the value of a query parameter. */

@@ -2,11 +2,9 @@ package io.novakms.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.SSLHandshakeException;
 
 /** What one node was asked did not come about. */
 public final class NodeException extends RuntimeException {
@@ -63,10 +61,11 @@ public final class NodeException extends RuntimeException {
   }
 
   static NodeException noAnswer(String why, Throwable cause) {
-    boolean sent =
-        !(cause instanceof ConnectException
-            || cause instanceof SSLHandshakeException
-            || cause instanceof Http.Misconfigured);
+    return noAnswer(why, cause, true);
+  }
+
+  /** Returns a failure without a response; {@code sent} is false only if that is certain. */
+  static NodeException noAnswer(String why, Throwable cause, boolean sent) {
     return new NodeException(
         0, NO_ANSWER, why, MissingNode.getInstance(), false, Duration.ZERO, sent, cause);
   }

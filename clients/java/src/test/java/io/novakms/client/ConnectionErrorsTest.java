@@ -73,6 +73,29 @@ class ConnectionErrorsTest {
   }
 
   @Test
+  void requestCountsAsSentOnceItsBodyIsWritten() {
+    Http http = new Http(Http.client().build());
+    HttpRequest request;
+    try (LocalServer front = LocalServer.http()) {
+      front.route(
+          "/",
+          exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            LocalServer.send(exchange, 407, "{}");
+          });
+      request =
+          HttpRequest.newBuilder(front.url())
+              .PUT(HttpRequest.BodyPublishers.ofString("{}"))
+              .build();
+
+      assertThatThrownBy(() -> http.send(request, Duration.ofMinutes(2)))
+          .isInstanceOfSatisfying(NodeException.class, e -> assertThat(e.wasSent()).isTrue());
+    }
+    assertThatThrownBy(() -> new Http(Http.client().build()).send(request, Duration.ofMinutes(2)))
+        .isInstanceOfSatisfying(NodeException.class, e -> assertThat(e.wasSent()).isFalse());
+  }
+
+  @Test
   void untrustedCertificateIsNamed() throws Exception {
     try (LocalServer node = startServer(selfSigned())) {
       NovaKms kms = clientOf(node.url().toString());

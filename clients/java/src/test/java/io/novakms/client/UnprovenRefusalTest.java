@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.novakms.client.NovaKmsException.Refused;
 import io.novakms.client.NovaKmsException.Unavailable;
 import io.novakms.client.NovaKmsException.Undecided;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +57,25 @@ class UnprovenRefusalTest {
     node.errorCode = "forbidden";
 
     assertUnknown(call, "403 forbidden");
+  }
+
+  @Test
+  void writeIsInDoubtIfTheEnclavesRuntimeIsAwayWhenTheResponseArrives() {
+    InvocationHandler unableToOpen =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("open") && node.requests.size() == 1) {
+            node.errorStatus = 400;
+            throw NodeException.noAnswer("connection refused", null, false);
+          }
+          return method.invoke(keys, arguments);
+        };
+    Class<?>[] type = {InstanceKeys.class};
+    InstanceKeys failing =
+        (InstanceKeys) Proxy.newProxyInstance(type[0].getClassLoader(), type, unableToOpen);
+
+    assertThatThrownBy(
+            () -> NovaKms.nodes(Nodes.listed(node.node()), failing).put("k", ONE, Write.ifAbsent()))
+        .isInstanceOf(NovaKmsException.Undecided.class);
   }
 
   @ParameterizedTest
