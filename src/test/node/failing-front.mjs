@@ -108,10 +108,10 @@ async function relay(connection, request, response) {
   const { method, url, socket: tls } = request;
   // A list of keys is the read with which a client prepares a write.
   const isCall = method === plan.method && url.startsWith('/kms/data') && !url.includes('limit=');
+  const body = await buffer(request);
   if ((url === '/nonce' && isDue('NONCE')) || (isCall && isDue('REQUEST'))) {
     return fail(connection, tls);
   }
-  const body = await buffer(request);
   // The node seals its refusal of a damaged write. That proves nothing about earlier attempts.
   const isDamaged = method === 'PUT' && plan.hasOccurred;
   const passed = isDamaged ? '{}'.padEnd(body.length) : body;

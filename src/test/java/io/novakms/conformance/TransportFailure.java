@@ -15,7 +15,7 @@ record TransportFailure(Phase phase, Fault fault) {
     HANDSHAKE,
     /** The client has asked for a nonce. */
     NONCE,
-    /** The front has the head of the call's request, and does not pass it on. */
+    /** The front has the call's request, and does not pass it on. */
     REQUEST,
     /** The node has carried out the call, and the client has no byte of the response. */
     DELIVERED,
@@ -58,6 +58,14 @@ record TransportFailure(Phase phase, Fault fault) {
             rows(List.of(Phase.HANDSHAKE), Fault.UNTRUSTED),
             rows(beforeResponse, Fault.HTTP_404, Fault.HTTP_407, Fault.HTTP_502))
         .flatMap(List::stream)
+        .toList();
+  }
+
+  /** Returns the failures that look most like a connection that was never made. */
+  static List<TransportFailure> misleading() {
+    return Stream.concat(
+            rows(List.of(Phase.values()), Fault.ALERT).stream(),
+            rows(List.of(Phase.DELIVERED), Fault.RESET, Fault.HTTP_407).stream())
         .toList();
   }
 

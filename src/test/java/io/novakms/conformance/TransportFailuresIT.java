@@ -95,6 +95,19 @@ class TransportFailuresIT {
 
   @ParameterizedTest
   @EnumSource
+  void outcomesAreTrueAfterMisleadingFailures(Subject subject) {
+    try (Client client = start(subject)) {
+      SoftAssertions.assertSoftly(
+          softly -> {
+            TransportFailure.misleading().forEach(failure -> checkWrite(softly, client, failure));
+            checkOtherServer(softly, client);
+          });
+    }
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @EnumSource
   void outcomesAreTrueAfterEveryFailure(Subject subject) {
     try (Client client = start(subject)) {
       SoftAssertions.assertSoftly(
@@ -103,7 +116,6 @@ class TransportFailuresIT {
               checkWrite(softly, client, failure);
               checkRead(softly, client, failure);
             }
-            checkOtherServer(softly, client);
           });
     }
   }
