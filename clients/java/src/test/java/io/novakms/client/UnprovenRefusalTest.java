@@ -63,7 +63,7 @@ class UnprovenRefusalTest {
   void writeIsInDoubtIfTheEnclavesRuntimeIsAwayWhenTheResponseArrives() {
     InvocationHandler unableToOpen =
         (proxy, method, arguments) -> {
-          if (method.getName().equals("open") && node.requests.size() == 1) {
+          if (method.getName().equals("open") && node.bodies.size() == 1 && node.errorStatus == 0) {
             node.errorStatus = 400;
             throw NodeException.noAnswer("connection refused", null, false);
           }
