@@ -148,12 +148,13 @@ public record AppRestore(AppId app, String name, String prefix, boolean isDryRun
               .filter(value -> withoutWriting(value).isEmpty())
               .mapToLong(value -> value.chargedBytes() + 2L * request.target().length())
               .sum();
-      long free = node.store().limits().maxAppBytes() - stored().storage(request.app()).bytes();
+      long free =
+          node.store().limits().quotaOf(request.app()) - stored().storage(request.app()).bytes();
       if (needed > Math.max(0, free)) {
         throw new KmsException(
             KmsException.Kind.CONFLICT,
             ("nothing was copied: the copies need " + needed + " bytes, and the app's quota")
-                + (" (MAX_APP_STORAGE_BYTES) has " + Math.max(0, free) + " left. Choose fewer")
+                + (" has " + Math.max(0, free) + " left. Choose fewer")
                 + " values with --prefix");
       }
     }

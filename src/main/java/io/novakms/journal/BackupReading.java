@@ -74,7 +74,7 @@ final class BackupReading {
         BackupReport.AppTotals::plus);
     newestMs = Math.max(newestMs, record.updatedAtMs());
     if (use.selection().filter(wanted -> wanted.includes(change)).isPresent()) {
-      select(record);
+      select(app, record);
     }
   }
 
@@ -91,7 +91,7 @@ final class BackupReading {
   }
 
   /** A key that changed during the backup appears again, and its last record counts. */
-  private void select(DataRecord record) {
+  private void select(AppId app, DataRecord record) {
     DataRecord earlier = selected.remove(record.key());
     selectedBytes -= earlier == null ? 0 : earlier.chargedBytes();
     if (record.isLive(
@@ -99,11 +99,10 @@ final class BackupReading {
       selected.put(record.key(), record);
       selectedBytes += record.chargedBytes();
     }
-    if (selectedBytes > store.limits().maxAppBytes()) {
+    if (selectedBytes > store.limits().quotaOf(app)) {
       throw new KmsException(
           KmsException.Kind.CONFLICT,
-          "nothing was copied: these values exceed the app's quota (MAX_APP_STORAGE_BYTES). Choose"
-              + " fewer with --prefix");
+          "nothing was copied: these values exceed the app's quota. Choose fewer with --prefix");
     }
   }
 }

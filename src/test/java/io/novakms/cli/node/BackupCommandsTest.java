@@ -36,9 +36,11 @@ class BackupCommandsTest {
           "MASTER_SECRET_HEX",
           "5a".repeat(32),
           "MAX_APP_STORAGE_BYTES",
-          "20000",
+          "12000",
+          "KMS_APP_STORAGE_EXCEPTIONS",
+          "2=20000",
           "MAX_KV_VALUE_SIZE_BYTES",
-          "20000");
+          "12000");
   private static final String APP = "2";
 
   @TempDir private Path directory;
@@ -142,6 +144,9 @@ class BackupCommandsTest {
     assertThat(run("restore", "--upload", file, "--app", 0, "--as", "b").err()).contains("budgets");
     assertThat(run("restore", "--upload", file, "--app", APP).status()).isEqualTo(2);
     assertThat(node.app().keys()).hasSize(5);
+    assertThat(copy(file, "c", "--prefix", "wallet").ok().out())
+        .as("a copy that fits the app's own quota, but not the default one")
+        .contains("Copied 1 of 1");
   }
 
   private Path download(Object... options) {
