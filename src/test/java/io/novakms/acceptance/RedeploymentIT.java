@@ -31,11 +31,10 @@ class RedeploymentIT {
   private TestApp app;
 
   @Test
-  void wildFlyKeepsAtMostOneEndedCopyOfTheNode() {
+  void wildFlyKeepsOneCopyOfTheNode() {
     start("WildFly", WildFly::new);
 
-    // The one permanent thread of WildFly's timer refers to the deployment that started it.
-    assertRedeploymentsLeaveAtMost(2);
+    assertRedeploymentsLeaveOneCopy();
   }
 
   @Test
@@ -43,7 +42,7 @@ class RedeploymentIT {
     start("Payara", PayaraServer::new);
 
     assertSecondCopyLeavesTheFirstAsItWas((PayaraServer) node.server());
-    assertRedeploymentsLeaveAtMost(1);
+    assertRedeploymentsLeaveOneCopy();
   }
 
   private void start(String name, Function<ServerPlan, ServerUnderTest> driver) {
@@ -74,7 +73,7 @@ class RedeploymentIT {
     }
   }
 
-  private void assertRedeploymentsLeaveAtMost(long copies) {
+  private void assertRedeploymentsLeaveOneCopy() {
     JvmProcess server = new JvmProcess(node.server().process().orElseThrow().pid());
     long threadsBefore = threadsOfTheNode(server);
 
@@ -94,9 +93,7 @@ class RedeploymentIT {
         .pollInterval(Duration.ofSeconds(20))
         .untilAsserted(
             () -> {
-              assertThat(server.copiesOf(KmsConfig.class))
-                  .as("class loaders")
-                  .isBetween(1L, copies);
+              assertThat(server.copiesOf(KmsConfig.class)).as("class loaders").isOne();
               assertThat(threadsOfTheNode(server)).isLessThan(2 * threadsBefore);
             });
     assertThat(node.health("ready")).isEqualTo(200);

@@ -4,6 +4,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.spi.BeforeBeanDiscovery;
 import jakarta.enterprise.inject.spi.BeforeShutdown;
 import jakarta.enterprise.inject.spi.Extension;
+import java.lang.management.ManagementFactory;
 
 /**
  * Makes sure that a deployment that fails or ends leaves the server not ready, and leaves none of
@@ -18,6 +19,7 @@ public class DeploymentLifecycle implements Extension {
     if (PayaraProperties.isPayara() && !DeployedCopies.isAnyDeployed()) {
       PayaraReadiness.setDown(DeploymentLifecycle.class.getClassLoader());
     }
+    WildFlyTimerPool.letIdleThreadsEnd(ManagementFactory.getPlatformMBeanServer());
     LibraryThreadLocals.prepare();
     SharedCorretto.load();
   }
