@@ -132,7 +132,19 @@ abstract class ServerContract
 
   /** Whatever clients send, or break off: else anyone could fill the disk. */
   private static void assertNoStackTraceIn(String log) {
-    assertThat(traces(log)).allMatch(entry -> AT_A_STOP.stream().anyMatch(entry::contains));
+    assertThat(traces(log))
+        .filteredOn(entry -> !isRaceOfUndertow(entry))
+        .allMatch(entry -> AT_A_STOP.stream().anyMatch(entry::contains));
+  }
+
+  /**
+   * Undertow can begin a pipelined request while another thread closes the connection and frees its
+   * buffer. That happens before the node sees the request (docs/reference/servers.md).
+   */
+  private static boolean isRaceOfUndertow(String entry) {
+    return entry.contains("threw an uncaught exception")
+        && entry.contains("io.undertow.server.protocol.http.HttpReadListener.run(")
+        && !entry.contains("io.novakms");
   }
 
   private static List<String> traces(String log) {
