@@ -107,7 +107,7 @@ export class Keyring {
     return { key: Buffer.from(key).toString('base64') };
   }
 
-  /** Encrypts for a policy's callers with the latest generation, whoever the caller is. */
+  /** Encrypts for a policy's callers with the latest generation. Any caller may do so. */
   encrypt(policy: Policy, plaintext: Uint8Array | string, associatedData: string): Uint8Array {
     const salt = this.#salt('app', policy.toJSON());
     const rootKey = expand(this.#secret(this.#latest), salt, ROOT_KEY_PATH, GENERATION_BYTES);

@@ -78,7 +78,7 @@ class Keyring:
         return {"key": base64.b64encode(key).decode()}
 
     def encrypt(self, policy: Policy, plaintext: bytes, associated_data: bytes) -> bytes:
-        """Encrypts for a policy's callers with the latest generation, whoever the caller is."""
+        """Encrypts for a policy's callers with the latest generation. Any caller may do so."""
         salt = self._salt("app", {"policy": policy.to_dict()})
         root_key = _hkdf(self._generations[-1], salt, ROOT_KEY_PATH, WORD_BYTES)
         return seal(root_key, len(self._generations) - 1, memoryview(plaintext), associated_data)

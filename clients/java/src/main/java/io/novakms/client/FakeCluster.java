@@ -111,7 +111,9 @@ final class FakeCluster implements Requests {
     store.put(new Fields("", body), now.toEpochMilli());
   }
 
-  /** Stores {@code value} encrypted for the callers of {@code policy}, whoever the caller is. */
+  /**
+   * Stores {@code value} encrypted for the callers of {@code policy}, without checking the caller.
+   */
   synchronized void store(String key, byte[] value, Policy policy) {
     if (policy.json().has("allow")) {
       throw new IllegalArgumentException("a secret's policy must have only 'callers'");
