@@ -10,13 +10,13 @@ import org.junit.jupiter.api.Test;
 class HostileRunTest {
   @Test
   void everyResultAndEveryRefusalIsTrue() {
-    holds(1, 2);
+    holds(1, 1);
   }
 
   @Tag("long")
   @Test
   void everyResultAndEveryRefusalIsTrueUnderMoreSeeds() {
-    holds(3, 18);
+    holds(2, 19);
   }
 
   private static void holds(long first, int seeds) {

@@ -271,16 +271,15 @@ class MembershipChangeTest {
     assertThat(replies.join()).hasSizeGreaterThan(100).allMatch(AppClient.Reply::isOk);
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 5})
-  void promisesHoldInSeededHistories(long seed) {
-    assertThat(new MembershipRun(seed).run()).isEmpty();
+  @Test
+  void promisesHoldInASeededHistory() {
+    assertThat(new MembershipRun(1).run()).isEmpty();
   }
 
   @Tag("long")
   @Test
   void promisesHoldInMoreSeededHistories() {
-    LongStream.range(4, 12)
+    LongStream.range(2, 12)
         .forEach(seed -> assertThat(new MembershipRun(seed).run()).as("seed " + seed).isEmpty());
   }
 

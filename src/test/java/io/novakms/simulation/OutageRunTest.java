@@ -12,13 +12,13 @@ class OutageRunTest {
   @Tag("ci")
   @Test
   void knownAppsAreServedAndNoRevocationIsDelayed() {
-    holds(1, 3);
+    holds(1, 1);
   }
 
   @Tag("long")
   @Test
   void knownAppsAreServedAndNoRevocationIsDelayedUnderMoreSeeds() {
-    assertThat(holds(4, 30)).containsExactly(OutageRun.Step.values());
+    assertThat(holds(2, 32)).containsExactly(OutageRun.Step.values());
   }
 
   private static Set<OutageRun.Step> holds(long first, int seeds) {

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 class RotationRunTest {
   @Test
   void rotationWithFaultsEndsWithOneSecretAndKeepsEveryPromise() {
-    holds(1, 3);
+    holds(1, 1);
   }
 
   @Tag("long")
   @Test
   void rotationWithFaultsKeepsEveryPromiseUnderMoreSeeds() {
-    holds(4, 20);
+    holds(2, 22);
   }
 
   private static void holds(long first, int seeds) {

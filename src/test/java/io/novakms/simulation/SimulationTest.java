@@ -26,10 +26,19 @@ class SimulationTest {
 
   @TempDir private Path directory;
 
-  /** The second run has enough members that the order of a hash set can differ between JVMs. */
-  @ParameterizedTest
-  @CsvSource({"4, 0.03", "43, 0.02"})
-  void sameSeedGivesTheSameTraceInTwoProcesses(String seed, String hours) throws Exception {
+  @Test
+  void sameSeedGivesTheSameTraceInTwoProcesses() throws Exception {
+    assertSameTraceInTwoProcesses("4", "0.03");
+  }
+
+  /** This run has enough members that the order of a hash set can differ between JVMs. */
+  @Tag("long")
+  @Test
+  void sameSeedGivesTheSameTraceOfALargeCluster() throws Exception {
+    assertSameTraceInTwoProcesses("43", "0.02");
+  }
+
+  private void assertSameTraceInTwoProcesses(String seed, String hours) throws Exception {
     Path one = directory.resolve("one");
     Path other = directory.resolve("other");
     simulated("-Dsim.seed=" + seed, "-Dsim.hours=" + hours, "-Dsim.trace=" + one);
@@ -39,15 +48,15 @@ class SimulationTest {
   }
 
   @Test
-  void noPromiseIsBrokenUnderKnownSeeds() throws Exception {
-    assertThat(simulated("-Dsim.first=1", "-Dsim.seeds=2", "-Dsim.hours=0.25"))
+  void noPromiseIsBrokenUnderAKnownSeed() throws Exception {
+    assertThat(simulated("-Dsim.first=1", "-Dsim.seeds=1", "-Dsim.hours=0.25"))
         .contains("violating seeds    []");
   }
 
   @Tag("long")
   @Test
   void noPromiseIsBrokenUnderMoreKnownSeeds() throws Exception {
-    assertThat(simulated(OPTIMIZED, "-Dsim.first=3", "-Dsim.seeds=14", "-Dsim.hours=0.25"))
+    assertThat(simulated(OPTIMIZED, "-Dsim.first=2", "-Dsim.seeds=15", "-Dsim.hours=0.25"))
         .contains("violating seeds    []");
     assertThat(simulated(MIXED, "-Dsim.first=2", "-Dsim.seeds=2", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
