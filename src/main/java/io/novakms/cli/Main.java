@@ -53,7 +53,7 @@ public final class Main {
 
   /** Runs one command in {@code shell} and returns its exit status. */
   public static int run(Shell shell, String... args) {
-    CommandLine line = commandLine(shell);
+    CommandLine line = commandLine(shell, args);
     int status = line.execute(withHyphens(line, args));
     return StandardStreams.checked(
         status, shell.out(), shell.err(), Products.isPrintedBy(line.getParseResult()));
@@ -79,10 +79,10 @@ public final class Main {
         || command.getSubcommands().values().stream().anyMatch(sub -> hasOption(sub, name));
   }
 
-  /** Builds the command tree. */
-  static CommandLine commandLine(Shell shell) {
+  /** Builds the commands that {@code args} need, or all of them if there are no arguments. */
+  static CommandLine commandLine(Shell shell, String... args) {
     CommandLine line =
-        new CommandLine(new NovaKmsCommand(shell))
+        CommandTree.of(shell, args)
             .registerConverter(Path.class, converter(TypedPath::parse))
             .registerConverter(URI.class, converter(TypedUrl::parse))
             .registerConverter(Wallet.class, converter(TypedAddress::parse))
@@ -92,7 +92,7 @@ public final class Main {
             .setUsageHelpWidth(HELP_WIDTH)
             .setOut(new PrintWriter(shell.out(), true))
             .setErr(new PrintWriter(shell.err(), true))
-            .setParameterExceptionHandler((e, args) -> misused(e))
+            .setParameterExceptionHandler((e, typed) -> misused(e))
             .setExecutionExceptionHandler((e, failed, parsed) -> failed(e, failed.getErr()));
     Map<String, String> codes = new LinkedHashMap<>();
     Stream.of(ExitCode.values()).forEach(code -> codes.put("  " + code.number(), code.meaning()));

@@ -1,18 +1,5 @@
 package io.novakms.cli;
 
-import io.novakms.cli.app.DeriveCommand;
-import io.novakms.cli.app.KvCommand;
-import io.novakms.cli.app.SignCommand;
-import io.novakms.cli.enclave.CompareEnclavesCommand;
-import io.novakms.cli.keys.KeyCommand;
-import io.novakms.cli.keys.PolicyCommand;
-import io.novakms.cli.node.ClusterCommand;
-import io.novakms.cli.node.NodeCommand;
-import io.novakms.cli.node.RotateCommand;
-import io.novakms.cli.secret.SecretCommand;
-import io.novakms.cli.setup.InitAppCommand;
-import io.novakms.cli.setup.InitCommand;
-import io.novakms.cli.setup.ServerCommand;
 import io.novakms.diagnostics.BuildVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -20,31 +7,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** The root of the command tree, with the options that every subcommand accepts. */
+/** The root of the {@link CommandTree}, with the options that every subcommand accepts. */
 @Command(
     name = "nova-kms",
     description = "Runs, operates and uses Nova KMS.",
     versionProvider = NovaKmsCommand.Version.class,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {
-      DevCommand.class,
-      InitCommand.class,
-      ServerCommand.class,
-      RegistryCommand.class,
-      CustodianCommand.class,
-      InitAppCommand.class,
-      KvCommand.class,
-      DeriveCommand.class,
-      SignCommand.class,
-      PolicyCommand.class,
-      KeyCommand.class,
-      SecretCommand.class,
-      NodeCommand.class,
-      ClusterCommand.class,
-      RotateCommand.class,
-      CompareEnclavesCommand.class,
-      CompletionCommand.class,
-    },
     footer = {"  nova-kms dev", "  nova-kms registry list --settings cluster.env"})
 final class NovaKmsCommand {
   private final Shell shell;
