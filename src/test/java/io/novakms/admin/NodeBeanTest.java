@@ -37,6 +37,7 @@ import javax.management.MBeanServerFactory;
 import javax.management.RuntimeMBeanException;
 import javax.management.openmbean.CompositeData;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -212,6 +213,7 @@ class NodeBeanTest {
     assertThat(node.store.keys(AppId.of(5))).containsExactly("key");
   }
 
+  @Tag("ci")
   @Test
   void backupIsWrittenAndMergedAgain(@TempDir Path directory) throws Exception {
     Backups backups =

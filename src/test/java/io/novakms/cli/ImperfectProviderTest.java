@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The registry commands with providers that behave as public ones do. */
+@Tag("ci")
 class ImperfectProviderTest extends OnAnvil {
   private static final String SEND = "eth_sendRawTransaction";
   private static final String RECEIPT = "eth_getTransactionReceipt";
@@ -105,7 +106,6 @@ class ImperfectProviderTest extends OnAnvil {
 
   /** Such a provider reports the new block's number before its state or its pool has the block. */
   @ParameterizedTest
-  @Tag("ci")
   @ValueSource(strings = {"eth_getTransactionCount", "eth_estimateGas", SEND})
   void deploysAlthoughOneMethodIsABlockBehindAfterEachReceipt(String method) {
     AtomicBoolean isBehind = new AtomicBoolean();

@@ -19,6 +19,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.GenerationMode;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.Size;
 
 /**
@@ -75,7 +76,18 @@ class SavedSettingsTest {
 
   @Property(generation = GenerationMode.EXHAUSTIVE)
   void valueIsReadAlikeOrRefusedByName(
-      @ForAll("names") String name, @ForAll @Size(max = 3) Set<Change> changes) {
+      @ForAll("names") String name, @ForAll @Size(max = 2) Set<Change> changes) {
+    assertReadAlikeOrRefusedByName(name, changes);
+  }
+
+  @Tag("long")
+  @Property(generation = GenerationMode.EXHAUSTIVE)
+  void valueWithThreeChangesIsReadAlikeOrRefusedByName(
+      @ForAll("names") String name, @ForAll @Size(3) Set<Change> changes) {
+    assertReadAlikeOrRefusedByName(name, changes);
+  }
+
+  private static void assertReadAlikeOrRefusedByName(String name, Set<Change> changes) {
     Assume.that(!changes.contains(Change.CAPITALS) || !CASE_COUNTS.contains(name));
     String value = SAMPLE.get(name);
     for (Change change : Change.values()) {

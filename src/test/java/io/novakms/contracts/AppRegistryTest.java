@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.web3j.abi.datatypes.generated.Uint8;
 
 /** A NovaAppRegistry of one's own: whom it lists, whom it tells about it, and who may change it. */
 @ExtendWith(AnvilExtension.class)
+@Tag("ci")
 class AppRegistryTest {
   private DevChain chain;
   private AppId kms;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.web3j.abi.datatypes.generated.Uint32;
 
 /** The command and the contracts decide the shared cases as the three clients do. */
 @ExtendWith(AnvilExtension.class)
+@Tag("ci")
 class ProofCasesTest {
   private static final Map<String, Integer> EXIT_CODES =
       Map.of("valid", 0, "invalid", 1, "unavailable", 3);

@@ -107,7 +107,13 @@ class SigningKeyTest {
 
   @Test
   void signaturesHave65BytesALowSAndTheirSigner() {
-    signaturesAreSound(providers.isSecp256k1Native() ? 10_000 : 1_000);
+    signaturesAreSound(1_000);
+  }
+
+  @Test
+  @Tag("long")
+  void signaturesOf10000DigestsHave65BytesALowSAndTheirSigner() {
+    signaturesAreSound(10_000);
   }
 
   @Test

@@ -17,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The custody file of a release, and its custodians' keys, still make the master secret. */
+@Tag("ci")
 class ReleasedCustodyTest {
   private static final Path RELEASED = Path.of("src/test/resources/released/custody");
   private static final CryptoProviders CRYPTO = CryptoProviders.available();

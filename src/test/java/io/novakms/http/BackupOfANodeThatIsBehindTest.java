@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A scheduled backup must not pass for a good one if it meets a node that has just restarted. */
+@Tag("ci")
 class BackupOfANodeThatIsBehindTest extends ServedNode {
   BackupOfANodeThatIsBehindTest() {
     super(Map.of("KMS_OPERATORS", DevChain.OWNER.address()));

@@ -56,10 +56,12 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The custodian's tool, against a node over HTTP and a chain over JSON-RPC. */
+@Tag("ci")
 class CustodianToolTest extends ServedNode {
   private static final String PASSWORD = "correct horse battery";
 

@@ -9,11 +9,13 @@ import io.novakms.testing.TestApp;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An unregistered instance beside a registered app, at one address and with default settings. */
+@Tag("ci")
 class StrayInstanceTest extends ServedApp {
   private static final Duration RESTART = Duration.ofMillis(500);
   private static final int PER_MINUTE = 120;

@@ -39,10 +39,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.web3j.utils.Numeric;
 
 /** The transaction that sets the hash, on a real EVM, through good and bad times. */
+@Tag("ci")
 class SubmissionAnvilTest {
   private static final SecretHash HASH = new SecretHash("ab".repeat(32));
   private static final SecretHash OTHER_HASH = new SecretHash("cd".repeat(32));

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the operations of a batch share, in a cluster of three whole nodes with journals. */
+@Tag("ci")
 class BatchSharingTest {
   private static final int OPERATIONS = 100;
 

@@ -6,9 +6,11 @@ import io.novakms.model.Reason;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two processes with the keys of one member, and members whose URL leads elsewhere. */
+@Tag("ci")
 class ClonedMemberTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writes that start from what is there, at whatever node of a cluster they are asked for. */
+@Tag("ci")
 class ConditionalWritesTest {
   private static final String WALLET = "wallet/eth/app/main";
 
@@ -74,7 +75,6 @@ class ConditionalWritesTest {
   }
 
   /** A page of claims ends after 1 MiB, too. */
-  @Tag("ci")
   @Test
   void repeatedRequestWithALongValueIsKnownAfterEachNodeHasRestarted() {
     repeatAfterRestarts(5, 300_000);

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole nodes with journals that restart before, during and after a rotation. */
+@Tag("ci")
 class JournalsAcrossRotationTest {
 
   private final DataCalls calls = new DataCalls(3, 3, Map.of("KMS_DATA_DIR", "/data"));

@@ -14,9 +14,11 @@ import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A request with an {@code id} counts once, or its outcome is reported as unknown. */
+@Tag("ci")
 class RequestIdsTest {
   private DataCalls calls;
 

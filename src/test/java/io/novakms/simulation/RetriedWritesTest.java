@@ -14,9 +14,11 @@ import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Unconditional writes with {@code once}, whose attempts arrive in any order. */
+@Tag("ci")
 class RetriedWritesTest {
   private static final List<Duration> DELAYS = List.of(Duration.ZERO, Duration.ofSeconds(20));
 

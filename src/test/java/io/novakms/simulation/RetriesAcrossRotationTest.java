@@ -14,9 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Attempts of one call on both sides of a rotation, which encrypt its value differently. */
+@Tag("ci")
 class RetriesAcrossRotationTest {
 
   private final DataCalls calls = new DataCalls(3);

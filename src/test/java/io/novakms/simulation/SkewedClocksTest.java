@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One node's clock is wrong by less than {@code MAX_CLOCK_SKEW_MS}. */
+@Tag("ci")
 class SkewedClocksTest {
   private static final List<Integer> ERRORS_MS = List.of(-20_000, -2_000, -200, 200, 5_000, 20_000);
 
