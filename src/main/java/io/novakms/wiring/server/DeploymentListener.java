@@ -1,6 +1,8 @@
 package io.novakms.wiring.server;
 
 import io.novakms.audit.QuickFormatter;
+import io.novakms.config.KmsConfig;
+import io.novakms.diagnostics.LogContext;
 import io.novakms.wiring.NodeGraph;
 import jakarta.enterprise.context.spi.Context;
 import jakarta.enterprise.inject.spi.Bean;
@@ -10,6 +12,7 @@ import jakarta.inject.Singleton;
 import jakarta.servlet.ServletContextEvent;
 import jakarta.servlet.ServletContextListener;
 import jakarta.servlet.annotation.WebListener;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.logging.LogManager;
@@ -23,7 +26,10 @@ import java.util.stream.Stream;
  */
 @WebListener
 public class DeploymentListener implements ServletContextListener {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.config");
+
   @Inject private BeanManager beans;
+  @Inject private KmsConfig config;
   @Inject private OpenPorts ports;
   @Inject private Certificates certificates;
 
@@ -34,6 +40,8 @@ public class DeploymentListener implements ServletContextListener {
   @Override
   public void contextInitialized(ServletContextEvent event) {
     ClassPreloader.loadAll(event.getServletContext());
+    ContextRoot.warning(event.getServletContext().getContextPath(), config.instanceUrl())
+        .ifPresent(warning -> LOG.log(Level.WARNING, warning));
     ClassLoader application = event.getServletContext().getClassLoader();
     if (PayaraProperties.isPayara()) {
       certificates.monitor(new PayaraTlsListeners(application));
