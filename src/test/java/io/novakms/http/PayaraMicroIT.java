@@ -14,12 +14,18 @@ import io.novakms.hostile.LongAttackContract;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
 import io.novakms.node.ScriptedHeart;
+import io.novakms.registry.MemoryRegistry;
+import io.novakms.registry.Reply;
+import io.novakms.registry.ScriptedProvider;
+import io.novakms.registry.Structs;
+import io.novakms.registry.rpc.Bundles;
 import io.novakms.secret.TestSecrets;
 import io.novakms.testing.FailingTee;
 import io.novakms.testing.FakeChainFacts;
 import io.novakms.testing.FakeTee;
 import io.novakms.testing.ForwardingTee;
 import io.novakms.testing.JvmProcess;
+import io.novakms.testing.LocalServer;
 import io.novakms.testing.ManualTime;
 import io.novakms.testing.Members;
 import io.novakms.testing.OfflineWorld;
@@ -81,6 +87,12 @@ class PayaraMicroIT
             TestServerProducers.class,
             TestWorld.class,
             OfflineWorld.class,
+            ScriptedProvider.class,
+            MemoryRegistry.class,
+            Reply.class,
+            Structs.class,
+            Bundles.class,
+            LocalServer.class,
             FakeChainFacts.class,
             FakeTee.class,
             TestHandovers.class,

@@ -3,6 +3,8 @@ package io.novakms.testing;
 import io.novakms.config.KmsConfig;
 import io.novakms.config.KmsConfigLoader;
 import io.novakms.secret.TestSecrets;
+import io.novakms.transport.Outbound;
+import io.novakms.transport.TrustedAuthorities;
 import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.World;
 import jakarta.annotation.PostConstruct;
@@ -40,6 +42,12 @@ public class TestServerProducers {
   @Singleton
   World world() {
     return world;
+  }
+
+  @Produces
+  @Singleton
+  TrustedAuthorities authorities() {
+    return Outbound.open(config.egress(), config.peers().caCertificates()).tls();
   }
 
   @Produces

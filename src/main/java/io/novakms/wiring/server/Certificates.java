@@ -25,7 +25,7 @@ public class Certificates {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
 
   @Inject private Provider<NodeObserver> node;
-  @Inject private ServerProducers server;
+  @Inject private TrustedAuthorities authorities;
 
   private final Map<String, ListenerCertificate> byListener = new HashMap<>();
   private volatile Listeners listeners = List::of;
@@ -46,7 +46,6 @@ public class Certificates {
   /** Checks every listener once, and publishes the result to the node. Throws nothing. */
   public synchronized void check() {
     try {
-      TrustedAuthorities authorities = server.authorities();
       CertificateStatus status =
           new CertificateStatus(Optional.empty(), Optional.empty(), !authorities.reload());
       for (TlsListener listener : listeners.find()) {

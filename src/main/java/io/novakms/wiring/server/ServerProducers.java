@@ -72,6 +72,8 @@ public class ServerProducers {
   }
 
   /** Returns the authorities that the node's connections trust. */
+  @Produces
+  @Singleton
   TrustedAuthorities authorities() {
     return world.authorities();
   }
