@@ -43,6 +43,7 @@ class RedeploymentIT {
 
     assertSecondCopyLeavesTheFirstAsItWas((PayaraServer) node.server());
     assertRedeploymentsLeaveOneCopy();
+    assertOtherContextRootCausesAWarning((PayaraServer) node.server());
   }
 
   private void start(String name, Function<ServerPlan, ServerUnderTest> driver) {
@@ -71,6 +72,17 @@ class RedeploymentIT {
           .ignoreExceptions()
           .until(() -> epoch.equals(operator.get("BootEpoch")));
     }
+  }
+
+  private static void assertOtherContextRootCausesAWarning(PayaraServer server) {
+    Supplier<String> logged = server.logFromNow();
+
+    server.manage("undeploy", "nova-kms");
+    server.manage("deploy", "--contextroot", "/kms", BuiltWar.path().toString());
+
+    await()
+        .atMost(SingleNode.SOON)
+        .untilAsserted(() -> assertThat(logged.get()).contains("has the context root /kms"));
   }
 
   private void assertRedeploymentsLeaveOneCopy() {

@@ -61,6 +61,9 @@ abstract class ServerContract
           "Caused by: java.io.IOException: Locally closed",
           "as container is suspended");
 
+  /** The race is rare. More traces than this would mean that a client can provoke it. */
+  private static final int MAX_RACES_OF_UNDERTOW = 10;
+
   private final Optional<Path> javaHome;
 
   private final Function<ServerPlan, ServerUnderTest> driver;
@@ -133,6 +136,9 @@ abstract class ServerContract
   /** Whatever clients send, or break off: else anyone could fill the disk. */
   private static void assertNoStackTraceIn(String log) {
     assertThat(traces(log))
+        .filteredOn(ServerContract::isRaceOfUndertow)
+        .hasSizeLessThanOrEqualTo(MAX_RACES_OF_UNDERTOW);
+    assertThat(traces(log))
         .filteredOn(entry -> !isRaceOfUndertow(entry))
         .allMatch(entry -> AT_A_STOP.stream().anyMatch(entry::contains));
   }
@@ -142,7 +148,7 @@ abstract class ServerContract
    * buffer. That happens before the node sees the request (docs/reference/servers.md).
    */
   private static boolean isRaceOfUndertow(String entry) {
-    return entry.contains("threw an uncaught exception")
+    return entry.contains("UT000091")
         && entry.contains("io.undertow.server.protocol.http.HttpReadListener.run(")
         && !entry.contains("io.novakms");
   }
