@@ -21,7 +21,8 @@
     <!-- Only CI fails on a compiler warning: a new JDK's lint must not stop a user's build. -->
     <kms.werror>false</kms.werror>
 
-    <!-- Tags of tests: -Pci runs "ci" too, in the place of "subset"; -Plong also "long"; -Psoak also "soak". -->
+    <!-- Tags of tests: -Pci runs "ci" too, -Plong also "long", and -Psoak also "soak". A "subset" runs only
+         in the first profile that has it, because a test of the next profile includes it. -->
     <kms.excluded>ci | long | soak</kms.excluded>
     <!-- How often a property is tried that says no number of its own. -->
     <kms.tries>1000</kms.tries>
@@ -99,10 +100,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- What CI runs for each change, with every server in full: mvn -Pci verify. -->
+      <!-- What CI runs for each change, on Payara Micro, Payara Server and WildFly: mvn -Pci verify. -->
       <id>ci</id>
       <properties>
-        <kms.excluded>subset | long | soak</kms.excluded>
+        <kms.excluded>(subset &amp; !ci) | long | soak</kms.excluded>
         <kms.werror>true</kms.werror>
       </properties>
     </profile>

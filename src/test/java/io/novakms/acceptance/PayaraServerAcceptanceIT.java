@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The WAR on Payara Server in full. */
-@Tag("ci")
+@Tag("long")
 class PayaraServerAcceptanceIT extends AcceptanceContract {
   PayaraServerAcceptanceIT() {
     super(Optional.of(Jdks.oldest()), PayaraServer::new);

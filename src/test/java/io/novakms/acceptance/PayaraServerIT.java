@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
 /** The WAR on Payara Server, by what this server does in its own way. */
+@Tag("ci")
 @Tag("subset")
 class PayaraServerIT extends ServerContract {
   PayaraServerIT() {

@@ -29,8 +29,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.web3j.abi.datatypes.Address;
 import org.web3j.abi.datatypes.DynamicArray;
 import org.web3j.abi.datatypes.DynamicBytes;
@@ -72,9 +70,18 @@ class ProofsDocTest {
   }
 
   @Tag("ci")
-  @ParameterizedTest
-  @CsvSource({"false, `KeyProofVerifier`", "true, `KeyProofVerifier` on an older registry"})
-  void gasIsAsPublished(boolean isOlderRegistry, String row) throws IOException {
+  @Test
+  void gasIsAsPublished() throws IOException {
+    assertPublishedGas(false, "`KeyProofVerifier`");
+  }
+
+  @Tag("long")
+  @Test
+  void gasOnAnOlderRegistryIsAsPublished() throws IOException {
+    assertPublishedGas(true, "`KeyProofVerifier` on an older registry");
+  }
+
+  private void assertPublishedGas(boolean isOlderRegistry, String row) throws IOException {
     DevChain chain =
         isOlderRegistry ? DevChain.deployLegacy(anvil.url()) : DevChain.deploy(anvil.url());
     ProofCases cluster = new ProofCases(chain);

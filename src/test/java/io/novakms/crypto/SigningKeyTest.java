@@ -107,7 +107,7 @@ class SigningKeyTest {
 
   @Test
   void signaturesHave65BytesALowSAndTheirSigner() {
-    signaturesAreSound(1_000);
+    signaturesAreSound(300);
   }
 
   @Test

@@ -327,16 +327,19 @@ class ConsolePageIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "light, 1280",
-    "dark, 1280",
-    "light, 768",
-    "dark, 768",
-    "light, 360",
-    "dark, 360",
-    "light, 320"
-  })
-  void isAccessibleInEveryPaletteAndWidth(String palette, int width) {
+  @CsvSource({"light, 1280", "dark, 768", "light, 320"})
+  void isAccessibleInBothPalettesAndEveryLayout(String palette, int width) {
+    assertAccessible(palette, width);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({"dark, 1280", "light, 768", "light, 360", "dark, 360"})
+  void isAccessibleInTheOtherCombinations(String palette, int width) {
+    assertAccessible(palette, width);
+  }
+
+  private void assertAccessible(String palette, int width) {
     browser.prefer(Map.of("prefers-color-scheme", palette, "prefers-reduced-motion", "reduce"));
     browser.resize(width, 800);
     console.nodes = 4;

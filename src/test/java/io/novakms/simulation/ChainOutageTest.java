@@ -65,9 +65,20 @@ class ChainOutageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 3, 5, 60", "2, 3, 5, 60", "3, 2, 5, 5", "4, 5, 15, 60", "5, 3, 2, 60"})
+  @CsvSource({"1, 3, 5, 60", "3, 2, 5, 5"})
   void silentChainCostsARunningAppNoDeriveSignatureOrRead(
       long seed, int size, String tick, String ttl) {
+    rideOutSilence(seed, size, tick, ttl);
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @CsvSource({"2, 3, 5, 60", "4, 5, 15, 60", "5, 3, 2, 60"})
+  void silentChainCostsNothingWithOtherSizesAndTicks(long seed, int size, String tick, String ttl) {
+    rideOutSilence(seed, size, tick, ttl);
+  }
+
+  private void rideOutSilence(long seed, int size, String tick, String ttl) {
     start(seed, size, Map.of("KMS_NODE_TICK_SECONDS", tick, "REGISTRY_CACHE_TTL_SECONDS", ttl));
     long before = closings();
 

@@ -75,6 +75,7 @@ class ConditionalWritesTest {
   }
 
   /** A page of claims ends after 1 MiB, too. */
+  @Tag("long")
   @Test
   void repeatedRequestWithALongValueIsKnownAfterEachNodeHasRestarted() {
     repeatAfterRestarts(5, 300_000);

@@ -112,8 +112,18 @@ class DeployedPeerHistoriesTest {
     }
   }
 
-  @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+  @Property(tries = 25, shrinking = ShrinkingMode.OFF)
   void whatTheDeployedNodeTookIsNeverSaidToBeAbsent(@ForAll long seed) {
+    play(seed);
+  }
+
+  @Tag("long")
+  @Property(tries = 100, shrinking = ShrinkingMode.OFF)
+  void whatItTookIsNeverSaidToBeAbsentInMoreHistories(@ForAll long seed) {
+    play(seed);
+  }
+
+  private void play(long seed) {
     History history = new History(seed);
     for (int i = 0; i < STEPS; i++) {
       history.step();

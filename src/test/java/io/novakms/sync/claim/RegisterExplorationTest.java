@@ -11,13 +11,13 @@ import org.junit.jupiter.api.Test;
 class RegisterExplorationTest {
   @Test
   void oneOrderExplainsEachOfSomeHundredHistories() {
-    assertThat(RegisterExploration.search(1, 500)).isEmpty();
+    assertThat(RegisterExploration.search(1, 200)).isEmpty();
   }
 
   @Tag("long")
   @Test
   void oneOrderExplainsEachOfSomeThousandHistories() {
-    assertThat(RegisterExploration.search(501, 2_500)).isEmpty();
+    assertThat(RegisterExploration.search(201, 2_800)).isEmpty();
   }
 
   /** In this history a read finds a value expired, while one member has accepted its successor. */
