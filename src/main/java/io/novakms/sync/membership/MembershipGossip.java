@@ -2,19 +2,16 @@ package io.novakms.sync.membership;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.crypto.SyncMac;
 import io.novakms.message.MembershipJson;
 import io.novakms.model.Wallet;
+import io.novakms.peer.AmendingTransport;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
-import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
-import io.novakms.peer.Removal;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.claim.ClaimCapableMembers;
 import io.novakms.sync.claim.MemberJournals;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +22,7 @@ import java.util.function.Function;
  * response are merged before the caller sees the response, so no claim, acknowledgement or lookup
  * is counted in fewer memberships than its sender knew. Safe for use by many threads.
  */
-public final class MembershipGossip implements PeerTransport {
-  private final PeerTransport transport;
+public final class MembershipGossip extends AmendingTransport {
   private final KnownMemberships known;
   private final ClaimCapableMembers capable;
   private final MemberJournals journals;
@@ -37,8 +33,8 @@ public final class MembershipGossip implements PeerTransport {
       KnownMemberships known,
       ClaimCapableMembers capable,
       MemberJournals journals) {
+    super(transport);
     this.journals = journals;
-    this.transport = transport;
     this.known = known;
     this.capable = capable;
   }
@@ -63,39 +59,7 @@ public final class MembershipGossip implements PeerTransport {
   }
 
   @Override
-  public CompletableFuture<PeerStatus> status(Peer peer) {
-    return transport.status(peer);
-  }
-
-  @Override
-  public Optional<PeerStatus> confirmed(Peer peer, PeerStatus status) {
-    return transport.confirmed(peer, status);
-  }
-
-  @Override
-  public CompletableFuture<Removal> removal(Peer peer, long block) {
-    return transport.removal(peer, block);
-  }
-
-  @Override
-  public CompletableFuture<JsonNode> sync(
-      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return exchange(peer, body, request -> transport.sync(peer, request, mac, deadline));
-  }
-
-  @Override
-  public CompletableFuture<JsonNode> syncFromWorker(
-      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return exchange(peer, body, request -> transport.syncFromWorker(peer, request, mac, deadline));
-  }
-
-  @Override
-  public CompletableFuture<JsonNode> syncProven(
-      Peer peer, Function<String, ObjectNode> body, Duration deadline) {
-    return transport.syncProven(peer, body, deadline);
-  }
-
-  private CompletableFuture<JsonNode> exchange(
+  protected CompletableFuture<JsonNode> exchange(
       Peer peer, ObjectNode body, Function<ObjectNode, CompletableFuture<JsonNode>> send) {
     // Claims and lookups also go to members of unknown release, and their responses count.
     if (!known.older().takesDigest(peer).orElseGet(() -> MembershipJson.namesIncarnation(body))) {

@@ -16,14 +16,13 @@ import io.novakms.model.KmsException;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.peer.AmendingTransport;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerException;
 import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerSet;
-import io.novakms.peer.PeerStatus;
 import io.novakms.peer.PeerTransport;
 import io.novakms.peer.ProcessProbe;
-import io.novakms.peer.Removal;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
 import java.time.Duration;
@@ -40,7 +39,7 @@ import java.util.function.Supplier;
  * process that counts for its wallet. Requests go to the registered URL, so a copy elsewhere can
  * enter a majority only by its own requests. Messages without a statement pass. Thread-safe.
  */
-public final class ProcessFence implements PeerTransport {
+public final class ProcessFence extends AmendingTransport {
   private static final String VERDICT = "verdict";
   private static final String REFUSED = "refused";
   private static final Duration PROBE_WAIT = Duration.ofSeconds(2);
@@ -63,7 +62,6 @@ public final class ProcessFence implements PeerTransport {
           RepairRequest.TYPE,
           SnapshotPageRequest.TYPE);
 
-  private final PeerTransport transport;
   private final OwnProcess own;
   private final MemberPositions positions;
   private final Parts parts;
@@ -81,7 +79,7 @@ public final class ProcessFence implements PeerTransport {
   /** Wraps {@code transport}. */
   public ProcessFence(
       PeerTransport transport, OwnProcess own, MemberPositions positions, Parts parts) {
-    this.transport = transport;
+    super(transport);
     this.own = own;
     this.positions = positions;
     this.parts = parts;
@@ -171,39 +169,7 @@ public final class ProcessFence implements PeerTransport {
   }
 
   @Override
-  public CompletableFuture<PeerStatus> status(Peer peer) {
-    return transport.status(peer);
-  }
-
-  @Override
-  public Optional<PeerStatus> confirmed(Peer peer, PeerStatus status) {
-    return transport.confirmed(peer, status);
-  }
-
-  @Override
-  public CompletableFuture<Removal> removal(Peer peer, long block) {
-    return transport.removal(peer, block);
-  }
-
-  @Override
-  public CompletableFuture<JsonNode> sync(
-      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return exchange(peer, body, request -> transport.sync(peer, request, mac, deadline));
-  }
-
-  @Override
-  public CompletableFuture<JsonNode> syncFromWorker(
-      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
-    return exchange(peer, body, request -> transport.syncFromWorker(peer, request, mac, deadline));
-  }
-
-  @Override
-  public CompletableFuture<JsonNode> syncProven(
-      Peer peer, Function<String, ObjectNode> body, Duration deadline) {
-    return transport.syncProven(peer, body, deadline);
-  }
-
-  private CompletableFuture<JsonNode> exchange(
+  protected CompletableFuture<JsonNode> exchange(
       Peer peer, ObjectNode body, Function<ObjectNode, CompletableFuture<JsonNode>> send) {
     MemberProcess member = member(peer);
     long askedAt = parts.ticker().nanos();

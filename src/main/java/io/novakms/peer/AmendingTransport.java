@@ -1,0 +1,59 @@
+package io.novakms.peer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.crypto.SyncMac;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A transport that adds fields to the sync requests of another one, and reads the responses before
+ * the caller does. Proven requests and all other calls pass unchanged.
+ */
+public abstract class AmendingTransport implements PeerTransport {
+  private final PeerTransport transport;
+
+  /** Wraps {@code transport}. */
+  protected AmendingTransport(PeerTransport transport) {
+    this.transport = transport;
+  }
+
+  /** Sends {@code body}, or an amended copy of it, with {@code send}, and returns the response. */
+  protected abstract CompletableFuture<JsonNode> exchange(
+      Peer peer, ObjectNode body, Function<ObjectNode, CompletableFuture<JsonNode>> send);
+
+  @Override
+  public final CompletableFuture<PeerStatus> status(Peer peer) {
+    return transport.status(peer);
+  }
+
+  @Override
+  public final Optional<PeerStatus> confirmed(Peer peer, PeerStatus status) {
+    return transport.confirmed(peer, status);
+  }
+
+  @Override
+  public final CompletableFuture<Removal> removal(Peer peer, long block) {
+    return transport.removal(peer, block);
+  }
+
+  @Override
+  public final CompletableFuture<JsonNode> sync(
+      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
+    return exchange(peer, body, request -> transport.sync(peer, request, mac, deadline));
+  }
+
+  @Override
+  public final CompletableFuture<JsonNode> syncFromWorker(
+      Peer peer, ObjectNode body, Optional<SyncMac> mac, Duration deadline) {
+    return exchange(peer, body, request -> transport.syncFromWorker(peer, request, mac, deadline));
+  }
+
+  @Override
+  public final CompletableFuture<JsonNode> syncProven(
+      Peer peer, Function<String, ObjectNode> body, Duration deadline) {
+    return transport.syncProven(peer, body, deadline);
+  }
+}
