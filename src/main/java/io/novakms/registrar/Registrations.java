@@ -164,8 +164,8 @@ final class Registrations {
   private void remove() {
     Wallet wallet = ClusterSettings.typed(arguments.word(1, "WALLET"));
     Instance known = registered(wallet);
-    String what =
-        "end the membership of instance " + known.id() + " at " + Terminal.shown(known.url());
+    String where = known.url().isBlank() ? "" : " at " + Terminal.shown(known.url());
+    String what = "end the membership of instance " + known.id() + where;
     int stopped = InstanceStatus.STOPPED.ordinal();
     if (contracts().isPlatform()) {
       String data = OwnerCalls.updateInstanceStatus(known.id(), stopped);

@@ -63,6 +63,7 @@ class AppInProductionIT {
       String key = derive(cluster, "shop-b").ok().out().strip();
       assertThat(printed.lines().filter(key::equals)).as(printed).hasSize(2);
       assertThat(printed).containsSubsequence("1 REVOKED", "STOPPED", "2 ENROLLED", "ACTIVE");
+      assertThat(printed).containsPattern("end the membership of instance \\d+\n");
       assertThat(printed.contains("client: " + key)).isEqualTo(!python.isEmpty());
       await()
           .atMost(ClusterOnAnvil.PATIENCE)
