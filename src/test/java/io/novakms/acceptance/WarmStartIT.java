@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.novakms.crypto.MasterSecret;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -39,11 +40,17 @@ class WarmStartIT {
   @Test
   @Tag("long")
   void nodeThatRestartsWarmsUpBeforeItOpensOnEitherServer() {
-    warmsUp("warm-payara-again", PayaraMicro::prepared);
-    warmsUp("warm-wildfly-again", WildFly::prepared);
+    warmsUp("warm-payara-again", PayaraMicro::prepared, server -> {});
+    warmsUp(
+        "warm-wildfly-again",
+        WildFly::prepared,
+        server -> assertThat(((WildFly) server).usesArchive()).isTrue());
   }
 
-  private static void warmsUp(String name, Function<ServerPlan, ServerUnderTest> driver) {
+  private static void warmsUp(
+      String name,
+      Function<ServerPlan, ServerUnderTest> driver,
+      Consumer<ServerUnderTest> whileServing) {
     try (SingleNode node = SingleNode.prepare(name, Jdks.ofThisTest(), driver, SETTINGS)) {
       node.register();
       for (int i = 0; i < 2; i++) {
@@ -53,6 +60,7 @@ class WarmStartIT {
 
         assertThat(logged.get()).containsSubsequence("warming_up", "gate open");
         awaitEndOfWarmUp(logged);
+        whileServing.accept(node.server());
         node.server().stop();
       }
     }

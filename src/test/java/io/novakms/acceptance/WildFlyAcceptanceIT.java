@@ -19,23 +19,18 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The WAR on WildFly in full, prepared to start fast, with custodians of its secret. */
+/** The WAR on WildFly in full, with custodians of its secret. */
 @Tag("ci")
 class WildFlyAcceptanceIT extends AcceptanceContract implements WildFlyContract {
   private final TestCustodians custodians = new TestCustodians();
 
   WildFlyAcceptanceIT() {
-    super(Optional.of(Jdks.oldest()), WildFly::prepared);
+    super(Optional.of(Jdks.oldest()), WildFly::new);
   }
 
   @Override
   Map<String, String> settings() {
     return custodians.asSettings();
-  }
-
-  @Test
-  void classesComeFromTheArchive() {
-    assertThat(((WildFly) node().server()).usesArchive()).isTrue();
   }
 
   @Tag("long")
