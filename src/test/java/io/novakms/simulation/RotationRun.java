@@ -207,6 +207,7 @@ final class RotationRun {
     cluster.pass(Duration.ofSeconds(12));
     endFaults();
     long start = cluster.nodes().now();
+    Set<Process> consented = new HashSet<>();
     while (!isRecovered()) {
       Duration waited = Duration.ofNanos(cluster.nodes().now() - start);
       if (waited.compareTo(RECOVERY) > 0) {
@@ -216,7 +217,7 @@ final class RotationRun {
         return;
       }
       if (waited.compareTo(PATIENCE) > 0) {
-        cluster.members().forEach(this::consent);
+        cluster.members().forEach(node -> consent(node, consented));
       }
       cluster.pass(Duration.ofSeconds(5));
     }
@@ -246,8 +247,9 @@ final class RotationRun {
     cluster.pass(Duration.ofNanos(Math.max(0, left)));
   }
 
-  private void consent(Machine node) {
-    if (node.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT)) {
+  /** Consents once for each process, because its gate shows the reason until its next tick. */
+  private void consent(Machine node, Set<Process> consented) {
+    if (node.isClosedFor(Reason.JOURNAL_NEEDS_CONSENT) && consented.add(node.process())) {
       node.process().execute(() -> node.node().journal().ifPresent(NodeJournal::readOlderJournal));
     }
   }
