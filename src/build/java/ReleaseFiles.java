@@ -55,6 +55,7 @@ final class ReleaseFiles {
           "clients/typescript/README.md",
           "docs",
           "server-config",
+          "src/main/openapi",
           "src/main/solidity");
 
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```python\\R(.*?)```");
