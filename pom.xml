@@ -1011,6 +1011,7 @@
                   <properties>
                     <!-- Enables the client's tests against target/bin/nova-kms and anvil. -->
                     <kms.root>${project.basedir}</kms.root>
+                    <skipITs>${kms.client.skipITs}</skipITs>
                   </properties>
                   <goals>
                     <goal>install</goal>

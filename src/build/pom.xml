@@ -21,11 +21,12 @@
     <!-- Only CI fails on a compiler warning: a new JDK's lint must not stop a user's build. -->
     <kms.werror>false</kms.werror>
 
-    <!-- Tags of tests: -Pci runs "ci" too, -Plong also "long", and -Psoak also "soak". A "subset" runs only
-         in the first profile that has it, because a test of the next profile includes it. -->
+    <!-- Tags of tests: -Pci runs "ci" too; -Plong also "long", in the place of "subset"; -Psoak also "soak". -->
     <kms.excluded>ci | long | soak</kms.excluded>
     <!-- How often a property is tried that says no number of its own. -->
-    <kms.tries>1000</kms.tries>
+    <kms.tries>250</kms.tries>
+    <!-- Whether to skip the Java client's tests against a real node and anvil. -->
+    <kms.client.skipITs>true</kms.client.skipITs>
     <!-- The seed of every property, or "random". -->
     <kms.seed>1</kms.seed>
     <!-- How many JVMs run classes of tests side by side. -->
@@ -103,7 +104,8 @@
       <!-- What CI runs for each change, on Payara Micro, Payara Server and WildFly: mvn -Pci verify. -->
       <id>ci</id>
       <properties>
-        <kms.excluded>(subset &amp; !ci) | long | soak</kms.excluded>
+        <kms.excluded>long | soak</kms.excluded>
+        <kms.client.skipITs>false</kms.client.skipITs>
         <kms.werror>true</kms.werror>
       </properties>
     </profile>
@@ -112,6 +114,8 @@
       <id>long</id>
       <properties>
         <kms.excluded>subset | soak</kms.excluded>
+        <kms.client.skipITs>false</kms.client.skipITs>
+        <kms.tries>1000</kms.tries>
         <kms.werror>true</kms.werror>
         <!-- Its clusters are larger; and in this order, servers with a wrong clock, which mostly wait, do so one at a time. -->
         <kms.server.forks>3</kms.server.forks>
@@ -124,6 +128,7 @@
       <properties>
         <kms.fuzz.hooks>true</kms.fuzz.hooks>
         <kms.excluded>subset</kms.excluded>
+        <kms.client.skipITs>false</kms.client.skipITs>
         <kms.server.forks>3</kms.server.forks>
         <kms.server.order>reversealphabetical</kms.server.order>
         <kms.unit.jvm />

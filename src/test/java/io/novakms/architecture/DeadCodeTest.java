@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Every method and constructor of the product is called by the product. What only tests call is
  * dead, unless it is in {@link #FOR_TESTS}.
  */
+@Tag("ci")
 class DeadCodeTest {
   /** What only tests call, since they prove something by it that can't be seen otherwise. */
   private static final Set<String> FOR_TESTS =

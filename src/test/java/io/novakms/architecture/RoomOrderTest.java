@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The house: which room may import which (the order is the design's). */
+@Tag("ci")
 class RoomOrderTest {
   private static final List<String> ROOMS =
       List.of(

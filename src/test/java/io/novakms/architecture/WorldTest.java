@@ -38,6 +38,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.TestFactory;
  * A node reads clocks, waits, starts threads, draws random numbers and opens connections through
  * its {@code World} only. A way around it is a thing that a simulation can't decide.
  */
+@Tag("ci")
 class WorldTest {
   private static final String OUTSIDE =
       "io\\.novakms\\.(transport|wiring\\.server|http|health|timer|admin|tool|custodian|registrar)(\\..*)?";
