@@ -79,7 +79,8 @@ export async function deployUniswap(usdc, weth) {
       fee,
       sqrtPrice,
     );
-    await chain.call(chain.deployer, positions, 'mint', {
+    // An estimate from the second in which the pool was created lacks the gas for its oracle's update.
+    await chain.call(chain.deployer, { ...positions, gas: 2_000_000n }, 'mint', {
       token0,
       token1,
       fee,
