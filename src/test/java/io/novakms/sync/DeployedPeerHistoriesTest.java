@@ -119,7 +119,7 @@ class DeployedPeerHistoriesTest {
 
   @Tag("long")
   @Property(tries = 100, shrinking = ShrinkingMode.OFF)
-  void whatItTookIsNeverSaidToBeAbsentInMoreHistories(@ForAll long seed) {
+  void acceptedWritesAreNeverReportedAbsentInMoreHistories(@ForAll long seed) {
     play(seed);
   }
 
