@@ -22,6 +22,10 @@ import java.util.stream.IntStream;
 final class AnsweredKeys {
   private static final int AT_ONCE = 8;
   private static final Duration READ_EVERY = Duration.ofMillis(20);
+
+  /** A node that serves is asked less often, which leaves the processors to those that start. */
+  private static final Duration AFTER_A_VALUE = Duration.ofMillis(100);
+
   private static final Duration WRITE_EVERY = Duration.ofMillis(100);
 
   private final KeptCluster cluster;
@@ -121,8 +125,11 @@ final class AnsweredKeys {
 
     private void read(int node, String key) {
       try {
-        if (cluster.askOnce(node, key) == Said.ABSENT) {
+        Said said = cluster.askOnce(node, key);
+        if (said == Said.ABSENT) {
           lies.add("node-" + node + " on " + key);
+        } else if (said == Said.VALUE) {
+          LockSupport.parkNanos(AFTER_A_VALUE.toNanos());
         }
       } catch (AppCallException e) {
         // Also where it is not the node's own: other clients do not look.

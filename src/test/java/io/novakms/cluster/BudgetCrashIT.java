@@ -31,6 +31,7 @@ class BudgetCrashIT {
         OperatedNode.killAll(List.of(node));
         load.awaitPayments(PAYMENTS);
         node.start();
+        load.slowDownDuring(node::status);
         await().atMost(Clusters.DEADLINE).until(() -> hasCaughtUp(node));
       }
       load.awaitPayments(PAYMENTS);

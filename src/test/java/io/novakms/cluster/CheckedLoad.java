@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 final class CheckedLoad {
   private static final int WORKERS = 4;
   private static final Duration PACE = Duration.ofMillis(50);
+  private static final Duration SLOW_PACE = Duration.ofMillis(500);
   private static final int VALUES = 100;
 
   /** How late a node of the first release may hear of what others took. */
@@ -43,6 +44,7 @@ final class CheckedLoad {
   private final List<CompletableFuture<?>> workers = new ArrayList<>();
   private final byte[] key;
   private volatile boolean over;
+  private volatile Duration pace = PACE;
 
   /**
    * A node that serves.
@@ -61,6 +63,16 @@ final class CheckedLoad {
     this.key = derive(nodes.get().get(0));
     for (int i = 0; i < WORKERS; i++) {
       workers.add(CompletableFuture.runAsync(this::work, threads));
+    }
+  }
+
+  /** Sends fewer requests while {@code step} runs, to leave the processors to a starting server. */
+  void slowDownDuring(Runnable step) {
+    pace = SLOW_PACE;
+    try {
+      step.run();
+    } finally {
+      pace = PACE;
     }
   }
 
@@ -115,7 +127,7 @@ final class CheckedLoad {
           lies.add(node.name() + ": " + e.getMessage());
         }
       }
-      LockSupport.parkNanos(PACE.toNanos());
+      LockSupport.parkNanos(pace.toNanos());
     }
   }
 

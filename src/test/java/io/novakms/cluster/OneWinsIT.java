@@ -44,6 +44,9 @@ class OneWinsIT {
   private static final int RACES = Integer.getInteger("kms.races", 1_000);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
+  /** Writers back off, as the clients do, until they wait this many pauses between attempts. */
+  private static final int MAX_PAUSES = 20;
+
   private static final ExecutorService THREADS = Executors.newFixedThreadPool(WRITERS);
 
   private static Devnet devnet;
@@ -168,7 +171,7 @@ class OneWinsIT {
     AtomicInteger attempt = new AtomicInteger(writer);
     return await()
         .pollDelay(Duration.ZERO)
-        .pollInterval(PAUSE)
+        .pollInterval((count, previous) -> PAUSE.multipliedBy(Math.min(count, MAX_PAUSES)))
         .atMost(Clusters.DEADLINE)
         .until(
             () -> write(clients.get(attempt.getAndIncrement() % clients.size()), value, body),

@@ -32,6 +32,7 @@ class UpgradeIT {
   private static final List<String> BEFORE_1_0_0 = List.of("f8079c2", "ee606d3");
   private static final int NODES = 3;
   private static final int PAYERS = 2;
+  private static final int MIN_ANSWERS = 1000;
 
   /** Before the way back, the ledger has more than the 100 identities that release 1.2.0 keeps. */
   private static final int PAYMENTS_PER_NODE = 60;
@@ -52,9 +53,10 @@ class UpgradeIT {
     Optional<BudgetLoad> payments =
         former.hasBudgets() ? Optional.of(new BudgetLoad(PAYERS, this::clients)) : Optional.empty();
     try {
-      replaceAll(Release.present(), payments);
+      replaceAll(Release.present(), load, payments);
       awaitEverything(load);
-      replaceAll(former, payments);
+      replaceAll(former, load, payments);
+      await().atMost(Clusters.DEADLINE).until(() -> load.answers() > MIN_ANSWERS);
       payments.ifPresent(BudgetLoad::assertBudgetHeld);
     } finally {
       payments.ifPresent(BudgetLoad::close);
@@ -62,14 +64,17 @@ class UpgradeIT {
     }
 
     assertThat(load.lies()).isEmpty();
-    assertThat(load.answers()).isGreaterThan(1000);
     awaitEverything(load);
   }
 
-  private void replaceAll(Release release, Optional<BudgetLoad> payments) {
+  private void replaceAll(Release release, CheckedLoad load, Optional<BudgetLoad> payments) {
     for (OperatedNode node : nodes) {
-      payments.ifPresent(load -> load.awaitPayments(PAYMENTS_PER_NODE));
-      replace(node, release);
+      payments.ifPresent(payers -> payers.awaitPayments(PAYMENTS_PER_NODE));
+      Runnable boot = () -> load.slowDownDuring(node::status);
+      replace(
+          node,
+          release,
+          () -> payments.ifPresentOrElse(payers -> payers.slowDownDuring(boot), boot));
     }
   }
 
@@ -103,7 +108,7 @@ class UpgradeIT {
   }
 
   /** The steps of the manual, for one node. */
-  private void replace(OperatedNode node, Release release) {
+  private void replace(OperatedNode node, Release release, Runnable awaitBoot) {
     ControlTool.Run drain = node.control(tool, "drain", "60");
     assertThat(drain.exit()).as("%s: %s", node, drain.printed()).isZero();
     serving.remove(node);
@@ -111,6 +116,7 @@ class UpgradeIT {
     node.stop();
     node.install(release);
     node.start();
+    awaitBoot.run();
     if (BEFORE_1_0_0.contains(release.name())) {
       node.register(DevChain.FIRST_VERSION);
     }
