@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  */
 final class GuideCommands {
   private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
-  private static final long MINUTES = 20;
+  private static final long MINUTES = 30;
 
   /** Whatever the commands leave running ends with the shell, which waits for it. */
   private static final String SHELL =
@@ -40,7 +40,7 @@ final class GuideCommands {
    * Runs the commands in {@code text}, which must all succeed, and returns their output.
    *
    * @param name names the directory under {@code target/clusters}
-   * @param wrapper the words of a command that starts the shell, if any
+   * @param wrapper arguments of {@code env}: variables, and a command that starts the shell
    */
   static String run(String name, String text, String... wrapper)
       throws IOException, InterruptedException {

@@ -14,6 +14,11 @@ class StartDocIT {
   private static final String ALERT = "## Optional: the first alert";
   private static final String ANVIL = "anvil --block-time 1 > chain.log 2>&1 &";
 
+  /** Nodes that run for minutes need no optimizing compiler. WarmStartIT tests the warm-up. */
+  private static final String[] QUICK_NODES = {
+    "JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1", "KMS_WARM_UP_SECONDS=0"
+  };
+
   /** The recipient of the fees, here the guide's owner, gets the development chain's ether. */
   private static final String GETH =
       """
@@ -22,22 +27,38 @@ class StartDocIT {
         --miner.gasprice 25000000000 --txpool.pricelimit 25000000000 > chain.log 2>&1 &
       for _ in $(seq 120); do grep -q 'HTTP server started' chain.log && break; sleep 1; done""";
 
+  /** The pages share a cluster, because its start takes most of the time. */
   @Test
-  void clusterOfOnesOwnHasAFirstValueAndAFirstAlert() throws Exception {
+  void firstClusterAlertsAndIsBackedUpRepairedRotatedAndExtended() throws Exception {
     boolean alerts = Tool.isThere("prometheus");
-    String page = GuideCommands.pages("start");
+    String start = GuideCommands.pages("start");
+    String pages =
+        (alerts ? start : start.substring(0, start.indexOf(ALERT)))
+            + GuideCommands.pages("backups", "operate", "rotate", "members");
 
-    String printed =
-        GuideCommands.run("start", alerts ? page : page.substring(0, page.indexOf(ALERT)));
+    String printed = GuideCommands.run("start", pages, QUICK_NODES);
 
-    assertThat(printed).contains("3 of 3 members serve", "hello, cluster");
+    assertThat(printed)
+        .containsSubsequence(
+            "3 of 3 members serve",
+            "hello, cluster",
+            "deleted",
+            "opens completely",
+            "Copied 1 of 1",
+            "opens completely",
+            "hello, cluster",
+            "generation 1",
+            "4 of 4 members serve");
+    assertThat(Path.of("target/clusters/start/empty/backups").toFile().list())
+        .filteredOn(name -> !name.contains("incomplete"))
+        .hasSize(2);
     Assumptions.assumeTrue(alerts, "no alert was waited for: there is no prometheus on the PATH");
     assertThat(printed).contains("\"alertname\":\"KmsNodeDown\"");
   }
 
   /**
    * The guide's first cluster and rotation on geth, which demands Polygon's minimum tip here. It
-   * shares this class with the others because the guide's ports are fixed.
+   * shares this class with the other test because the guide's ports are fixed.
    */
   @Test
   void firstClusterIsRotatedAndAnAgentPaysOnGeth() throws Exception {
@@ -53,36 +74,12 @@ class StartDocIT {
             + Files.readString(Path.of("src", "test", "resources", "geth", "payment.sh"))
             + "```";
 
-    assertThat(GuideCommands.run("geth", pages))
+    assertThat(GuideCommands.run("geth", pages, QUICK_NODES))
         .containsSubsequence(
             "3 of 3 members serve",
             "hello, cluster",
             "generation 1",
             "the payee has 0x16345785d8a0000 wei on Geth/",
             "budget 'daily' has no room");
-  }
-
-  @Test
-  void firstClusterIsBackedUpAndRepaired() throws Exception {
-    String start = GuideCommands.pages("start");
-    String pages = start.substring(0, start.indexOf(ALERT)) + GuideCommands.pages("backups");
-
-    assertThat(GuideCommands.run("backups", pages))
-        .containsSubsequence(
-            "deleted", "opens completely", "Copied 1 of 1", "opens completely", "hello, cluster");
-    assertThat(Path.of("target/clusters/backups/empty/backups").toFile().list())
-        .filteredOn(name -> !name.contains("incomplete"))
-        .hasSize(2);
-  }
-
-  @Test
-  void firstClusterCanBeOperatedRotatedAndExtended() throws Exception {
-    String start = GuideCommands.pages("start");
-    String pages =
-        start.substring(0, start.indexOf(ALERT))
-            + GuideCommands.pages("operate", "rotate", "members");
-
-    assertThat(GuideCommands.run("operate", pages))
-        .contains("generation 1", "4 of 4 members serve");
   }
 }
