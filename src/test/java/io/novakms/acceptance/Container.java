@@ -25,6 +25,10 @@ import java.util.stream.Collectors;
 final class Container implements ServerUnderTest {
   private static final Duration STEP = Duration.ofMinutes(2);
   private static final Duration HEALTHY = Duration.ofMinutes(10);
+
+  /** Each check starts a JVM, which competes with the server for the processors. */
+  private static final Duration HEALTH_CHECK_INTERVAL = Duration.ofSeconds(10);
+
   private static final int HTTPS = 8443;
 
   /** Where the files of an operator are seen inside. */
@@ -89,7 +93,7 @@ final class Container implements ServerUnderTest {
                 process().orElseThrow().pid(),
                 Map.of(https, HTTPS, health, healthPort),
                 Set.of(port("NODE_URL"), port("CAPSULE_API_URL"))));
-    await().atMost(HEALTHY).pollInterval(Duration.ofSeconds(2)).until(this::isHealthy);
+    await().atMost(HEALTHY).pollInterval(HEALTH_CHECK_INTERVAL).until(this::isHealthy);
   }
 
   /** By the image's own check. */

@@ -121,6 +121,31 @@ class ImagesIT {
     }
   }
 
+  @Test
+  void commandImageRunsReadOnlyAndWithoutPrivileges() {
+    String image = BUILT + ":command";
+    build("command", image, "--build-arg=FILES=target");
+    try {
+      String printed =
+          podman(
+              "run",
+              "--rm",
+              "--network=none",
+              "--ulimit=nofile=20000:20000",
+              "--ulimit=nproc=20000:20000",
+              "--read-only",
+              "--cap-drop=ALL",
+              "--tmpfs=/tmp:exec",
+              image,
+              "init-app",
+              "/tmp/app");
+
+      assertThat(printed).containsPattern("wallet +0x\\p{XDigit}{40}");
+    } finally {
+      run("podman", "rmi", "--force", image);
+    }
+  }
+
   /** Starts a container, runs {@code command} in it as its first app, and removes it. */
   private static String inDevelopmentContainer(String image, String command) {
     podman(

@@ -59,6 +59,7 @@ final class ReleasedNode implements ServerUnderTest {
     isolated.addAll(List.of("--systemproperties", plan.file("files/tls.properties").toString()));
     Map<String, String> environment = new HashMap<>(plan.settings());
     environment.put("HTTPS_PORT", Integer.toString(HTTPS));
+    environment.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
     process = Command.of(plan, isolated.toArray(String[]::new)).with(environment).start(log());
     ways =
         new ContainerWays(
