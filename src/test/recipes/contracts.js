@@ -79,7 +79,8 @@ export async function deployUniswap(usdc, weth) {
       fee,
       sqrtPrice,
     );
-    // An estimate from the second in which the pool was created lacks the gas for its oracle's update.
+    // The gas is fixed, because its use depends on whether a second has passed since the pool's
+    // creation, which an estimate can't know.
     await chain.call(chain.deployer, { ...positions, gas: 2_000_000n }, 'mint', {
       token0,
       token1,
