@@ -145,7 +145,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
         <configuration>
-          <forkCount>2</forkCount>
+          <forkCount>3</forkCount>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dsun.net.httpserver.nodelay=true</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <useModulePath>false</useModulePath>
@@ -260,7 +260,7 @@
             <artifactId>maven-failsafe-plugin</artifactId>
             <version>3.5.4</version>
             <configuration>
-              <forkCount>2</forkCount>
+              <forkCount>3</forkCount>
               <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
               <useModulePath>false</useModulePath>
               <systemPropertyVariables>

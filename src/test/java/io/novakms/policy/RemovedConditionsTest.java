@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Removes one condition at a time from the evaluator's source, compiles the result, and expects a
  * shared evaluation case to fail. A condition that is added later is found automatically.
  */
-@Tag("ci")
+@Tag("long")
 class RemovedConditionsTest {
   private static final Path SOURCES = Path.of("src/main/java/io/novakms/policy");
   private static final String PACKAGE = "io.novakms.policy.";

@@ -78,7 +78,8 @@ class SimulationTest {
   @Tag("long")
   @Test
   void noPromiseIsBrokenUnderFreshSeeds() throws Exception {
-    assertThat(simulated("-Dsim.seeds=3", "-Dsim.hours=0.25")).contains("violating seeds    []");
+    assertThat(simulated(OPTIMIZED, "-Dsim.seeds=3", "-Dsim.hours=0.25"))
+        .contains("violating seeds    []");
     assertThat(simulated(MIXED, "-Dsim.seeds=3", "-Dsim.hours=0.05"))
         .contains("violating seeds    []");
   }
