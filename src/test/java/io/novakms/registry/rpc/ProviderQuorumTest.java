@@ -91,7 +91,11 @@ class ProviderQuorumTest {
 
   @Test
   void providersAtDifferentBlocksAreNotAskedForTheSameAnswersTwice() {
+    // The majority needs provider 1, so no request of this read can reach it late.
+    String fork = registries.get(0).fork;
+    registries.get(0).fork = "1";
     chain.read();
+    registries.get(0).fork = fork;
     for (int i = 0; i < registries.size(); i++) {
       registries.get(i).head = 101 + i;
     }
