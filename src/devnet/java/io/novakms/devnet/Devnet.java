@@ -288,6 +288,8 @@ public final class Devnet implements AutoCloseable {
         Map.entry("PEER_CACHE_TTL_SECONDS", "5"),
         Map.entry("REGISTRY_CACHE_TTL_SECONDS", "5"),
         Map.entry("SYNC_INTERVAL_SECONDS", "2"),
+        // On a busy machine, three seconds are too short for a first write or a burst of payments.
+        Map.entry("KMS_WRITE_TIMEOUT_MS", "8000"),
         // Who reaches it is on this machine.
         Map.entry("KMS_METRICS_ALLOW", "0.0.0.0/0,::/0"));
   }

@@ -87,9 +87,6 @@ class ThreeNodesIT
         Clusters.start(
             ThreeNodesIT.class,
             Map.of(
-                // On a busy machine, three seconds are too short for a burst of payments.
-                "KMS_WRITE_TIMEOUT_MS",
-                "8000",
                 "MAX_APP_STORAGE_BYTES",
                 Integer.toString(LIMIT),
                 "MAX_KV_VALUE_SIZE_BYTES",
