@@ -25,13 +25,14 @@ class BudgetCrashIT {
     cluster.start(BudgetCrashIT.class, SETTINGS, Collections.nCopies(3, Release.present()));
     List<AppClient> clients = cluster.nodes().stream().map(cluster::client).toList();
 
-    try (BudgetLoad load = new BudgetLoad(CALLERS, () -> clients)) {
+    Pace pace = new Pace();
+    try (BudgetLoad load = new BudgetLoad(CALLERS, () -> clients, pace)) {
       for (OperatedNode node : cluster.nodes()) {
         load.awaitPayments(PAYMENTS);
         OperatedNode.killAll(List.of(node));
         load.awaitPayments(PAYMENTS);
         node.start();
-        load.slowDownDuring(node::status);
+        pace.awaitBoot(node);
         await().atMost(Clusters.DEADLINE).until(() -> hasCaughtUp(node));
       }
       load.awaitPayments(PAYMENTS);

@@ -26,20 +26,20 @@ import java.util.stream.IntStream;
 final class BudgetLoad implements AutoCloseable {
   private static final Payments KEY = new Payments("agent", 1 << 20, 86_400);
   private static final Duration PACE = Duration.ofMillis(200);
-  private static final Duration SLOW_PACE = Duration.ofSeconds(2);
 
   private final Supplier<List<AppClient>> nodes;
+  private final Pace pace;
   private final ExecutorService threads;
   private final List<CompletableFuture<Void>> callers;
   private final AtomicLong nonces = new AtomicLong();
   private final AtomicLong signed = new AtomicLong();
   private volatile boolean spendsAll;
   private volatile boolean isClosed;
-  private volatile Duration pace = PACE;
 
   /** Starts {@code count} callers, which use the nodes that {@code nodes} returns at each call. */
-  BudgetLoad(int count, Supplier<List<AppClient>> nodes) {
+  BudgetLoad(int count, Supplier<List<AppClient>> nodes, Pace pace) {
     this.nodes = nodes;
+    this.pace = pace;
     this.threads = Executors.newFixedThreadPool(count);
     this.callers =
         IntStream.range(0, count)
@@ -51,16 +51,6 @@ final class BudgetLoad implements AutoCloseable {
   void awaitPayments(int count) {
     long target = signed.get() + count;
     await().atMost(Clusters.DEADLINE).until(() -> signed.get() >= target);
-  }
-
-  /** Pays less often while {@code step} runs, to leave the processors to a starting server. */
-  void slowDownDuring(Runnable step) {
-    pace = SLOW_PACE;
-    try {
-      step.run();
-    } finally {
-      pace = PACE;
-    }
   }
 
   /** Spends the rest of the budget, and checks the total of all released signatures. */
@@ -85,7 +75,7 @@ final class BudgetLoad implements AutoCloseable {
   private void spend() {
     while (!spendsAll && !isClosed) {
       pay(1);
-      LockSupport.parkNanos(pace.toNanos());
+      pace.pause(PACE);
     }
     long amount = KEY.max() / 16;
     while (amount > 0 && !isClosed) {

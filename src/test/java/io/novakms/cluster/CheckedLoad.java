@@ -17,7 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -28,13 +27,13 @@ import java.util.function.Supplier;
 final class CheckedLoad {
   private static final int WORKERS = 4;
   private static final Duration PACE = Duration.ofMillis(50);
-  private static final Duration SLOW_PACE = Duration.ofMillis(500);
   private static final int VALUES = 100;
 
   /** How late a node of the first release may hear of what others took. */
   private static final Duration LATE = Duration.ofSeconds(30);
 
   private final Supplier<List<Node>> nodes;
+  private final Pace pace;
   private final Map<String, Long> written = new ConcurrentHashMap<>();
   private final Set<String> deleted = ConcurrentHashMap.newKeySet();
   private final Set<String> lies = ConcurrentHashMap.newKeySet();
@@ -44,7 +43,6 @@ final class CheckedLoad {
   private final List<CompletableFuture<?>> workers = new ArrayList<>();
   private final byte[] key;
   private volatile boolean over;
-  private volatile Duration pace = PACE;
 
   /**
    * A node that serves.
@@ -58,21 +56,12 @@ final class CheckedLoad {
    *
    * @param nodes those that serve now
    */
-  CheckedLoad(Supplier<List<Node>> nodes) {
+  CheckedLoad(Supplier<List<Node>> nodes, Pace pace) {
     this.nodes = nodes;
+    this.pace = pace;
     this.key = derive(nodes.get().get(0));
     for (int i = 0; i < WORKERS; i++) {
       workers.add(CompletableFuture.runAsync(this::work, threads));
-    }
-  }
-
-  /** Sends fewer requests while {@code step} runs, to leave the processors to a starting server. */
-  void slowDownDuring(Runnable step) {
-    pace = SLOW_PACE;
-    try {
-      step.run();
-    } finally {
-      pace = PACE;
     }
   }
 
@@ -127,7 +116,7 @@ final class CheckedLoad {
           lies.add(node.name() + ": " + e.getMessage());
         }
       }
-      LockSupport.parkNanos(pace.toNanos());
+      pace.pause(PACE);
     }
   }
 

@@ -42,6 +42,7 @@ class UpgradeIT {
   @AutoClose private final OperatedCluster cluster = new OperatedCluster();
   private final List<OperatedNode> nodes = cluster.nodes();
   private final Map<OperatedNode, CheckedLoad.Node> serving = new ConcurrentHashMap<>();
+  private final Pace pace = new Pace();
   private ControlTool tool;
 
   @ParameterizedTest
@@ -49,13 +50,15 @@ class UpgradeIT {
   void nothingIsLostOnTheWayToThisReleaseAndBack(String commit) {
     Release former = Release.of(commit);
     startCluster(former);
-    CheckedLoad load = new CheckedLoad(() -> List.copyOf(serving.values()));
+    CheckedLoad load = new CheckedLoad(() -> List.copyOf(serving.values()), pace);
     Optional<BudgetLoad> payments =
-        former.hasBudgets() ? Optional.of(new BudgetLoad(PAYERS, this::clients)) : Optional.empty();
+        former.hasBudgets()
+            ? Optional.of(new BudgetLoad(PAYERS, this::clients, pace))
+            : Optional.empty();
     try {
-      replaceAll(Release.present(), load, payments);
+      replaceAll(Release.present(), payments);
       awaitEverything(load);
-      replaceAll(former, load, payments);
+      replaceAll(former, payments);
       await().atMost(Clusters.DEADLINE).until(() -> load.answers() > MIN_ANSWERS);
       payments.ifPresent(BudgetLoad::assertBudgetHeld);
     } finally {
@@ -67,14 +70,10 @@ class UpgradeIT {
     awaitEverything(load);
   }
 
-  private void replaceAll(Release release, CheckedLoad load, Optional<BudgetLoad> payments) {
+  private void replaceAll(Release release, Optional<BudgetLoad> payments) {
     for (OperatedNode node : nodes) {
-      payments.ifPresent(payers -> payers.awaitPayments(PAYMENTS_PER_NODE));
-      Runnable boot = () -> load.slowDownDuring(node::status);
-      replace(
-          node,
-          release,
-          () -> payments.ifPresentOrElse(payers -> payers.slowDownDuring(boot), boot));
+      payments.ifPresent(load -> load.awaitPayments(PAYMENTS_PER_NODE));
+      replace(node, release);
     }
   }
 
@@ -108,7 +107,7 @@ class UpgradeIT {
   }
 
   /** The steps of the manual, for one node. */
-  private void replace(OperatedNode node, Release release, Runnable awaitBoot) {
+  private void replace(OperatedNode node, Release release) {
     ControlTool.Run drain = node.control(tool, "drain", "60");
     assertThat(drain.exit()).as("%s: %s", node, drain.printed()).isZero();
     serving.remove(node);
@@ -116,7 +115,7 @@ class UpgradeIT {
     node.stop();
     node.install(release);
     node.start();
-    awaitBoot.run();
+    pace.awaitBoot(node);
     if (BEFORE_1_0_0.contains(release.name())) {
       node.register(DevChain.FIRST_VERSION);
     }
