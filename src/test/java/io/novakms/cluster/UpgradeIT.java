@@ -32,7 +32,6 @@ class UpgradeIT {
   private static final List<String> BEFORE_1_0_0 = List.of("f8079c2", "ee606d3");
   private static final int NODES = 3;
   private static final int PAYERS = 2;
-  private static final int MIN_ANSWERS = 1000;
 
   /** Before the way back, the ledger has more than the 100 identities that release 1.2.0 keeps. */
   private static final int PAYMENTS_PER_NODE = 60;
@@ -59,7 +58,6 @@ class UpgradeIT {
       replaceAll(Release.present(), payments);
       awaitEverything(load);
       replaceAll(former, payments);
-      await().atMost(Clusters.DEADLINE).until(() -> load.answers() > MIN_ANSWERS);
       payments.ifPresent(BudgetLoad::assertBudgetHeld);
     } finally {
       payments.ifPresent(BudgetLoad::close);
@@ -67,6 +65,7 @@ class UpgradeIT {
     }
 
     assertThat(load.lies()).isEmpty();
+    assertThat(load.answers()).isGreaterThan(1000);
     awaitEverything(load);
   }
 
