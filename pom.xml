@@ -816,7 +816,7 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-                <phase>validate</phase>
+                <phase>${kms.format.phase}</phase>
               </execution>
             </executions>
           </plugin>
@@ -1011,7 +1011,7 @@
                   <properties>
                     <!-- Enables the client's tests against target/bin/nova-kms and anvil. -->
                     <kms.root>${project.basedir}</kms.root>
-                    <skipITs>${kms.client.skipITs}</skipITs>
+                    <skipTests>${kms.client.skipTests}</skipTests>
                   </properties>
                   <goals>
                     <goal>install</goal>

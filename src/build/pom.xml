@@ -20,13 +20,15 @@
     <payara.micro.version>${payara.version}</payara.micro.version>
     <!-- Only CI fails on a compiler warning: a new JDK's lint must not stop a user's build. -->
     <kms.werror>false</kms.werror>
+    <!-- Only CI checks the format, because the check of a fresh clone takes most of a minute. -->
+    <kms.format.phase>none</kms.format.phase>
 
     <!-- Tags of tests: -Pci runs "ci" too; -Plong also "long", in the place of "subset"; -Psoak also "soak". -->
     <kms.excluded>ci | long | soak</kms.excluded>
     <!-- How often a property is tried that says no number of its own. -->
     <kms.tries>250</kms.tries>
-    <!-- Whether to skip the Java client's tests against a real node and anvil. -->
-    <kms.client.skipITs>true</kms.client.skipITs>
+    <!-- Whether to build the Java client without running its tests. -->
+    <kms.client.skipTests>true</kms.client.skipTests>
     <!-- The seed of every property, or "random". -->
     <kms.seed>1</kms.seed>
     <!-- How many JVMs run classes of tests side by side. -->
@@ -105,8 +107,9 @@
       <id>ci</id>
       <properties>
         <kms.excluded>long | soak</kms.excluded>
-        <kms.client.skipITs>false</kms.client.skipITs>
+        <kms.client.skipTests>false</kms.client.skipTests>
         <kms.werror>true</kms.werror>
+        <kms.format.phase>validate</kms.format.phase>
       </properties>
     </profile>
     <profile>
@@ -114,9 +117,10 @@
       <id>long</id>
       <properties>
         <kms.excluded>subset | soak</kms.excluded>
-        <kms.client.skipITs>false</kms.client.skipITs>
+        <kms.client.skipTests>false</kms.client.skipTests>
         <kms.tries>1000</kms.tries>
         <kms.werror>true</kms.werror>
+        <kms.format.phase>validate</kms.format.phase>
         <!-- Its clusters are larger; and in this order, servers with a wrong clock, which mostly wait, do so one at a time. -->
         <kms.server.forks>3</kms.server.forks>
         <kms.server.order>reversealphabetical</kms.server.order>
@@ -128,7 +132,7 @@
       <properties>
         <kms.fuzz.hooks>true</kms.fuzz.hooks>
         <kms.excluded>subset</kms.excluded>
-        <kms.client.skipITs>false</kms.client.skipITs>
+        <kms.client.skipTests>false</kms.client.skipTests>
         <kms.server.forks>3</kms.server.forks>
         <kms.server.order>reversealphabetical</kms.server.order>
         <kms.unit.jvm />

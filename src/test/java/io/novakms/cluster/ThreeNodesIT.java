@@ -66,6 +66,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Three nodes that start together without a secret, what apps get from them, and what may happen.
  */
+@Tag("ci")
 class ThreeNodesIT
     implements MonitoringContract, PythonClientContract, JavaClientContract, BudgetsContract {
   /** What an answer on its way, and the clock's own grain, make of a lease that a node tells. */
@@ -217,7 +218,6 @@ class ThreeNodesIT
   }
 
   /** {@link AnsweredWritesIT} does it to nodes that are cut off, and to several. */
-  @Tag("ci")
   @Test
   void killedNodeLosesNothingThatItAnsweredAndComesBackWithTheSecretOfTheOthers() {
     String signature = signature(app.get(0));

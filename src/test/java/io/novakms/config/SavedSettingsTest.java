@@ -74,6 +74,7 @@ class SavedSettingsTest {
     }
   }
 
+  @Tag("ci")
   @Property(generation = GenerationMode.EXHAUSTIVE)
   void valueIsReadAlikeOrRefusedByName(
       @ForAll("names") String name, @ForAll @Size(max = 2) Set<Change> changes) {

@@ -11,6 +11,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ class SavedServerFilesTest {
 
   @TempDir private Path directory;
 
+  @Tag("ci")
   @ParameterizedTest
   @CsvSource({"payara, 1", "payara, 2", "payara, 3", "wildfly, 1", "wildfly, 2", "wildfly, 3"})
   void serverIsSetUpAlikeHoweverTheFilesWereSaved(String server, long seed) throws Exception {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -28,6 +29,7 @@ public interface HostileClientContract extends AttackedServer {
   RawHttp http();
 
   /** An app and the probes are answered under each attack. */
+  @Tag("ci")
   @TestFactory
   default Stream<DynamicTest> appAndProbesAreAnsweredUnderAttack() {
     return attacksHere().entrySet().stream()

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keys with budgets, through the routes of apps on one node. */
@@ -184,6 +185,7 @@ class BudgetRouteTest extends ServedApp {
     write("k", "w".repeat(650));
   }
 
+  @Tag("ci")
   @Test
   void appWithTheMaximumOfLedgersCanStillUseThem() {
     restart(Map.of("RATE_LIMIT_PER_MINUTE", "100000"));

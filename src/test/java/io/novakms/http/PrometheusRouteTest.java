@@ -371,6 +371,7 @@ class PrometheusRouteTest extends ServedNode {
     assertThat(seen.has("jvm_gc_live_data_size_bytes")).isTrue();
   }
 
+  @Tag("ci")
   @Test
   void nothingThatCallersMakeUpAddsASeries() {
     assertNoSeriesFor(1_000);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ class SharedAddressTest extends ServedNode {
     return app.get(DATA).answer().status();
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @ValueSource(strings = {"", "10.0.0.1", "127.0.0.1"})
   void tenAppsWithoutTheFrontsHeaderEachHaveTheirOwnLimit(String proxies) {

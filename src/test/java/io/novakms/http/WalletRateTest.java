@@ -13,6 +13,7 @@ import io.novakms.testing.TestApp.Exchange;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The default rate limits of registered wallets. Time stands still unless a test moves it. */
@@ -21,6 +22,7 @@ class WalletRateTest extends ServedApp {
   private static final ClientAddress ELSEWHERE =
       new ClientAddress(AddressBlock.parseAddress("192.0.2.1"), false);
 
+  @Tag("ci")
   @Test
   void registeredWalletExceedsTheAddressLimitsEvenWithAFreshNonceForEachRequest() {
     for (int i = 0; i < 150; i++) {

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.web3j.crypto.Sign;
@@ -37,6 +38,7 @@ class WithinPolicyTest {
   private static final int POLICIES = 60;
   private static final int REQUESTS_PER_POLICY = 25;
 
+  @Tag("ci")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void signsExactlyWhatIsWithinThePolicy(long seed) throws IOException, SignatureException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ class MeteredProviderTest {
             limits -> IntStream.of(3, 20, 50).mapToObj(members -> Arguments.of(limits, members)));
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @MethodSource("clusters")
   void closedNodeOpensWithinAMinuteAndStaysOpen(ProviderLimits limits, int members) {

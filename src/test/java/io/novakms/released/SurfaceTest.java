@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * recorded, which each release does ({@code docs/design/releases.md}).
  */
 class SurfaceTest {
+  @Tag("ci")
   @ParameterizedTest
   @EnumSource(Surface.class)
   void whatWasReleasedIsThereUnchanged(Surface surface) {

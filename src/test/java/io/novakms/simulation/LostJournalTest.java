@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Journals that are removed under a running node, or are missing or old at its start. */
@@ -123,6 +124,7 @@ class LostJournalTest {
     assertThat(read(node, "other")).isEqualTo(404);
   }
 
+  @Tag("ci")
   @Test
   void membersThatAllLostTheirJournalsDoNotOpenForEachOther() {
     withValue(3);

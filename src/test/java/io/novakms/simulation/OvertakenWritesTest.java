@@ -8,10 +8,12 @@ import io.novakms.simulation.AppClient.Reply;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A conditional write can be replaced before its own node has stored it. */
 class OvertakenWritesTest {
+  @Tag("ci")
   @Test
   void decidedWriteIsAcknowledgedEvenIfItsSuccessorReachedTheStoreFirst() {
     try (DataCalls calls = new DataCalls(3, 3, Map.of("KMS_DATA_DIR", "/data"))) {

@@ -11,6 +11,7 @@ import io.novakms.secret.SecretStatus.Origin;
 import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -368,6 +369,7 @@ class ReplicationTest {
     assertThat(a.progress(b).recordsSkipped()).isZero();
   }
 
+  @Tag("ci")
   @Test
   void senderRemembersNoMoreOfAPeerThatIsAwayHoweverMuchItMisses() {
     cluster.settle();

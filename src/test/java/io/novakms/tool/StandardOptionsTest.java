@@ -9,11 +9,13 @@ import io.novakms.testing.ControlTool;
 import io.novakms.testing.ControlTool.Run;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code --help} and {@code --version} of the tools in the WAR. */
 class StandardOptionsTest {
+  @Tag("ci")
   @ParameterizedTest
   @ValueSource(classes = {RegistryTool.class, CustodianTool.class})
   void toolShowsItsUsageAndItsVersion(Class<?> tool) {

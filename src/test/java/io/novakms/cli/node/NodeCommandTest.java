@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class NodeCommandTest {
     assertThat(run(cluster, "status", "--json").ok().json().path("serving").asBoolean()).isTrue();
   }
 
+  @Tag("ci")
   @Test
   void downloadedBackupRestoresEveryValueOnAnEmptyNodeAndADamagedOneRestoresNone()
       throws IOException {

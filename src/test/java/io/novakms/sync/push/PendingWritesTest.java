@@ -16,6 +16,7 @@ import io.novakms.sync.TestCluster;
 import io.novakms.testing.Members;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -273,6 +274,7 @@ class PendingWritesTest {
     assertThat(waited).isLessThanOrEqualTo(Duration.ofSeconds(2));
   }
 
+  @Tag("ci")
   @ParameterizedTest
   @ValueSource(ints = {3, 10, 50})
   void writeCostsOneMessageToEachOtherMember(int size) {

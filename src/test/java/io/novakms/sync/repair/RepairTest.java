@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -175,6 +176,7 @@ class RepairTest {
     assertThat(a.catchUp.status().isCaughtUp()).isFalse();
   }
 
+  @Tag("ci")
   @Test
   void recordThatIsTooLargeForOneNodeIsOfferedMoreAndMoreRarely() {
     TestCluster mixed = new TestCluster(1);
