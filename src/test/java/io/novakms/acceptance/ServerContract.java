@@ -138,8 +138,9 @@ abstract class ServerContract
     assertThat(traces(log))
         .filteredOn(ServerContract::isRaceOfUndertow)
         .hasSizeLessThanOrEqualTo(MAX_RACES_OF_UNDERTOW);
+    assertThat(traces(log)).filteredOn(ServerContract::isExpiryDuringLoad).hasSizeLessThan(2);
     assertThat(traces(log))
-        .filteredOn(entry -> !isRaceOfUndertow(entry))
+        .filteredOn(entry -> !isRaceOfUndertow(entry) && !isExpiryDuringLoad(entry))
         .allMatch(entry -> AT_A_STOP.stream().anyMatch(entry::contains));
   }
 
@@ -151,6 +152,16 @@ abstract class ServerContract
     return entry.contains("UT000091")
         && entry.contains("io.undertow.server.protocol.http.HttpReadListener.run(")
         && !entry.contains("io.novakms");
+  }
+
+  /**
+   * {@link CertificateContract} installs one certificate that lives for seconds. It can expire
+   * after the node has checked it and before WildFly has loaded it, and WildFly then warns of it.
+   */
+  private static boolean isExpiryDuringLoad(String entry) {
+    return entry.contains("WFLYELY00024")
+        && entry.contains("CertificateExpiredException")
+        && entry.contains("io.novakms.wiring.server.WildFlyBeans.reload(");
   }
 
   private static List<String> traces(String log) {
