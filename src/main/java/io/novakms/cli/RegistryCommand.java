@@ -1,13 +1,11 @@
 package io.novakms.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.cli.setup.IdentityFile;
 import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registrar.RegistryCommands;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.Terminal;
-import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -33,7 +31,7 @@ import picocli.CommandLine.Parameters;
       RegistryCommand.Deploy.class,
       RegistryCommand.SetApp.class,
       RegistryCommand.Enroll.class,
-      RegistryCommand.Register.class,
+      RegisterCommand.class,
       RegistryCommand.Update.class,
       RegistryCommand.Remove.class,
       RegistryStatusCommands.Revoke.class,
@@ -45,8 +43,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = "  nova-kms registry list --settings cluster.env")
 final class RegistryCommand {
-  private static final String APP = "The app's id. Default: the KMS's own app.";
-  private static final String URL = "The URL at which others reach the node. Default: --node.";
+  static final String APP = "The app's id. Default: the KMS's own app.";
+  static final String URL = "The URL at which others reach the node. Default: --node.";
   private static final String UNLINKED =
       "Accept an app whose dappContract is not this KMSRegistry. Check its id carefully.";
 
@@ -76,7 +74,7 @@ final class RegistryCommand {
     @Mixin ClusterOptions cluster;
 
     @Override
-    final Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
+    Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
       return commands.run(arguments, cluster::settings);
     }
 
@@ -202,76 +200,6 @@ final class RegistryCommand {
 
     @Option(names = "--new-app", description = "Register a new app with this name first.")
     private boolean newApp;
-  }
-
-  @Command(
-      name = "register",
-      description = {
-        "Register a node or an instance of an app, or move it to another version.",
-        "A move takes two transactions: one stops the wallet's instance, and one registers a new"
-            + " one. If it is interrupted, run the same command again."
-      },
-      footer = {
-        "  nova-kms registry register --identity node-1",
-        "  nova-kms registry register --node https://kms-1.example.com",
-        "  nova-kms registry register --app 2 --identity shop",
-        "  nova-kms registry register --app 2 --identity shop --version v2"
-      })
-  static final class Register extends Change {
-    @Option(
-        names = "--identity",
-        paramLabel = "PATH",
-        description = "The identity.json that init or init-app wrote, or its directory.")
-    private Path identity;
-
-    @Option(
-        names = "--node",
-        paramLabel = "URL",
-        description = "A running node to ask for its keys.")
-    private URI node;
-
-    @Option(names = "--url", paramLabel = "URL", description = URL)
-    private URI url;
-
-    @Option(names = "--app", paramLabel = "ID", description = APP)
-    private AppId app;
-
-    @Option(
-        names = "--version",
-        paramLabel = "VERSION",
-        description =
-            "The version's id, or its name if that is not a number. A registered wallet moves to"
-                + " it. Default: the newest, for a wallet that is not registered.")
-    private String version;
-
-    @Option(names = "--wallet", paramLabel = "ADDRESS", description = "The instance's wallet.")
-    private Wallet instanceWallet;
-
-    @Option(
-        names = "--tee-pubkey",
-        paramLabel = "HEX",
-        description = "Its P-384 public key. A wallet that moves keeps its key without it.")
-    private String teePubkey;
-
-    @Override
-    void complete(Map<String, String> values) {
-      super.complete(values);
-      if (identity == null) {
-        return;
-      }
-      if (node != null || instanceWallet != null || teePubkey != null) {
-        throw new ToolException(
-            "--identity can't be combined with --node, --wallet or --tee-pubkey");
-      }
-      IdentityFile saved = IdentityFile.read(identity);
-      if (saved.url().isEmpty() && app == null) {
-        // As an instance of the KMS, it would be given the master secret.
-        throw new ToolException(identity + " belongs to an app, not a node. Name it with --app ID");
-      }
-      values.put("--wallet", saved.wallet().address());
-      values.put("--tee-pubkey", saved.key().hex());
-      saved.url().filter(any -> url == null).ifPresent(own -> values.put("--url", own.toString()));
-    }
   }
 
   @Command(

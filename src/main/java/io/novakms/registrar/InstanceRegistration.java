@@ -15,54 +15,86 @@ import io.novakms.tool.Arguments;
 import io.novakms.tool.ClusterSettings;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * The transactions of {@code register}, which adds an instance or moves one to another version.
+ * The transactions of {@code register}, which adds instances or moves them to another version.
  *
  * <p>The contract cannot change an instance's version, and allows one ACTIVE instance for each
  * wallet. A move therefore stops the old instance, and then registers a new one.
  */
 record InstanceRegistration(
     Owner owner, Arguments arguments, ClusterSettings cluster, OwnedContracts contracts) {
+  /** The transactions for one wallet. {@code stop} is present if the wallet moves. */
+  private record Step(Wallet wallet, Optional<Change> stop, Change register) {
+    Stream<Change> changes() {
+      return Stream.concat(stop.stream(), Stream.of(register));
+    }
+  }
+
   /**
-   * Registers {@code identity} as an instance of app {@code id}.
+   * Registers {@code instances} with app {@code id}. All are checked before the first is sent.
    *
-   * @param url where it listens; if empty, it keeps the URL of its former instance of this app
    * @return whether the transactions were sent or unnecessary, and not only printed
    */
-  boolean run(AppId id, NodeIdentity identity, Optional<String> url) {
+  boolean run(AppId id, List<NewInstance> instances) {
     AppRecord app = contracts.app(id);
-    Optional<Instance> former = contracts.instance(identity.wallet());
-    Optional<Instance> active = former.filter(known -> known.status() == InstanceStatus.ACTIVE);
-    active.ifPresent(known -> requireMove(known, app));
+    Map<NewInstance, Instance> former = new HashMap<>();
+    for (NewInstance added : instances) {
+      contracts.instance(added.wallet()).ifPresent(known -> former.put(added, known));
+    }
+    former.values().stream()
+        .filter(known -> known.status() == InstanceStatus.ACTIVE)
+        .forEach(known -> checkRegistered(known, app, instances.size()));
     VersionListing version = version(app);
+    List<Step> steps = new ArrayList<>();
+    for (NewInstance added : instances) {
+      step(id, version, added, Optional.ofNullable(former.get(added))).ifPresent(steps::add);
+    }
+    checkAvailability(id, steps);
+    return steps.isEmpty() || send(steps);
+  }
+
+  /** Returns nothing if the wallet is already registered as requested. */
+  private Optional<Step> step(
+      AppId app, VersionListing version, NewInstance added, Optional<Instance> former) {
+    Optional<Instance> active = former.filter(known -> known.status() == InstanceStatus.ACTIVE);
     String kept =
         former
-            .filter(known -> known.appId().equals(id) && arguments.value("--version").isPresent())
+            .filter(known -> known.appId().equals(app) && (namesVersion() || active.isPresent()))
             .map(Instance::url)
             .orElse("");
-    Change register = registration(id, version, identity, url.orElse(kept));
-    if (active.isEmpty()) {
-      return owner.change(register).isPresent();
+    String url = added.url().orElse(kept);
+    if (active.isEmpty() || namesVersion() && !active.get().versionId().equals(version.id())) {
+      Change register = registration(app, version, added.identity(), url);
+      return Optional.of(new Step(added.wallet(), active.map(this::stop), register));
     }
     Instance known = active.get();
-    if (!known.versionId().equals(version.id())) {
-      return move(known, register);
-    }
-    if (!identity.hasKeyOf(known) || !url.orElse(kept).equals(kept)) {
+    if (!added.identity().hasKeyOf(known) || !url.equals(kept)) {
       throw new ToolException(
           already(known)
               + ", with another key or URL: update changes those of a node. For an app, remove the"
               + " wallet and register it again");
     }
-    owner.explain("done", already(known) + ", on " + Descriptions.of(version));
-    return true;
+    VersionListing current = contracts.version(app, known.versionId());
+    owner.explain("done", already(known) + ", on " + Descriptions.of(current));
+    return Optional.empty();
   }
 
-  /** A script that repeats {@code register} must not move a wallet without asking for it. */
-  private void requireMove(Instance known, AppRecord app) {
+  private boolean namesVersion() {
+    return arguments.value("--version").isPresent();
+  }
+
+  /**
+   * A registered wallet is an error unless it is asked to move. Among several wallets it is
+   * accepted, so that the same command continues after an interruption.
+   */
+  private void checkRegistered(Instance known, AppRecord app, int wallets) {
     if (!known.appId().equals(app.id())) {
       throw new ToolException(
           already(known)
@@ -72,7 +104,7 @@ record InstanceRegistration(
               + app.id()
               + ". Check --app, or remove the wallet first");
     }
-    if (arguments.value("--version").isEmpty()) {
+    if (!namesVersion() && wallets == 1) {
       throw new ToolException(
           already(known)
               + ": update changes a node's URL and key, and register --version moves a wallet to"
@@ -125,33 +157,58 @@ record InstanceRegistration(
             app, version.id(), operator, url, identity.key(), identity.wallet()));
   }
 
-  private boolean move(Instance known, Change register) {
-    Change stop =
-        Change.call(
-            "stop instance " + known.id() + " of version " + known.versionId(),
-            cluster.appRegistry(),
-            OwnerCalls.setInstanceStatus(known.id(), InstanceStatus.STOPPED.ordinal()));
-    owner.warn(
-        known.appId().equals(cluster.app())
-            ? "the node is not a member between the two transactions, and may stay closed for one"
-                + " KMS_NODE_TICK_SECONDS longer. Move one node at a time"
-            : "nodes may refuse this wallet between the two transactions, and for up to 10 seconds"
-                + " longer");
+  private Change stop(Instance known) {
+    return Change.call(
+        "stop instance " + known.id() + " of version " + known.versionId(),
+        cluster.appRegistry(),
+        OwnerCalls.setInstanceStatus(known.id(), InstanceStatus.STOPPED.ordinal()));
+  }
+
+  /** Says what the steps interrupt, and refuses to take several nodes out of the cluster. */
+  private void checkAvailability(AppId app, List<Step> steps) {
+    boolean moves = steps.stream().anyMatch(step -> step.stop().isPresent());
+    boolean changesSeveralNodes = steps.size() > 1 && app.equals(cluster.app());
+    if (moves && changesSeveralNodes) {
+      throw new ToolException(
+          "A node is not a member while it moves to another version, so move one node at a time,"
+              + " and wait until it serves again. Nothing was sent");
+    }
+    if (moves) {
+      owner.warn(
+          app.equals(cluster.app())
+              ? "the node is not a member between the two transactions, and may stay closed for one"
+                  + " KMS_NODE_TICK_SECONDS longer. Move one node at a time"
+              : "nodes may refuse a wallet between its two transactions, and for up to 10 seconds"
+                  + " longer");
+    } else if (changesSeveralNodes && contracts.masterSecretHash().isPresent()) {
+      owner.warn(
+          "this adds "
+              + steps.size()
+              + " members at once. If the cluster is running, that can stop writes or lose the"
+              + " latest ones, so add one node at a time (docs/guide/members.md)");
+    }
+  }
+
+  private boolean send(List<Step> steps) {
+    List<Change> changes = steps.stream().flatMap(Step::changes).toList();
     if (!owner.hasKey()) {
-      owner.change(stop);
-      owner.change(register);
+      changes.forEach(owner::change);
       return false;
     }
-    owner.agree(List.of(stop.what(), register.what()));
-    try {
-      owner.send(stop);
-      owner.send(register);
-    } catch (ToolException | KmsException e) {
-      owner.warn(
-          "the move is unfinished, so "
-              + known.wallet()
-              + " may have no ACTIVE instance. Run the same command again to complete it");
-      throw e;
+    owner.agree(changes.stream().map(Change::what).toList());
+    for (Step step : steps) {
+      try {
+        step.changes().forEach(owner::send);
+      } catch (ToolException | KmsException e) {
+        if (changes.size() > 1) {
+          owner.warn(
+              (step.stop().isPresent() ? "the move" : "the registration")
+                  + " is unfinished, so "
+                  + step.wallet()
+                  + " may have no ACTIVE instance. Run the same command again to complete it");
+        }
+        throw e;
+      }
     }
     return true;
   }

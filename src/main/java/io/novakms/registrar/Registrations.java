@@ -129,9 +129,18 @@ final class Registrations {
       identity = new NodeIdentity(wallet, keyOf(wallet));
       url = arguments.value("--url").map(given -> arguments.url("--url").toString());
     }
-    if (new InstanceRegistration(owner, arguments, cluster, contracts())
-        .run(app(), identity, url)) {
-      contracts().instance(identity.wallet()).ifPresent(this::show);
+    add(List.of(new NewInstance(identity.wallet(), identity.key(), url)));
+  }
+
+  /** Registers instances whose keys the caller has read. */
+  void register(List<NewInstance> instances) {
+    requireOwner(BY_ATTESTATION);
+    add(instances);
+  }
+
+  private void add(List<NewInstance> instances) {
+    if (new InstanceRegistration(owner, arguments, cluster, contracts()).run(app(), instances)) {
+      instances.forEach(added -> contracts().instance(added.wallet()).ifPresent(this::show));
     }
   }
 

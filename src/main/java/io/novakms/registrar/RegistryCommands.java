@@ -11,6 +11,7 @@ import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -74,6 +75,21 @@ public final class RegistryCommands {
               onCluster(command, arguments, settings.get());
           default -> null;
         });
+  }
+
+  /**
+   * Runs {@code register} for {@code instances}, which must have different wallets, with one
+   * confirmation.
+   *
+   * @return the result for programs
+   * @throws ToolException if the command was not carried out
+   */
+  public ObjectNode register(
+      List<NewInstance> instances, Arguments arguments, ClusterSettings cluster) {
+    return as(
+        arguments,
+        cluster.rpc(),
+        owner -> new Registrations(owner, arguments, cluster, crypto).register(instances));
   }
 
   private ObjectNode onCluster(String command, Arguments arguments, ClusterSettings cluster) {
