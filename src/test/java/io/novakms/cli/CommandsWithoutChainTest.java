@@ -79,6 +79,13 @@ class CommandsWithoutChainTest {
   }
 
   @Test
+  void clusterStatusWaitsForTheChain() {
+    shell.onProgress("HTTP status 403", provider::behave);
+
+    assertThat(run("cluster", "status", "--wait").ok().out()).contains("1 of 1 members serve");
+  }
+
+  @Test
   void secretIsNotSentToANodeThatMayHaveBeenRemoved() {
     Result set =
         run("secret", "set", "TOKEN", "--app", cluster.description().at("/apps/0/app_id").asText());

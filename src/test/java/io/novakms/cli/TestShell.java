@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs {@code nova-kms} in the test's process, with a scripted environment and user. */
@@ -21,6 +22,7 @@ public final class TestShell {
   private final Map<String, String> environment = new HashMap<>();
   private byte[] input = new byte[0];
   private Optional<Shell.Prompt> prompt = Optional.empty();
+  private Consumer<String> watcher = text -> {};
 
   /** The exit status and the output of one command. */
   public record Result(int status, String out, String err) {
@@ -66,10 +68,28 @@ public final class TestShell {
     return this;
   }
 
+  /** Runs {@code action} once, as soon as standard error contains {@code text}. */
+  public TestShell onProgress(String text, Runnable action) {
+    watcher =
+        printed -> {
+          if (printed.contains(text)) {
+            watcher = later -> {};
+            action.run();
+          }
+        };
+    return this;
+  }
+
   /** Runs one command. Each argument is converted with {@code toString}. */
   public Result run(Object... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    ByteArrayOutputStream err =
+        new ByteArrayOutputStream() {
+          @Override
+          public void flush() {
+            watcher.accept(toString(StandardCharsets.UTF_8));
+          }
+        };
     String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
     int status = Main.run(shell(out, err), words);
     return new Result(

@@ -7,9 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
 import io.novakms.cli.ExitCode;
-import io.novakms.cli.LastKnownNodes;
 import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
+import io.novakms.cli.Wait;
 import io.novakms.registry.rpc.ChainException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,35 +20,67 @@ import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code nova-kms cluster status}. */
 @Command(
     name = "status",
     description =
         "Show every member, and the registry records that should be removed. Succeeds if all"
-            + " members serve and reach each other, and they and this command can read the chain.",
-    footer = "  nova-kms cluster status --settings cluster.env")
+            + " members serve and reach each other, a majority has caught up, and they and this"
+            + " command can read the chain.",
+    footer = {
+      "  nova-kms cluster status --settings cluster.env",
+      "  nova-kms cluster status --settings cluster.env --wait"
+    })
 final class ClusterStatusCommand extends Subcommand {
   private static final List<String> COLUMNS =
       List.of("wallet", "url", "state", "version", "generation", "values", "caught_up", "trust");
 
   @Mixin private ClusterOptions cluster;
 
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      arity = "0..1",
+      fallbackValue = Wait.DEFAULT_SECONDS,
+      description =
+          "Wait until the check succeeds, and every member has caught up and knows the present"
+              + " members. Fail after SECONDS, by default ${FALLBACK-VALUE}.")
+  private Integer waitSeconds;
+
   @Override
   protected ExitCode run() {
-    ClusterView view;
-    List<BrokenLinks.Link> broken;
-    Optional<Instant> staleSince = Optional.empty();
+    Wait wait = new Wait(waitSeconds == null ? 0 : waitSeconds, output());
+    ClusterCheck check;
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
-      try {
-        view = ClusterView.read(nodes);
-      } catch (ChainException e) {
-        LastKnownNodes known = nodes.lastKnown(e, ChronoUnit.FOREVER.getDuration());
-        view = ClusterView.of(known, nodes);
-        staleSince = Optional.of(known.readAt());
-      }
-      broken = BrokenLinks.among(view.members(), nodes.transport());
+      check = lastCheck(nodes, wait);
     }
+    ObjectNode json = json(check);
+    output().result(json, () -> print(json));
+    return NodeSubcommand.okIf(
+        waitSeconds == null ? check.isHealthy() : check.obstacles().isEmpty());
+  }
+
+  private static ClusterCheck lastCheck(ClusterNodes nodes, Wait wait) {
+    while (true) {
+      try {
+        ClusterCheck check = ClusterCheck.of(nodes);
+        List<String> obstacles = check.obstacles();
+        if (obstacles.isEmpty() || !wait.pause(String.join("; ", obstacles))) {
+          return check;
+        }
+      } catch (ChainException e) {
+        if (!wait.pause(e.getMessage())) {
+          return ClusterCheck.of(nodes.lastKnown(e, ChronoUnit.FOREVER.getDuration()), nodes);
+        }
+      }
+    }
+  }
+
+  private static ObjectNode json(ClusterCheck check) {
+    ClusterView view = check.view();
+    Optional<Instant> staleSince = check.staleSince();
     long serving = view.members().stream().filter(MemberReport::serves).count();
     ObjectNode json =
         Output.object()
@@ -59,18 +91,17 @@ final class ClusterStatusCommand extends Subcommand {
     ArrayNode members = json.putArray("members");
     view.members().forEach(member -> members.add(json(member)));
     ArrayNode links = json.putArray("broken_links");
-    broken.forEach(
-        link -> links.addObject().put("from", link.from().url()).put("to", link.to().url()));
+    check
+        .broken()
+        .forEach(
+            link -> links.addObject().put("from", link.from().url()).put("to", link.to().url()));
     ArrayNode remove = json.putArray("records_to_remove");
     if (staleSince.isEmpty()) {
       view.recordsToRemove()
           .forEach(
               (wallet, why) -> remove.addObject().put("wallet", wallet.address()).put("why", why));
     }
-    output().result(json, () -> print(json));
-    boolean readsChain = staleSince.isEmpty() && !hasGrace(json);
-    return NodeSubcommand.okIf(
-        readsChain && broken.isEmpty() && serving > 0 && serving == view.members().size());
+    return json;
   }
 
   private static ObjectNode json(MemberReport member) {

@@ -88,6 +88,16 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
     return isRunning() && status.at("/node/service_available").asBoolean();
   }
 
+  /** Returns whether the node says that it may still lack acknowledged writes. */
+  boolean isCatchingUp() {
+    return isRunning() && !status.at("/node/vouches").asBoolean(true);
+  }
+
+  /** Returns whether the node speaks only the original protocol, which has no catching up. */
+  boolean isLegacy() {
+    return isRunning() && !status.path("node").has("vouches");
+  }
+
   /** Returns the rest of its grace period; empty unless it serves without the chain. */
   Optional<Duration> graceLeft() {
     JsonNode left = status.at("/node/grace_left_ms");

@@ -123,6 +123,23 @@ class NodeCommandTest {
   }
 
   @Test
+  void clusterStatusWaitsUntilTheMemberServesOrTheTimeIsOver() {
+    run(cluster, "drain", "--seconds", 5).ok();
+
+    Result late = DevApps.ownerShell(cluster).run("cluster", "status", "--wait", 1);
+    Result served =
+        DevApps.ownerShell(cluster)
+            .onProgress("Waiting", () -> run(cluster, "resume").ok())
+            .run("cluster", "status", "--wait", "--json");
+
+    assertThat(late.status()).isEqualTo(1);
+    assertThat(late.err()).contains("Gave up after 1 s: " + cluster.url() + " (closed: drained)");
+    assertThat(late.out()).contains("0 of 1 members serve");
+    assertThat(served.err()).contains(" of 300 s): " + cluster.url() + " (closed: drained)");
+    assertThat(served.json().path("serving").asInt()).isOne();
+  }
+
+  @Test
   void replacementNamesItsNextStepAndRefusesAnUnknownWallet() {
     String url = cluster.url() + "/spare";
     Object[] known = {"cluster", "replace", cluster.node().wallet(), "--with", url, "--wait", 0};

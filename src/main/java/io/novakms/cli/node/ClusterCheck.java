@@ -1,0 +1,68 @@
+package io.novakms.cli.node;
+
+import io.novakms.cli.ClusterNodes;
+import io.novakms.cli.LastKnownNodes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of asking every member of a cluster once.
+ *
+ * @param staleSince when the registry last listed these members; empty if it lists them now
+ */
+record ClusterCheck(ClusterView view, List<BrokenLinks.Link> broken, Optional<Instant> staleSince) {
+  /** Checks the members that the registry lists now. */
+  static ClusterCheck of(ClusterNodes nodes) {
+    return of(ClusterView.read(nodes), nodes, Optional.empty());
+  }
+
+  /** Checks the members that the registry listed earlier. */
+  static ClusterCheck of(LastKnownNodes known, ClusterNodes nodes) {
+    return of(ClusterView.of(known, nodes), nodes, Optional.of(known.readAt()));
+  }
+
+  private static ClusterCheck of(ClusterView view, ClusterNodes nodes, Optional<Instant> since) {
+    return new ClusterCheck(view, BrokenLinks.among(view.members(), nodes.transport()), since);
+  }
+
+  /** Returns whether all members serve and reach each other, and a majority has caught up. */
+  boolean isHealthy() {
+    long behind = view.members().stream().filter(MemberReport::isCatchingUp).count();
+    return faults().isEmpty() && view.members().size() - behind >= view.majority();
+  }
+
+  /** Returns what has to end before the cluster is healthy and has finished every change. */
+  List<String> obstacles() {
+    List<String> obstacles = faults();
+    if (obstacles.isEmpty()) {
+      for (MemberReport member : view.members()) {
+        if (member.isCatchingUp()) {
+          obstacles.add(member.url() + " has not caught up");
+        } else if (!member.isLegacy() && !member.isSettledWith(view.wallets())) {
+          obstacles.add(member.url() + " has not finished a change of the members");
+        }
+      }
+    }
+    return obstacles;
+  }
+
+  private List<String> faults() {
+    List<String> faults = new ArrayList<>();
+    staleSince.ifPresent(since -> faults.add("the chain can't be read"));
+    if (view.members().isEmpty()) {
+      faults.add("the registry lists no member");
+    }
+    for (MemberReport member : view.members()) {
+      if (!member.serves() || member.graceLeft().isPresent()) {
+        String cause = member.problem().isEmpty() ? "" : ": " + member.problem();
+        faults.add(member.url() + " (" + member.state() + cause + ")");
+      }
+    }
+    if (faults.isEmpty()) {
+      broken.forEach(link -> faults.add(link.from().url() + " can't reach " + link.to().url()));
+    }
+    return faults;
+  }
+}
