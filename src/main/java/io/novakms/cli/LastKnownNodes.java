@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.caller.NodeAddress;
 import io.novakms.crypto.Keccak;
 import io.novakms.crypto.StrictJson;
+import io.novakms.journal.DurableFiles;
 import io.novakms.model.Hex;
 import io.novakms.model.KmsException;
 import io.novakms.model.TeePublicKey;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -75,12 +75,8 @@ public record LastKnownNodes(Instant readAt, List<NodeAddress> nodes) {
           .put("tee_pubkey", node.publicKey().hex());
     }
     try {
-      Path next = Files.createTempFile(Files.createDirectories(file.getParent()), "nodes", ".new");
-      try {
-        Files.move(Files.writeString(next, json + "\n"), file, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(next);
-      }
+      Files.createDirectories(file.getParent());
+      DurableFiles.replace(file, (json + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       // The next outage finds an older list, or none.
     }

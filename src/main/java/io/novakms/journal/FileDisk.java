@@ -11,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -30,7 +29,6 @@ public final class FileDisk implements Disk {
   private static final String WITHIN_PROCESS = ".process";
 
   private final Path directory;
-  private final boolean posix;
 
   /**
    * The files of {@code directory}, which is made where it does not exist.
@@ -39,7 +37,6 @@ public final class FileDisk implements Disk {
    */
   public FileDisk(Path directory) throws IOException {
     this.directory = directory;
-    this.posix = directory.getFileSystem().supportedFileAttributeViews().contains("posix");
     requireDirectory();
   }
 
@@ -48,7 +45,7 @@ public final class FileDisk implements Disk {
       Files.createDirectories(directory, owner("rwx------"));
       Path parent = directory.toAbsolutePath().getParent();
       if (parent != null) {
-        syncDirectory(parent);
+        DurableFiles.syncDirectory(parent);
       }
     }
   }
@@ -119,7 +116,7 @@ public final class FileDisk implements Disk {
 
   @Override
   public void sync() throws IOException {
-    syncDirectory(directory);
+    DurableFiles.syncDirectory(directory);
   }
 
   /**
@@ -175,22 +172,8 @@ public final class FileDisk implements Disk {
     return Optional.empty();
   }
 
-  /** Windows refuses to open a directory, and offers no other way to sync one. */
-  private void syncDirectory(Path directory) throws IOException {
-    if (!posix) {
-      return;
-    }
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
-
   private FileAttribute<?>[] owner(String permissions) {
-    return posix
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-        }
-        : new FileAttribute<?>[0];
+    return DurableFiles.permissions(directory, permissions);
   }
 
   private Path path(String name) {

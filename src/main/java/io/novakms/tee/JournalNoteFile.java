@@ -1,13 +1,12 @@
 package io.novakms.tee;
 
+import io.novakms.journal.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /** The file {@code KEYSTORE.journal}, which holds {@link SealedSecrets#journalNote}. */
@@ -30,12 +29,6 @@ final class JournalNoteFile {
 
   /** Replaces the file, so that a crash leaves the old line or the new one. */
   void write(String line) throws IOException {
-    Path draft = Files.createTempFile(path.getParent(), "." + path.getFileName(), ".new");
-    try {
-      Files.writeString(draft, line + "\n", StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(draft);
-    }
+    DurableFiles.replace(path, (line + "\n").getBytes(StandardCharsets.UTF_8));
   }
 }

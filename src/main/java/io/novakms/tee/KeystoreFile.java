@@ -88,7 +88,7 @@ public final class KeystoreFile {
     keys.put(WALLET, InsecureSecretAccess.bytes(made.walletKey()));
     keys.put(ENVELOPE, InsecureSecretAccess.pkcs8(made.envelopeKeys()));
     try {
-      file.write(keys);
+      file.create(keys);
       LOG.log(
           System.Logger.Level.INFO, "Made new keys in {0}; keep a copy of that file.", file.path());
       if (Files.exists(secrets)) {

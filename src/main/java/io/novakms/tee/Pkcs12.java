@@ -3,16 +3,11 @@ package io.novakms.tee;
 import io.novakms.config.TypedText;
 import io.novakms.crypto.KeyStores;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -171,35 +166,21 @@ final class Pkcs12 {
         why);
   }
 
-  /**
-   * Writes {@code keys}, which are wiped.
-   *
-   * @param how of the move into place
-   */
-  void write(Map<String, byte[]> keys, CopyOption... how) throws IOException {
-    Path directory = path.getParent();
-    Files.createDirectories(directory);
-    Path draft = Files.createTempFile(directory, "." + path.getFileName(), ".new", ownerOnly());
-    try {
-      try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE);
-          OutputStream out = Channels.newOutputStream(channel)) {
-        out.write(encode(keys));
-        channel.force(true);
-      }
-      Files.move(draft, path, how);
-      syncDirectory();
-    } finally {
-      Files.deleteIfExists(draft);
-    }
+  /** Creates or replaces the file with {@code keys}, which are wiped. */
+  void write(Map<String, byte[]> keys) throws IOException {
+    Files.createDirectories(path.getParent());
+    DurableFiles.replace(path, encode(keys));
   }
 
-  /** Makes the file's new name, or its deletion, outlive a loss of power. */
+  /** Like {@link #write}, but fails if the file exists. */
+  void create(Map<String, byte[]> keys) throws IOException {
+    Files.createDirectories(path.getParent());
+    DurableFiles.create(path, encode(keys));
+  }
+
+  /** Makes the file's deletion outlive a loss of power. */
   void syncDirectory() throws IOException {
-    if (hasPosixPermissions()) {
-      try (FileChannel names = FileChannel.open(path.getParent(), StandardOpenOption.READ)) {
-        names.force(true);
-      }
-    }
+    DurableFiles.syncDirectory(path.getParent());
   }
 
   private byte[] encode(Map<String, byte[]> keys) throws IOException {
@@ -219,12 +200,6 @@ final class Pkcs12 {
     } finally {
       keys.values().forEach(key -> Arrays.fill(key, (byte) 0));
     }
-  }
-
-  private FileAttribute<?>[] ownerOnly() {
-    return hasPosixPermissions()
-        ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNER_ONLY)}
-        : new FileAttribute<?>[0];
   }
 
   private void warnWhereOthersMayRead() throws IOException {

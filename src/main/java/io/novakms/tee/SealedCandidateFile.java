@@ -6,7 +6,6 @@ import io.novakms.tee.SealedSecrets.Candidate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +71,7 @@ final class SealedCandidateFile {
         // An entry must not be empty, so the state is followed by a zero byte.
         entries.put(stateName(index), Arrays.copyOf(state, state.length + 1));
       }
-      file.write(entries, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      file.write(entries);
     } catch (IOException e) {
       throw file.unreachable(e);
     } finally {

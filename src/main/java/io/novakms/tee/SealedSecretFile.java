@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -169,7 +168,7 @@ public final class SealedSecretFile implements SealedSecrets {
           .subList(0, Math.max(0, unrotated.size() - MOST))
           .forEach(key -> Arrays.fill(keys.remove(key), (byte) 0));
       keys.put(FORMAT_NAME + format, new byte[] {format});
-      file.write(keys, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      file.write(keys);
       LOG.log(
           System.Logger.Level.INFO,
           "sealed the master secret with the hash {0} in {1}",

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +127,7 @@ class SealedGenerationsTest {
 
     Map<String, byte[]> later = entries(candidates());
     later.put("!format-2", later.remove("!format-1"));
-    new Pkcs12(candidates(), PASSWORD, "").write(later, StandardCopyOption.REPLACE_EXISTING);
+    new Pkcs12(candidates(), PASSWORD, "").write(later);
 
     assertThatThrownBy(() -> file().candidates()).hasMessageContaining("later release");
   }

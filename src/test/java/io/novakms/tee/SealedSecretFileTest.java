@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
@@ -112,7 +111,7 @@ class SealedSecretFileTest {
     Pkcs12 altered = new Pkcs12(path(), PASSWORD, "");
     Map<String, byte[]> keys = altered.load();
     keys.put("!format-3", keys.remove("!format-1"));
-    altered.write(keys, StandardCopyOption.REPLACE_EXISTING);
+    altered.write(keys);
     byte[] before = Files.readAllBytes(path());
 
     assertThatThrownBy(() -> file(PASSWORD).find(ONE.hash()))
@@ -170,7 +169,7 @@ class SealedSecretFileTest {
     Pkcs12 altered = new Pkcs12(path(), PASSWORD, "");
     Map<String, byte[]> keys = altered.load();
     keys.replaceAll((name, secret) -> "another secret of 32 bytes......".getBytes(UTF_8));
-    altered.write(keys, StandardCopyOption.REPLACE_EXISTING);
+    altered.write(keys);
 
     assertThatThrownBy(() -> file(PASSWORD).find(ONE.hash()))
         .isInstanceOf(TeeException.class)

@@ -7,13 +7,13 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.dev.capsule.CapsuleServer.Response;
+import io.novakms.journal.DurableFiles;
 import io.novakms.model.Hex;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
@@ -98,8 +98,7 @@ final class CapsuleStorage {
     if (request.hasNonNull(CONTENT_TYPE)) {
       saved.put(CONTENT_TYPE, text(request, CONTENT_TYPE));
     }
-    Path draft = Files.writeString(directory.resolve("draft"), saved.toString());
-    Files.move(draft, file(key), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.replace(file(key), utf8(saved.toString()));
     keys.add(key);
     return Response.json(OK, object().put("success", true));
   }

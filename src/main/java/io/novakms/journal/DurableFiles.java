@@ -1,0 +1,131 @@
+package io.novakms.journal;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * Writes whole files so that a crash or a loss of power leaves either the old state or the new one.
+ * Each method returns only when the content and the name are on the disk. Only the owner can access
+ * the files, if the file system has POSIX permissions.
+ *
+ * <p>Files in a node's data directory go through {@link Disk} instead, so that the simulation can
+ * interrupt each step.
+ */
+public final class DurableFiles {
+  private DurableFiles() {}
+
+  /** Writes a file's content without closing the stream, and returns a result. */
+  public interface Content<T> {
+    T writeTo(OutputStream file) throws IOException;
+  }
+
+  /** Creates or replaces {@code target}, whose directory must exist. */
+  public static void replace(Path target, byte[] content) throws IOException {
+    Path draft = draftBeside(target);
+    try {
+      write(draft, contentOf(content));
+      Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+    syncDirectory(draft.getParent());
+  }
+
+  /**
+   * Creates {@code target}, whose directory must exist.
+   *
+   * @throws FileAlreadyExistsException if the name is taken, even by a concurrent call
+   */
+  public static void create(Path target, byte[] content) throws IOException {
+    create(target, contentOf(content));
+  }
+
+  /**
+   * Like {@link #create(Path, byte[])}, and returns the result of {@code content}, which is not
+   * called if the name is already taken or the directory can't be written.
+   */
+  public static <T> T create(Path target, Content<T> content) throws IOException {
+    if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+      throw new FileAlreadyExistsException(target.toString());
+    }
+    Path draft = draftBeside(target);
+    T result;
+    try {
+      // The user may interrupt a long download.
+      draft.toFile().deleteOnExit();
+      result = write(draft, content);
+      link(draft, target);
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+    syncDirectory(draft.getParent());
+    return result;
+  }
+
+  /**
+   * Makes the new and the deleted names in {@code directory} durable. Does nothing on Windows,
+   * which can't open a directory.
+   */
+  public static void syncDirectory(Path directory) throws IOException {
+    if (isPosix(directory)) {
+      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        channel.force(true);
+      }
+    }
+  }
+
+  /** Returns the attributes that give a new file {@code permissions}, if it can have any. */
+  static FileAttribute<?>[] permissions(Path directory, String permissions) {
+    return isPosix(directory)
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  private static Path draftBeside(Path target) throws IOException {
+    Path directory = target.toAbsolutePath().getParent();
+    return Files.createTempFile(
+        directory, "nova-kms", ".part", permissions(directory, "rw-------"));
+  }
+
+  private static Content<Void> contentOf(byte[] bytes) {
+    return file -> {
+      file.write(bytes);
+      return null;
+    };
+  }
+
+  private static <T> T write(Path draft, Content<T> content) throws IOException {
+    try (FileChannel file = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+      T result = content.writeTo(Channels.newOutputStream(file));
+      file.force(true);
+      return result;
+    }
+  }
+
+  /** Unlike a move, a link fails atomically if another process has just taken the name. */
+  private static void link(Path draft, Path target) throws IOException {
+    try {
+      Files.createLink(target, draft);
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      // Some file systems, such as FAT, have no links. The move also fails if the name is taken.
+      Files.move(draft, target);
+    }
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+}
