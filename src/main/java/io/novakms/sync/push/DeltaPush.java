@@ -376,8 +376,9 @@ public final class DeltaPush {
         .filter(flush -> replicators.heldTo(flush.concern()) >= flush.last())
         .forEach(flush -> flush.over().complete(null));
     if (queue.isOver()) {
+      boolean cannotPush = stopped || signer == null;
       flushes.stream()
-          .filter(flush -> stopped || replicators.heldTo(flush.concern()) >= flush.head())
+          .filter(flush -> cannotPush || replicators.heldTo(flush.concern()) >= flush.head())
           .forEach(flush -> flush.over().complete(null));
     }
   }

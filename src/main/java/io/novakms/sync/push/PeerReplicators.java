@@ -149,6 +149,17 @@ final class PeerReplicators {
    * largest where this node is enough by itself.
    */
   long heldTo(WriteConcern concern) {
+    if (members == null) {
+      // Before the first push there are no replicators, however many members there are.
+      boolean isEnough =
+          tools
+              .context()
+              .catchUp()
+              .members()
+              .map(known -> new Majority(1 + known.all().size()).replicas(concern) == 1)
+              .orElse(false);
+      return isEnough ? Long.MAX_VALUE : ChangeFeed.START;
+    }
     int enough = new Majority(1 + byWallet.size() + unreached()).replicas(concern) - 1;
     if (enough == 0) {
       return Long.MAX_VALUE;

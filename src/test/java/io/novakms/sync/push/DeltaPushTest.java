@@ -478,6 +478,13 @@ class DeltaPushTest {
   }
 
   @Test
+  void recordsAreNotReplicatedBeforeTheFirstPush() {
+    a.put("k", "1");
+
+    assertThat(a.push.notReplicated(WriteConcern.MAJORITY, Long.MAX_VALUE)).isEqualTo(1);
+  }
+
+  @Test
   void whatPeersLackIsCounted() {
     warmUp();
     assertThat(a.push.lacking()).isEmpty();
