@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.novakms.auth.CallerKind;
 import io.novakms.hostile.Attack;
 import io.novakms.hostile.HostileClient;
+import io.novakms.http.exchange.BusyAddress;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.model.AppId;
 import io.novakms.testing.RawHttp;
@@ -52,6 +53,12 @@ class SharedAddressTest extends ServedNode {
     return app.get(DATA).answer().status();
   }
 
+  private static void assertServed(TestApp app) {
+    app.forgetNonce();
+    RawHttp.Answer answer = app.get(DATA).answer();
+    assertThat(answer.status()).as("%s", answer).isEqualTo(200);
+  }
+
   @Tag("ci")
   @ParameterizedTest
   @ValueSource(strings = {"", "10.0.0.1", "127.0.0.1"})
@@ -60,10 +67,10 @@ class SharedAddressTest extends ServedNode {
     List<TestApp> apps = apps(i -> http);
 
     for (int i = 1; i < PER_MINUTE; i++) {
-      assertThat(apps).allMatch(app -> status(app) == 200);
+      assertThat(apps).allSatisfy(SharedAddressTest::assertServed);
     }
     assertThat(IntStream.range(0, PER_MINUTE).map(i -> status(apps.get(0)))).contains(429);
-    assertThat(apps.subList(1, APPS)).allMatch(app -> status(app) == 200);
+    assertThat(apps.subList(1, APPS)).allSatisfy(SharedAddressTest::assertServed);
     assertThat(http.send("GET", "/status").status()).isEqualTo(200);
     assertThat(http.send("GET", "/status").status()).isEqualTo(200);
   }
@@ -74,7 +81,7 @@ class SharedAddressTest extends ServedNode {
     List<TestApp> apps = apps(i -> http.with("X-Forwarded-For: 192.0.2." + i));
 
     for (int i = 0; i < NONCES_PER_MINUTE; i++) {
-      assertThat(apps).allMatch(app -> status(app) == 200);
+      assertThat(apps).allSatisfy(SharedAddressTest::assertServed);
     }
     RawHttp first = http.with("X-Forwarded-For: 192.0.2.0");
     assertRefused(first.send("GET", "/nonce"), 429, "rate_limited");
@@ -86,7 +93,7 @@ class SharedAddressTest extends ServedNode {
   void strangersWithWalletsOfTheirOwnShutOutNobodyWhoIsKnown() {
     enclave(Map.of());
     List<TestApp> apps = apps(i -> http);
-    assertThat(apps).allMatch(app -> status(app) == 200);
+    assertThat(apps).allSatisfy(SharedAddressTest::assertServed);
     int before = node.readings.get();
     int refused = 0;
     for (int i = 0; i < 3 * PER_MINUTE; i++) {
@@ -97,7 +104,7 @@ class SharedAddressTest extends ServedNode {
     // Ten look-ups were the apps' own: strangers cause no more than the rest of one client's.
     assertThat(refused).isEqualTo(2 * PER_MINUTE + APPS);
     assertThat(node.readings.get() - before).isEqualTo(PER_MINUTE - APPS);
-    assertThat(apps).allMatch(app -> status(app) == 200);
+    assertThat(apps).allSatisfy(SharedAddressTest::assertServed);
   }
 
   /** Where the address had a share as others have, all these would hold it for an hour. */
@@ -110,9 +117,23 @@ class SharedAddressTest extends ServedNode {
         Attack answers = stranger.unread(CONNECTIONS, 16)) {
       List<TestApp> apps = apps(i -> http);
 
-      assertThat(apps).allMatch(app -> status(app) == 200);
+      assertThat(apps).allSatisfy(SharedAddressTest::assertServed);
       assertThat(bodies.isUnderWay() && answers.isUnderWay()).isTrue();
     }
+  }
+
+  @Test
+  void appIsServedWhileRequestsThatCannotBeEndedHoldItsAddressesMemory() {
+    enclave(Map.of());
+    http = server.serve(node, BusyAddress.budget());
+    TestApp app = new TestApp(node, http, AppId.of(49));
+    String value = "v".repeat(20_000);
+
+    assertServed(app);
+    app.call("PUT", DATA, TestApp.value("long", value));
+
+    assertThat(TestApp.text(app.read(DATA + "/long"))).isEqualTo(value);
+    assertRefused(http.send("GET", "/openapi.json"), 429, "rate_limited");
   }
 
   @Test
@@ -123,7 +144,7 @@ class SharedAddressTest extends ServedNode {
       assertRefused(http.send("GET", DATA), 403, "unauthorized");
     }
 
-    assertThat(status(app)).isEqualTo(200);
+    assertServed(app);
     assertThat(node.readings).hasValue(1);
   }
 }

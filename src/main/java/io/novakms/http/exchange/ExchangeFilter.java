@@ -124,6 +124,7 @@ public class ExchangeFilter extends HttpFilter {
       if (RequestBody.isIn(request)) {
         exchange.body().leaveUnread();
       }
+      exchange.memory().waitForClient();
       answer(exchange, request, response, noRoom(full, request, response));
       return;
     }
@@ -165,6 +166,7 @@ public class ExchangeFilter extends HttpFilter {
     RequestBody body = exchange.body();
     if (RequestBody.hasTwoLengths(request)) {
       body.leaveUnread();
+      exchange.memory().waitForClient();
       Answer refused = Answer.error(HttpServletResponse.SC_BAD_REQUEST, request, response);
       answer(exchange, request, response, refused);
       return false;
@@ -176,6 +178,9 @@ public class ExchangeFilter extends HttpFilter {
     if (!RequestBody.isIn(request) || body.isUnwanted(request)) {
       return true;
     }
+    // A long body needs more memory, for which a known caller must not compete with strangers.
+    boolean isLong = request.getContentLengthLong() > HeldBytes.PIECE && !isOf(PROBES, request);
+    Optional<Wallet> known = isLong ? countAsKnown(exchange, client, request) : Optional.empty();
     if (!readArrived(exchange, in)) {
       return false;
     }
@@ -186,8 +191,10 @@ public class ExchangeFilter extends HttpFilter {
       body.leaveUnread();
       return true;
     }
-    Optional<Wallet> known = known(client, request);
-    known.ifPresent(exchange.memory()::ofKnown);
+    if (!isLong) {
+      known = countAsKnown(exchange, client, request);
+    }
+    exchange.memory().waitForClient();
     Duration time = limits().bodyTimeout();
     if (!Connections.isOfPayara(request)) {
       BodyReader.start(exchange, request, response, time, meters()::bodyWasLate);
@@ -207,13 +214,17 @@ public class ExchangeFilter extends HttpFilter {
   }
 
   /**
-   * Who sends a late body, where its client's address is everybody's, and this node knows the
-   * caller: it counts by itself then, and does not give way to strangers.
+   * Moves a request from a shared address to its caller's own share, if this node knows the caller,
+   * and returns that caller.
    */
-  private Optional<Wallet> known(ClientAddress client, HttpServletRequest request) {
-    return client.isShared()
-        ? callers.get().recognize(request::getHeader).filter(limited.get().known()::contains)
-        : Optional.empty();
+  private Optional<Wallet> countAsKnown(
+      Exchange exchange, ClientAddress client, HttpServletRequest request) {
+    Optional<Wallet> known =
+        client.isShared()
+            ? callers.get().recognize(request::getHeader).filter(limited.get().known()::contains)
+            : Optional.empty();
+    known.ifPresent(exchange.memory()::ofKnown);
+    return known;
   }
 
   private Answer noRoom(

@@ -28,7 +28,8 @@ import java.util.Set;
  *
  * <p>At an address that is everybody's, a client can't be told from a stranger that sends or reads
  * as slowly as it can. So none of them keeps its place for good: when others there need room, those
- * whose clients are waited for since longest are ended. Safe for use by many threads.
+ * whose clients are waited for since longest are ended. A short request from a prompt client is
+ * neither ended nor refused for the address's share. Safe for use by many threads.
  */
 @ApplicationScoped
 public class MemoryBudget {
@@ -36,6 +37,9 @@ public class MemoryBudget {
 
   /** What a request takes at least, with the first piece of its body and of its answer. */
   static final int ITSELF = 32_768;
+
+  /** The maximum number of short responses at a shared address that are never ended for room. */
+  static final int MAX_SPARED = 32;
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
@@ -121,6 +125,9 @@ public class MemoryBudget {
     /** At a shared address, the requests whose clients are waited for; the longest first. */
     private final Set<Reservation> waitedFor = new LinkedHashSet<>();
 
+    /** At a shared address, the newest short responses, which normally leave in one write. */
+    private final Set<Reservation> spared = new LinkedHashSet<>();
+
     private int requests;
     private long bytes;
 
@@ -130,8 +137,17 @@ public class MemoryBudget {
       this.most = most;
     }
 
+    void spare(Reservation request) {
+      spared.add(request);
+      if (spared.size() > MAX_SPARED) {
+        Reservation oldest = spared.iterator().next();
+        spared.remove(oldest);
+        waitedFor.add(oldest);
+      }
+    }
+
     void requireRoom(long more) {
-      if (bytes + more > most) {
+      if (more > 0 && bytes + more > most) {
         throw over("your requests in progress use too much memory together");
       }
     }
@@ -184,6 +200,10 @@ public class MemoryBudget {
      * As {@link #ofClient}, for an address that is everybody's: requests there whose clients are
      * waited for make room for this one, as it may have to for others.
      *
+     * <p>If no request can be ended, this one exceeds the address's share, because it may be an
+     * app's. The share is then held by requests that are being handled or closed, so the server's
+     * threads limit the excess.
+     *
      * @param end ends the connection of this request, which closes this
      */
     void ofSharedAddress(AddressBlock address, Runnable end) {
@@ -193,8 +213,7 @@ public class MemoryBudget {
           ITSELF,
           () -> {
             enter(address, Share.OF_SHARED_ADDRESS, ofOthers / 2);
-            reserve(ITSELF);
-            waitForClient();
+            takeFromBudget(ITSELF);
           });
     }
 
@@ -290,7 +309,11 @@ public class MemoryBudget {
         }
         owner.requireRoom(bytes);
       }
-      if (isFull(bytes)) {
+      takeFromBudget(bytes);
+    }
+
+    private void takeFromBudget(long bytes) {
+      if (bytes > 0 && isFull(bytes)) {
         throw new BusyException("this node has no memory for the request now", RETRY_AFTER);
       }
       change(bytes);
@@ -345,8 +368,11 @@ public class MemoryBudget {
       return slowest.map(request -> request.end);
     }
 
-    private void waitForClient() {
-      shared().ifPresent(owner -> owner.waitedFor.add(this));
+    /** Notes that the node now waits for the client, so the request may be ended to make room. */
+    void waitForClient() {
+      synchronized (MemoryBudget.this) {
+        shared().ifPresent(owner -> owner.waitedFor.add(this));
+      }
     }
 
     /** The request is here, and handled from now on: nobody waits for its client meanwhile. */
@@ -369,7 +395,11 @@ public class MemoryBudget {
           handled = true;
           change(ITSELF + answer - held);
           charged.forEach(owner -> owner.requests -= owner.share.toTheEnd ? 0 : 1);
-          waitForClient();
+          if (answer > HeldBytes.PIECE) {
+            waitForClient();
+          } else {
+            shared().ifPresent(owner -> owner.spare(this));
+          }
         }
       }
     }
@@ -394,6 +424,7 @@ public class MemoryBudget {
 
     private void leave(Owner owner) {
       owner.waitedFor.remove(this);
+      owner.spared.remove(this);
       owner.bytes -= held;
       owner.requests -= handled && !owner.share.toTheEnd ? 0 : 1;
       if (owner.requests == 0 && owner.bytes == 0) {

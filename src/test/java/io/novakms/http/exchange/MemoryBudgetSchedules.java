@@ -30,6 +30,7 @@ public final class MemoryBudgetSchedules implements Schedules {
         () -> {
           MemoryBudget.Reservation one = budget.begin(false);
           one.ofSharedAddress(everybody, one::close);
+          one.waitForClient();
         };
     for (int i = 0; i < 3; i++) {
       request.run();

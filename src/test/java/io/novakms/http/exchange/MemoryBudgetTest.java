@@ -116,12 +116,64 @@ class MemoryBudgetTest {
   void requestThatIsHandledGivesWayToNone() {
     Reservation handled = holding(everybody(1), 290);
     handled.stopWaitingForClient();
-    assertThatThrownBy(() -> everybody(2)).isInstanceOf(RateLimitedException.class);
+    try (Reservation next = everybody(2)) {
+      assertThatThrownBy(() -> next.add(1)).isInstanceOf(RateLimitedException.class);
+    }
     assertThat(ended).isEmpty();
 
     handled.handled(250 * KB);
     everybody(2);
     assertThat(ended).containsExactly(1);
+  }
+
+  @Test
+  void requestIsAdmittedWhileAnEndedOneIsStillClosing() {
+    Reservation closing = budget.begin(false);
+    closing.ofSharedAddress(EVERYBODY, () -> ended.add(1));
+    holding(closing, 300).waitForClient();
+
+    assertThatCode(() -> arrived(budget, 2).ofApp(AppId.of(1))).doesNotThrowAnyException();
+    assertThat(ended).containsExactly(1);
+  }
+
+  @Test
+  void requestsBeyondTheShareOfASharedAddressStayWithinTheBudget() {
+    IntStream.range(0, 600 * KB / ITSELF).forEach(number -> arrived(budget, number));
+
+    assertThatThrownBy(() -> arrived(budget, -1)).isInstanceOf(BusyException.class);
+    assertThatCode(() -> holding(member(1, 1), 200)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void promptClientOutlastsAnyNumberOfSlowOnes() {
+    Reservation prompt = arrived(budget, 0);
+    IntStream.range(1, 100).forEach(this::everybody);
+    prompt.handled(KB);
+    IntStream.range(100, 200).forEach(number -> arrived(budget, number).handled(100 * KB));
+
+    assertThat(ended).contains(1, 100).doesNotContain(0);
+  }
+
+  @Test
+  void unreadShortResponsesAreEndedExceptForTheNewest() {
+    MemoryBudget smallest = new MemoryBudget(16 << 20);
+    IntStream.range(0, 1000).forEach(number -> arrived(smallest, number).handled(KB));
+
+    assertThatThrownBy(() -> arrived(smallest, -1).add(6000 * KB))
+        .isInstanceOf(RateLimitedException.class);
+
+    assertThat(ended)
+        .isEqualTo(IntStream.range(0, 1000 - MemoryBudget.MAX_SPARED).boxed().toList());
+  }
+
+  @Test
+  void shortAnswerFindsRoomAfterAnotherHasExceededTheShare() {
+    HeldBytes answer = new HeldBytes(holding(client(1, false), 260), Integer.MAX_VALUE);
+    client(1, false).handled(HeldBytes.PIECE);
+
+    answer.append(new byte[KB], 0, KB);
+
+    assertThat(answer.refusal()).isEmpty();
   }
 
   @Test
@@ -310,6 +362,13 @@ class MemoryBudgetTest {
    * A request at a shared address, which is closed and noted in {@link #ended} when it is ended.
    */
   private Reservation everybody(int number) {
+    Reservation request = arrived(budget, number);
+    request.waitForClient();
+    return request;
+  }
+
+  /** Like {@link #everybody}, for a request that has arrived completely. */
+  private Reservation arrived(MemoryBudget budget, int number) {
     Reservation request = budget.begin(false);
     request.ofSharedAddress(
         EVERYBODY,
