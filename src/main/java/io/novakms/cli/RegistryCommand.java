@@ -236,8 +236,7 @@ final class RegistryCommand {
       name = "apps",
       description = {
         "Show every app with its versions and instances.",
-        "It takes one call to the provider for each instance that was ever registered. With --json,"
-            + " it includes the instances' keys."
+        "With --json, it includes the instances' keys."
       },
       footer = {"  nova-kms registry apps", "  nova-kms registry apps --json > apps.json"})
   static final class Apps extends OnCluster {

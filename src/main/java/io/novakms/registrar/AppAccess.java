@@ -3,7 +3,6 @@ package io.novakms.registrar;
 import io.novakms.registry.AppRecord;
 import io.novakms.registry.AppStatus;
 import io.novakms.registry.Instance;
-import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.VersionListing;
 import io.novakms.registry.VersionStatus;
@@ -31,9 +30,8 @@ record AppAccess(
     Map<BigInteger, VersionStatus> statuses = new HashMap<>();
     versions.forEach(version -> statuses.put(version.id(), version.status()));
     List<Instance> instances =
-        versions.stream()
-            .flatMap(version -> contracts.instances(app.id(), version.id()).stream())
-            .filter(instance -> instance.status() == InstanceStatus.ACTIVE && instance.zkVerified())
+        contracts.activeInstances(app).stream()
+            .filter(instance -> statuses.containsKey(instance.versionId()) && instance.zkVerified())
             .toList();
     return new AppAccess(isKms, app.status(), statuses, instances);
   }

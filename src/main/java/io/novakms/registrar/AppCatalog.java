@@ -3,6 +3,7 @@ package io.novakms.registrar;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.AppId;
+import io.novakms.registry.AppEntry;
 import io.novakms.registry.AppListing;
 import io.novakms.registry.AppRecord;
 import io.novakms.registry.Instance;
@@ -10,54 +11,55 @@ import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.VersionListing;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.Terminal;
-import io.novakms.tool.ToolException;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** {@code apps}: lists every app with its versions and instances, as each is read. */
+/** {@code apps}: lists every app with its versions and instances. */
 record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
-  private static final int MAX_APPS = 100_000;
-
   void run() {
-    ArrayNode apps = owner.result().putArray("apps");
     Optional<AppId> only = arguments.value("--app", AppId::parse);
-    if (only.isPresent()) {
-      add(only.get(), apps);
-    } else {
-      addAll(apps);
+    // Every registry has an app 1, so a wrong contract fails here instead of listing nothing.
+    AppEntry first = contracts.entry(only.orElse(AppId.of(1)));
+    List<AppEntry> apps = only.isPresent() ? List.of(first) : contracts.apps();
+    List<AppRecord> records = apps.stream().map(AppEntry::state).toList();
+    Map<AppId, List<VersionListing>> versions = contracts.versions(records);
+    Map<AppId, List<Instance>> instances =
+        contracts.instances(records).stream().collect(Collectors.groupingBy(Instance::appId));
+    for (AppEntry app : apps) {
+      add(app, versions.get(app.id()), instances.getOrDefault(app.id(), List.of()));
     }
     if (arguments.has("--json")) {
       owner.print(owner.result());
     }
   }
 
-  /** Both registries count ids from one, without gaps. */
-  private void addAll(ArrayNode apps) {
-    // Every registry has the KMS's app, so a wrong contract fails here instead of listing nothing.
-    int id = 1;
-    do {
-      if (id > MAX_APPS) {
-        throw new ToolException("The registry has over " + MAX_APPS + " apps. Name one with --app");
-      }
-      add(AppId.of(id), apps);
-    } while (contracts.has(AppId.of(++id)));
-  }
-
-  private void add(AppId id, ArrayNode apps) {
-    AppRecord app = contracts.app(id);
-    AppListing listing = contracts.listing(id);
+  private void add(AppEntry entry, List<VersionListing> versions, List<Instance> instances) {
+    AppId id = entry.id();
+    AppRecord app = entry.state();
+    AppListing listing = entry.listing();
     line("app", id + " " + app.status() + ", '" + listing.metadata() + "', of " + listing.owner());
-    ArrayNode versions =
-        apps.addObject()
+    ArrayNode json =
+        owner
+            .result()
+            .withArray("apps")
+            .addObject()
             .put("id", id.value())
             .put("name", listing.metadata())
             .put("status", app.status().name())
             .put("owner", listing.owner().address())
             .put("dapp_contract", listing.dappContract().address())
             .putArray("versions");
-    contracts.versions(app).forEach(version -> add(id, version, versions.addObject()));
+    Map<BigInteger, List<Instance>> byVersion =
+        instances.stream().collect(Collectors.groupingBy(Instance::versionId));
+    for (VersionListing version : versions) {
+      add(version, byVersion.getOrDefault(version.id(), List.of()), json.addObject());
+    }
   }
 
-  private void add(AppId app, VersionListing version, ObjectNode json) {
+  private void add(VersionListing version, List<Instance> registered, ObjectNode json) {
     String measured = version.measurement().matches("0x0+") ? "" : ", " + version.measurement();
     line(
         " version",
@@ -68,7 +70,7 @@ record AppCatalog(Owner owner, Arguments arguments, OwnedContracts contracts) {
             .put("status", version.status().name())
             .put("measurement", version.measurement())
             .putArray("instances");
-    for (Instance instance : contracts.instances(app, version.id())) {
+    for (Instance instance : registered) {
       line("  instance", Descriptions.of(instance));
       instances.add(Descriptions.json(instance).put("tee_pubkey", instance.teePublicKey()));
     }

@@ -213,15 +213,15 @@ final class Registrations {
   }
 
   private List<Wallet> members() {
-    List<Wallet> members =
-        contracts().instances(app()).stream()
-            .filter(instance -> instance.status() == InstanceStatus.ACTIVE)
-            .map(Instance::wallet)
-            .toList();
+    List<Wallet> members = activeInstances().stream().map(Instance::wallet).toList();
     if (members.isEmpty()) {
       throw new ToolException("app " + app() + " has no ACTIVE instance");
     }
     return members;
+  }
+
+  private List<Instance> activeInstances() {
+    return contracts().activeInstances(contracts().app(app()));
   }
 
   private NodeIdentity proven() {
@@ -242,11 +242,11 @@ final class Registrations {
   }
 
   private void list() {
-    List<Instance> instances = contracts().instances(app());
     if (arguments.has("--json")) {
-      owner.print(json(instances));
+      owner.print(json(activeInstances()));
       return;
     }
+    List<Instance> instances = contracts().instances(app());
     owner.result().setAll(json(instances));
     owner.result().putArray("instances");
     owner.line(

@@ -13,17 +13,24 @@ import io.novakms.registry.rpc.KmsRegistryContract;
 import io.novakms.registry.rpc.RpcCall;
 import io.novakms.registry.rpc.RpcResponse;
 import io.novakms.registry.rpc.UnreadableException;
+import io.novakms.registry.tx.BulkReads;
 import io.novakms.registry.tx.PatientRpc;
 import io.novakms.registry.tx.RevertReason;
 import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What the two contracts say to their owner now, one question after the other, at the newest block:
- * everything that is there, be it a member or not. Nodes read through {@link Web3Chain}.
+ * What the two contracts say to their owner now, at the newest block: everything that is there, be
+ * it a member or not. Nodes read through {@link Web3Chain}.
  *
  * <p>Every method throws {@link ChainException} if the chain does not answer, and another {@link
  * KmsException} if the contract or the record does not exist.
@@ -32,8 +39,10 @@ public final class OwnedContracts {
   /** An id that no registry has given to an app. */
   private static final AppId UNUSED_APP = AppId.of(Long.MAX_VALUE);
 
-  /** Each name takes one request. */
-  private static final int MAX_COMPARED = 50;
+  /** One bundle, which holds all apps of most registries. */
+  private static final int FIRST_APPS = 24;
+
+  private static final int MAX_APPS = 100_000;
 
   private final PatientRpc rpc;
   private final AppRegistryContract apps;
@@ -62,31 +71,50 @@ public final class OwnedContracts {
     return app(app).latestVersionId();
   }
 
-  /** Returns the newest of the last 50 versions of {@code app} that is called {@code name}. */
+  /** Returns the newest version of {@code app} that is called {@code name}. */
   public Optional<BigInteger> versionNamed(AppId app, String name) {
-    return Stream.iterate(
-            latestVersion(app), id -> id.signum() > 0, id -> id.subtract(BigInteger.ONE))
-        .limit(MAX_COMPARED)
-        .filter(id -> ask(apps.getVersion(app, id), VersionRecord::nameOf).equals(name))
+    int index =
+        askAll(ofVersions(List.of(app(app)), apps::getVersion), VersionRecord::nameOf)
+            .lastIndexOf(name);
+    return index < 0 ? Optional.empty() : Optional.of(BigInteger.valueOf(index + 1L));
+  }
+
+  /** Returns the first app that is called {@code name}. */
+  public Optional<AppId> appNamed(String name) {
+    return apps().stream()
+        .filter(app -> app.listing().metadata().equals(name))
+        .map(AppEntry::id)
         .findFirst();
   }
 
-  /** Returns the first of the first 50 apps that is called {@code name}. */
-  public Optional<AppId> appNamed(String name) {
-    for (int id = 1; id <= MAX_COMPARED; id++) {
-      try {
-        if (listing(AppId.of(id)).metadata().equals(name)) {
-          return Optional.of(AppId.of(id));
+  /** Returns all apps. Both kinds of registry count their ids from one, without gaps. */
+  public List<AppEntry> apps() {
+    List<AppEntry> all = new ArrayList<>();
+    for (int count = FIRST_APPS; all.size() <= MAX_APPS; count = BulkReads.PAGE) {
+      List<ContractRead> page =
+          IntStream.rangeClosed(all.size() + 1, all.size() + count)
+              .mapToObj(id -> apps.getApp(AppId.of(id)))
+              .toList();
+      for (Optional<AppEntry> app : BulkReads.read(rpc, page, this::appIfAny)) {
+        if (app.isEmpty()) {
+          return all;
         }
-      } catch (KmsException e) {
-        if (e.kind() != Kind.NOT_FOUND) {
-          throw e;
-        }
-        // Ids have no gaps.
-        break;
+        all.add(app.get());
       }
     }
-    return Optional.empty();
+    throw new KmsException(
+        Kind.BAD_REQUEST, "The registry has over " + MAX_APPS + " apps. Name one with --app");
+  }
+
+  private Optional<AppEntry> appIfAny(ContractRead read, RpcResponse answer) {
+    return unlessRefused(read, answer, AppRecord::idOf)
+        .filter(id -> id.value().signum() != 0)
+        .map(id -> decode(read, answer, AppEntry::translate));
+  }
+
+  /** Returns one app. */
+  public AppEntry entry(AppId app) {
+    return askApp(app, AppEntry::translate);
   }
 
   /** Returns the owner, contract and name of {@code app}. */
@@ -106,13 +134,9 @@ public final class OwnedContracts {
    * app, whereas this project's reverts.
    */
   public boolean isPlatform() {
-    ContractRead read = apps.getApp(UNUSED_APP);
-    RpcResponse answer = rpc.read(read.at("latest"));
-    if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
-      // Some providers leave out the reason.
-      return false;
-    }
-    return decode(read, answer, AppRecord::idOf).value().signum() == 0;
+    return askUnlessRefused(apps.getApp(UNUSED_APP), AppRecord::idOf)
+        .filter(id -> id.value().signum() == 0)
+        .isPresent();
   }
 
   private <T> T askApp(AppId app, Function<String, T> decode) {
@@ -133,33 +157,44 @@ public final class OwnedContracts {
 
   /** All that were ever registered of {@code app}, by their ids. */
   public List<Instance> instances(AppId app) {
-    return versionIds(latestVersion(app)).flatMap(id -> instances(app, id).stream()).toList();
+    return instances(List.of(app(app)));
   }
 
-  /** Returns all instances that were ever registered with one version of {@code app}. */
-  public List<Instance> instances(AppId app, BigInteger version) {
-    List<BigInteger> ids =
-        ask(
-            apps.getInstancesForVersion(app, version),
+  /** Returns all instances that were ever registered with {@code some} apps, by app and version. */
+  public List<Instance> instances(List<AppRecord> some) {
+    List<List<BigInteger>> ids =
+        askAll(
+            ofVersions(some, apps::getInstancesForVersion),
             hex -> AbiReader.of(hex).array(0, MembershipPlan.MAX_INSTANCES, AbiReader::number));
-    return ids.stream()
-        .flatMap(id -> ask(apps.getInstance(id), Instance::translate).stream())
+    return records(ids.stream().flatMap(List::stream).map(apps::getInstance));
+  }
+
+  /**
+   * Returns the ACTIVE instances of {@code app}, by version and id. Stopped instances are read only
+   * from an older registry, which has no list of the active ones.
+   */
+  public List<Instance> activeInstances(AppRecord app) {
+    Optional<List<Wallet>> listed =
+        askUnlessRefused(
+            apps.getActiveInstances(app.id()),
+            hex -> AbiReader.of(hex).array(0, MembershipPlan.MAX_INSTANCES, AbiReader::wallet));
+    List<Instance> candidates =
+        listed
+            .map(wallets -> records(wallets.stream().distinct().map(apps::getInstanceByWallet)))
+            .orElseGet(() -> instances(List.of(app)));
+    return candidates.stream()
+        .filter(one -> one.status() == InstanceStatus.ACTIVE && one.appId().equals(app.id()))
+        .sorted(Comparator.comparing(Instance::versionId).thenComparing(Instance::id))
         .toList();
+  }
+
+  private List<Instance> records(Stream<ContractRead> reads) {
+    return askAll(reads.toList(), Instance::translate).stream().flatMap(Optional::stream).toList();
   }
 
   /** Returns the status and the number of versions of {@code app}. */
   public AppRecord app(AppId app) {
     return askApp(app, AppRecord::translate);
-  }
-
-  /** Returns whether the registry has {@code app}. A provider's failure is an exception. */
-  public boolean has(AppId app) {
-    ContractRead read = apps.getApp(app);
-    RpcResponse answer = rpc.read(read.at("latest"));
-    if (answer instanceof RpcResponse.Failure failure && failure.isRevert()) {
-      return false;
-    }
-    return decode(read, answer, AppRecord::idOf).equals(app);
   }
 
   /** Returns one version of {@code app}. */
@@ -173,7 +208,32 @@ public final class OwnedContracts {
 
   /** Returns all versions of {@code app}, oldest first. */
   public List<VersionListing> versions(AppRecord app) {
-    return versionIds(app.latestVersionId()).map(id -> version(app.id(), id)).toList();
+    return versions(List.of(app)).get(app.id());
+  }
+
+  /** Returns all versions of each of {@code some} apps, oldest first. */
+  public Map<AppId, List<VersionListing>> versions(List<AppRecord> some) {
+    List<VersionListing> all =
+        askAll(ofVersions(some, apps::getVersion), VersionListing::translate);
+    if (all.stream().anyMatch(version -> version.id().signum() == 0)) {
+      throw new ChainException(
+          rpc.provider().name() + " lacks a version that it has just listed. Try again", null);
+    }
+    Map<AppId, List<VersionListing>> byApp = new HashMap<>();
+    int from = 0;
+    for (AppRecord app : some) {
+      int to = from + app.latestVersionId().intValueExact();
+      byApp.put(app.id(), all.subList(from, to));
+      from = to;
+    }
+    return byApp;
+  }
+
+  private static List<ContractRead> ofVersions(
+      List<AppRecord> some, BiFunction<AppId, BigInteger, ContractRead> read) {
+    return some.stream()
+        .flatMap(app -> versionIds(app.latestVersionId()).map(id -> read.apply(app.id(), id)))
+        .toList();
   }
 
   private static Stream<BigInteger> versionIds(BigInteger latest) {
@@ -183,6 +243,22 @@ public final class OwnedContracts {
 
   private <T> T ask(ContractRead read, Function<String, T> decode) {
     return decode(read, rpc.read(read.at("latest")), decode);
+  }
+
+  private <T> List<T> askAll(List<ContractRead> reads, Function<String, T> decode) {
+    return BulkReads.read(rpc, reads, (read, answer) -> decode(read, answer, decode));
+  }
+
+  private <T> Optional<T> askUnlessRefused(ContractRead read, Function<String, T> decode) {
+    return unlessRefused(read, rpc.read(read.at("latest")), decode);
+  }
+
+  /** Returns nothing after any revert, because some providers leave out the reason. */
+  private <T> Optional<T> unlessRefused(
+      ContractRead read, RpcResponse answer, Function<String, T> decode) {
+    return answer instanceof RpcResponse.Failure failure && failure.isRevert()
+        ? Optional.empty()
+        : Optional.of(decode(read, answer, decode));
   }
 
   private <T> T decode(ContractRead read, RpcResponse answer, Function<String, T> decode) {

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Asks one provider for reads of contracts: in bundles, as large as it takes them, and each by
  * itself where it takes none, or where a bundle leaves it open. Safe for use by many threads.
  */
-final class BundledReads {
+public final class BundledReads {
   /**
    * Reads in one bundle. A record of the registry has some 700 bytes, and what a constructor
    * returns may have 24,576 (EIP-170).
@@ -32,7 +32,8 @@ final class BundledReads {
   /** Whether the provider has ever answered a bundle. */
   private volatile boolean known;
 
-  BundledReads(JsonRpc rpc) {
+  /** Reads through {@code rpc}, beginning with bundles of the maximum size. */
+  public BundledReads(JsonRpc rpc) {
     this.rpc = rpc;
     this.sizes = new BundleSize(MOST, rpc.ticker());
   }
@@ -81,6 +82,20 @@ final class BundledReads {
       }
       size = asked.refused ? BundleSize.below(Math.min(size, asked.open.size())) : 1;
     }
+  }
+
+  /**
+   * Returns the contracts' responses to {@code reads} at {@code block}. A read that the provider
+   * failed is missing from the result.
+   *
+   * @throws ChainException if the provider does not respond at all
+   */
+  public Map<ContractRead, RpcResponse> responses(
+      Set<ContractRead> reads, Object block, RetryDeadline patience) {
+    Map<ContractRead, RpcResponse> responses =
+        new LinkedHashMap<>(ask(List.of(), reads, block, patience).answers().byRead());
+    responses.values().removeIf(response -> !ContractResponse.counts(response));
+    return responses;
   }
 
   private static Answered answered(List<RetryableCall> beside, Batch batch, Asked asked) {

@@ -101,7 +101,7 @@ public final class PatientRpc {
    */
   RpcResponse readAfterLastTransaction(String method, Object first) {
     if (minBlock.signum() > 0) {
-      RpcCall pinned = RpcCall.of(method, first, "0x" + minBlock.toString(16));
+      RpcCall pinned = RpcCall.of(method, first, block());
       RpcResponse answer =
           awaiting(
               () -> read(pinned),
@@ -123,6 +123,11 @@ public final class PatientRpc {
       answer = request.get();
     }
     return answer;
+  }
+
+  /** Returns the block of the last transaction, or "latest" before the first. */
+  String block() {
+    return minBlock.signum() == 0 ? "latest" : "0x" + minBlock.toString(16);
   }
 
   /** Makes later reads wait for {@code block}. */
