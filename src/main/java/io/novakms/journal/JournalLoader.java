@@ -61,6 +61,10 @@ final class JournalLoader {
   private long repair(SegmentHistory history) throws IOException {
     SegmentEnd end = history.end();
     try (Segment segment = files.open(history.last())) {
+      // Checking a long journal takes time, during which an operator may still be copying files.
+      if (!new SegmentScan(segment).run(frame -> {}).equals(end)) {
+        throw GuardedFile.overwritten(segment.name());
+      }
       rewrite(segment.file(), end.keptEnd());
       if (end.kind() == SegmentEnd.Kind.UNFINISHED) {
         segment.mark(end.isCut() ? FrameKind.CUT : FrameKind.CLOSED, end.offset());

@@ -80,6 +80,9 @@ final class Segment implements Closeable {
 
   /** Says behind the seal at {@code sealOffset} that the next segment follows. */
   void markOpened(long sealOffset) throws IOException {
+    if (file.size() != sealOffset + END_BYTES) {
+      throw GuardedFile.overwritten(name);
+    }
     mark(FrameKind.OPENED, sealOffset + Frame.MARK_BYTES);
   }
 

@@ -35,8 +35,11 @@ final class SegmentFiles {
   private final RandomGenerator random;
   private final int bytes;
 
-  /** The identities of the segments that this object has created and not deleted, by number. */
-  private final Map<Long, Object> created = new ConcurrentHashMap<>();
+  /** The segments that this object has created and not deleted, by number. */
+  private final Map<Long, Created> created = new ConcurrentHashMap<>();
+
+  /** A segment's file, and its {@link Disk#identity} when it was created. */
+  private record Created(GuardedFile file, Optional<Object> identity) {}
 
   /** The segments of the node with {@code wallet} under {@code secret}. */
   SegmentFiles(JournalSetup setup, Wallet wallet, MasterSecret secret) {
@@ -120,14 +123,14 @@ final class SegmentFiles {
             name -> isUnderSecret(name) || earlier.stream().anyMatch(one -> isUnder(one, name)));
   }
 
-  /** Returns whether one of the segments with these numbers was removed or replaced. */
+  /**
+   * Returns whether one of the segments with these numbers was removed, replaced or overwritten.
+   */
   boolean lacksAny(List<Long> expected) throws IOException {
     try {
       Set<String> names = new HashSet<>(disk.list());
       for (long number : expected) {
-        Object file = created.get(number);
-        if (!names.contains(name(number))
-            || file != null && !disk.identity(name(number)).equals(Optional.of(file))) {
+        if (!names.contains(name(number)) || isReplaced(number)) {
           return true;
         }
       }
@@ -135,6 +138,12 @@ final class SegmentFiles {
     } catch (NoSuchFileException e) {
       return true;
     }
+  }
+
+  private boolean isReplaced(long number) throws IOException {
+    Created own = created.get(number);
+    return own != null
+        && (!disk.identity(name(number)).equals(own.identity()) || own.file().isOverwritten());
   }
 
   /** Returns the generation of the master secret that seals the segments. */
@@ -188,19 +197,33 @@ final class SegmentFiles {
    *
    * @throws JournalException {@link Problem#FULL} where the disk has no room for it, {@link
    *     Problem#NO_SEGMENT} where it fails to make it; nothing has changed then
-   * @throws IOException where the disk can't say whether the segment will be there
+   * @throws IOException where the disk can't say whether the segment will be there, or another
+   *     program has put one there
    */
   Segment create(long number) throws IOException {
+    // Only the first segment replaces a file: the unused one that the loader has checked.
+    if (!created.isEmpty() && !created.containsKey(number) && exists(number)) {
+      throw GuardedFile.overwritten(name(number));
+    }
     byte[] salt = new byte[JournalKey.SALT_BYTES];
     random.nextBytes(salt);
     short format = earlier.isEmpty() ? SegmentHeader.FIRST_FORMAT : SegmentHeader.ROTATED_FORMAT;
     SegmentHeader header =
         new SegmentHeader(Purpose.SEGMENT, number, bytes, identity, salt, format);
-    DiskFile file = prepare(name(number) + UNFINISHED, header.encoded());
+    GuardedFile file =
+        new GuardedFile(name(number), prepare(name(number) + UNFINISHED, header.encoded()), header);
     disk.rename(name(number) + UNFINISHED, name(number));
     disk.sync();
-    disk.identity(name(number)).ifPresent(found -> created.put(number, found));
+    created.put(number, new Created(file, disk.identity(name(number))));
     return new Segment(name(number), header, file, key);
+  }
+
+  private boolean exists(long number) {
+    try {
+      return disk.list().contains(name(number));
+    } catch (IOException e) {
+      throw new JournalException(Problem.NO_SEGMENT, e);
+    }
   }
 
   private DiskFile prepare(String name, byte[] header) {
