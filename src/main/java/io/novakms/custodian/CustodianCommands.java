@@ -101,6 +101,7 @@ public final class CustodianCommands {
     registry
         .flatMap(read -> read.objectionTo(file.cluster()))
         .ifPresent(why -> report.line("warning", why));
+    report.settings(file);
     return true;
   }
 

@@ -6,6 +6,7 @@ import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
 import java.io.PrintStream;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Shows what a custodian should see, a line for each fact. */
 final class Report {
@@ -56,6 +57,26 @@ final class Report {
           "share " + entry.index(),
           entry.custodian().name() + " " + entry.custodian().publicKey().hex());
     }
+  }
+
+  /** Shows the settings with which a node accepts the shares of {@code file}, as lines to copy. */
+  void settings(CustodyFile file) {
+    ObjectNode settings =
+        json.putObject("settings")
+            .put("NOVA_APP_REGISTRY_ADDRESS", file.cluster().appRegistry().address())
+            .put("KMS_REGISTRY_ADDRESS", file.cluster().kmsRegistry().address())
+            .put("KMS_APP_ID", file.cluster().kmsAppId().toString())
+            .put("KMS_CUSTODY_THRESHOLD", Integer.toString(file.threshold()))
+            .put(
+                "KMS_CUSTODIANS",
+                file.entries().stream()
+                    .map(entry -> entry.custodian().toString())
+                    .collect(Collectors.joining(",")));
+    out.println();
+    out.println(
+        "A node needs these settings to accept the shares. It will make new shares for these");
+    out.println("keys, so first confirm the threshold and every key with the custodians.");
+    settings.forEachEntry((name, value) -> out.println(name + "=" + value.asText()));
   }
 
   private static String hash(CustodyFile file, Registry registry) {

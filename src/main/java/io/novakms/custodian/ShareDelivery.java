@@ -8,6 +8,7 @@ import io.novakms.registry.Member;
 import io.novakms.secret.custody.CustodianKey;
 import io.novakms.secret.custody.CustodyEntry;
 import io.novakms.secret.custody.CustodyFile;
+import io.novakms.secret.custody.CustodyOrigins;
 import io.novakms.secret.custody.Purpose;
 import io.novakms.secret.custody.ShareOffer;
 import io.novakms.tee.Envelope;
@@ -15,9 +16,11 @@ import io.novakms.tool.NodeClient;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.time.Clock;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Gives one custodian's share to one node. Nothing leaves before the registry was seen to vouch for
@@ -80,8 +83,8 @@ final class ShareDelivery {
       if (!agrees.getAsBoolean()) {
         throw new ToolException("not confirmed: nothing was sent");
       }
-      ShareOffer offer = new ShareOffer(purpose, file, share, clock.instant());
-      return send(OriginRecord.addTo(offer.toJson(), origins), receiver)
+      return sendWith(
+              origins, () -> new ShareOffer(purpose, file, share, clock.instant()), receiver)
           .show(report, image.isRequired());
     } finally {
       share.destroy();
@@ -117,6 +120,26 @@ final class ShareDelivery {
     } catch (IllegalArgumentException e) {
       return false;
     }
+  }
+
+  /**
+   * Repeats the offer with each page of records for as long as the node waits for other shares. A
+   * threshold is at least two, so the first custodian delivers all pages.
+   */
+  private ShareResponse sendWith(
+      List<OriginRecord> origins, Supplier<ShareOffer> offer, TeePublicKey receiver) {
+    Iterator<List<OriginRecord>> pages = CustodyOrigins.pages(origins).iterator();
+    ShareResponse response = send(OriginRecord.addTo(offer.get().toJson(), pages.next()), receiver);
+    while (pages.hasNext() && response.awaitsMoreShares()) {
+      ShareResponse next = send(OriginRecord.addTo(offer.get().toJson(), pages.next()), receiver);
+      if (!next.isAccepted()) {
+        report.line(
+            "records", "the node took the share, but not all older origin records: rehearse later");
+        break;
+      }
+      response = next;
+    }
+    return response;
   }
 
   private ShareResponse send(ObjectNode offer, TeePublicKey receiver) {

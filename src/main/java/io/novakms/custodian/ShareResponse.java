@@ -53,12 +53,7 @@ record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
       report.line("refused", error(content));
       return false;
     }
-    ShareVerdict verdict;
-    try {
-      verdict = ShareVerdict.parse(content);
-    } catch (KmsException e) {
-      throw new UnknownOutcomeException(e.getMessage());
-    }
+    ShareVerdict verdict = verdict();
     report.line("result", words(verdict, isImageProven && isBound));
     if (!isBound) {
       report.line(
@@ -69,6 +64,19 @@ record ShareResponse(JsonNode content, boolean isAccepted, boolean isBound) {
       report.line("", "NOT PROVEN: this is the node's own report, and it may have kept the share");
     }
     return verdict.result() != Result.OF_ANOTHER_SECRET;
+  }
+
+  /** Returns whether the node has counted the share, and needs those of other custodians. */
+  boolean awaitsMoreShares() {
+    return isAccepted && verdict().result() == Result.COUNTED;
+  }
+
+  private ShareVerdict verdict() {
+    try {
+      return ShareVerdict.parse(content);
+    } catch (KmsException e) {
+      throw new UnknownOutcomeException(e.getMessage());
+    }
   }
 
   private static String words(ShareVerdict verdict, boolean isProven) {

@@ -16,6 +16,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,14 +125,15 @@ public final class OriginRecords {
 
   /**
    * Keeps the valid ones of {@code records} that lead back from {@code newest} without a gap, for a
-   * caller that does not have the secret.
+   * caller that does not have the secret. They may continue the records that are known.
    */
   public void learn(SecretHash newest, List<OriginRecord> records) {
-    Optional<SecretHash> wanted = Optional.of(newest);
+    Set<SecretHash> wanted = new HashSet<>(Set.of(newest));
+    from(newest).forEach(origin -> origin.statement().previous().ifPresent(wanted::add));
     for (OriginRecord origin : records) {
-      if (wanted.equals(Optional.of(origin.hash()))) {
+      if (wanted.remove(origin.hash())) {
         learn(origin);
-        wanted = origin.statement().previous();
+        origin.statement().previous().ifPresent(wanted::add);
       }
     }
   }

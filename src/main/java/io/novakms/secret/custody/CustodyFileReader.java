@@ -25,8 +25,8 @@ public final class CustodyFileReader {
   /** The error code of its exceptions. */
   public static final String BAD_FILE = "bad_custody_file";
 
-  /** The longest copy, in bytes: layout and UTF-16 make a file longer. */
-  public static final int MAX_COPY_BYTES = 4 * CustodyFile.MAX_BYTES;
+  /** The longest copy, in bytes: origin records, layout and UTF-16 make a file longer. */
+  public static final int MAX_COPY_BYTES = 2 * 1024 * 1024;
 
   static final Pattern LAYOUT = Pattern.compile("[\\s\\p{Z}\\p{Cf}\\x{fffd}>=]+");
   private static final Pattern CURLY_QUOTES = Pattern.compile("[\\x{201c}-\\x{201f}]");

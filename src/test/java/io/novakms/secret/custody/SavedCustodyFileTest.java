@@ -70,11 +70,12 @@ class SavedCustodyFileTest {
   @Property(tries = 30)
   void copyKeepsItsFileAndItsOriginRecords(
       @ForAll Set<SavedText.Change> changes, @ForAll SavedText.Encoding encoding) throws Exception {
-    JsonNode saved = JSON.readTree(CustodyOrigins.copyOf(FILE, List.of(ORIGIN, ORIGIN)));
+    List<OriginRecord> records = Collections.nCopies(20, ORIGIN);
+    JsonNode saved = JSON.readTree(CustodyOrigins.copyOf(FILE, records));
     byte[] copy = SavedText.of("Here it is:\n" + saved.toPrettyString() + "\n", changes, encoding);
 
     assertThat(reader.read(copy).bytes()).isEqualTo(FILE.bytes());
-    assertThat(CustodyOrigins.in(copy)).containsExactly(ORIGIN, ORIGIN);
+    assertThat(CustodyOrigins.in(copy)).isEqualTo(records);
   }
 
   @Example
