@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -51,28 +52,38 @@ public final class BackupNames {
 
   /**
    * Returns the backups that are older than the {@code keep} newest complete ones. Incomplete
-   * backups do not count, so a series of them displaces no complete one. Files with other names and
-   * backups of other master secrets are never returned.
+   * backups do not count, so a series of them displaces no complete one. Likewise, an empty backup
+   * displaces only empty ones, because the cluster may have lost its data. Files with other names
+   * and backups of other master secrets are never returned.
    *
    * @param names the files of a directory
    * @param latest the complete backup that was just saved. It counts as the newest, even if a clock
    *     was wrong
    * @param generations the result of {@link #generations} for the cluster's secret
    * @param keep at least 1
+   * @param isEmpty whether the backup with a name is known to have no records
    */
   public static List<String> surplus(
-      Collection<String> names, String latest, Collection<String> generations, int keep) {
+      Collection<String> names,
+      String latest,
+      Collection<String> generations,
+      int keep,
+      Predicate<String> isEmpty) {
     List<String> surplus = new ArrayList<>();
+    boolean latestHasRecords = !isEmpty.test(latest);
     int kept = 1;
+    int keptWithRecords = 1;
     for (String name : names.stream().sorted(Comparator.reverseOrder()).toList()) {
       Matcher parts = GENERATED.matcher(name);
       if (name.equals(latest) || !parts.matches() || !generations.contains(parts.group(1))) {
         continue;
       }
-      if (kept >= keep) {
+      boolean hasRecords = !isEmpty.test(name);
+      if (hasRecords ? latestHasRecords && keptWithRecords >= keep : kept >= keep) {
         surplus.add(name);
       } else if (!name.contains(INCOMPLETE)) {
         kept++;
+        keptWithRecords += hasRecords ? 1 : 0;
       }
     }
     return surplus;

@@ -112,13 +112,34 @@ public final class Backups {
     return oneAtATime(
         time,
         awaited -> {
+          boolean isLatestEmpty = isEmpty(directory, latest);
           List<String> surplus =
-              BackupNames.surplus(directory.list(), latest, BackupNames.generations(secret), keep);
+              BackupNames.surplus(
+                  directory.list(),
+                  latest,
+                  BackupNames.generations(secret),
+                  keep,
+                  name -> name.equals(latest) ? isLatestEmpty : isKnownEmpty(directory, name));
           for (String name : surplus) {
             directory.delete(name);
           }
           return surplus;
         });
+  }
+
+  private static boolean isEmpty(Disk directory, String name) throws IOException {
+    try (DiskFile file = directory.openForReading(name)) {
+      return SavedBackup.isEmpty(file.size());
+    }
+  }
+
+  private static boolean isKnownEmpty(Disk directory, String name) {
+    try {
+      return isEmpty(directory, name);
+    } catch (IOException e) {
+      // A file that another user has copied here may be unreadable, and may have records.
+      return false;
+    }
   }
 
   /**

@@ -2,8 +2,10 @@ package io.novakms.journal;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -13,6 +15,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Writes whole files so that a crash or a loss of power leaves either the old state or the new one.
@@ -23,6 +28,9 @@ import java.nio.file.attribute.PosixFilePermissions;
  * interrupt each step.
  */
 public final class DurableFiles {
+  private static final String DRAFT_PREFIX = "nova-kms";
+  private static final String DRAFT_SUFFIX = ".part";
+
   private DurableFiles() {}
 
   /** Writes a file's content without closing the stream, and returns a result. */
@@ -33,8 +41,8 @@ public final class DurableFiles {
   /** Creates or replaces {@code target}, whose directory must exist. */
   public static void replace(Path target, byte[] content) throws IOException {
     Path draft = draftBeside(target);
-    try {
-      write(draft, contentOf(content));
+    try (FileChannel file = openLocked(draft)) {
+      write(file, contentOf(content));
       Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
       Files.deleteIfExists(draft);
@@ -61,16 +69,46 @@ public final class DurableFiles {
     }
     Path draft = draftBeside(target);
     T result;
-    try {
+    try (FileChannel file = openLocked(draft)) {
       // The user may interrupt a long download.
       draft.toFile().deleteOnExit();
-      result = write(draft, content);
+      result = write(file, content);
       link(draft, target);
     } finally {
       Files.deleteIfExists(draft);
     }
     syncDirectory(draft.getParent());
     return result;
+  }
+
+  /**
+   * Deletes the unfinished files that killed processes have left in {@code directory}, as far as it
+   * can. A running process holds a lock on its file.
+   *
+   * @param recent an empty file that is newer stays, because its writer may be about to lock it
+   */
+  public static void deleteAbandonedDrafts(Path directory, Instant recent) {
+    String drafts = DRAFT_PREFIX + "\\d+" + Pattern.quote(DRAFT_SUFFIX);
+    try (Stream<Path> files = Files.list(directory)) {
+      files
+          .filter(file -> file.getFileName().toString().matches(drafts))
+          .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+          .forEach(draft -> deleteIfAbandoned(draft, recent));
+    } catch (IOException | UncheckedIOException e) {
+      // A directory may take new files although it can't be listed.
+    }
+  }
+
+  private static void deleteIfAbandoned(Path draft, Instant recent) {
+    try (FileChannel file = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+      boolean isNew =
+          file.size() == 0 && Files.getLastModifiedTime(draft).toInstant().isAfter(recent);
+      if (!isNew && file.tryLock() != null) {
+        Files.delete(draft);
+      }
+    } catch (IOException | OverlappingFileLockException e) {
+      // The file is gone, belongs to another user, or is being written by this process.
+    }
   }
 
   /**
@@ -97,7 +135,7 @@ public final class DurableFiles {
   private static Path draftBeside(Path target) throws IOException {
     Path directory = target.toAbsolutePath().getParent();
     return Files.createTempFile(
-        directory, "nova-kms", ".part", permissions(directory, "rw-------"));
+        directory, DRAFT_PREFIX, DRAFT_SUFFIX, permissions(directory, "rw-------"));
   }
 
   private static Content<Void> contentOf(byte[] bytes) {
@@ -107,12 +145,20 @@ public final class DurableFiles {
     };
   }
 
-  private static <T> T write(Path draft, Content<T> content) throws IOException {
-    try (FileChannel file = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-      T result = content.writeTo(Channels.newOutputStream(file));
-      file.force(true);
-      return result;
+  private static FileChannel openLocked(Path draft) throws IOException {
+    FileChannel file = FileChannel.open(draft, StandardOpenOption.WRITE);
+    try {
+      file.tryLock();
+    } catch (IOException e) {
+      // On a file system without locks, no draft is taken for abandoned either.
     }
+    return file;
+  }
+
+  private static <T> T write(FileChannel file, Content<T> content) throws IOException {
+    T result = content.writeTo(Channels.newOutputStream(file));
+    file.force(true);
+    return result;
   }
 
   /** Unlike a move, a link fails atomically if another process has just taken the name. */

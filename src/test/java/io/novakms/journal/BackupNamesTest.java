@@ -14,7 +14,7 @@ class BackupNamesTest {
   void oldestBackupsOfEveryGenerationAreSurplus() {
     List<String> names = List.of(of(3, OURS), of(1, FORMER), of(4, OURS), of(2, OURS));
 
-    assertThat(BackupNames.surplus(names, of(4, OURS), GENERATIONS, 2))
+    assertThat(BackupNames.surplus(names, of(4, OURS), GENERATIONS, 2, name -> false))
         .containsExactlyInAnyOrder(of(1, FORMER), of(2, OURS));
   }
 
@@ -24,7 +24,7 @@ class BackupNamesTest {
         List.of(
             of(1, "cccccccc"), of(2, OURS) + ".gpg", "backup-mine.backup", "notes", of(9, OURS));
 
-    assertThat(BackupNames.surplus(names, of(9, OURS), GENERATIONS, 1)).isEmpty();
+    assertThat(BackupNames.surplus(names, of(9, OURS), GENERATIONS, 1, name -> false)).isEmpty();
   }
 
   @Test
@@ -33,15 +33,27 @@ class BackupNamesTest {
     List<String> names =
         List.of(of(1, incomplete), of(2, OURS), of(3, incomplete), of(4, incomplete), of(5, OURS));
 
-    assertThat(BackupNames.surplus(names, of(5, OURS), GENERATIONS, 2))
+    assertThat(BackupNames.surplus(names, of(5, OURS), GENERATIONS, 2, name -> false))
         .containsExactly(of(1, incomplete));
+  }
+
+  @Test
+  void emptyBackupsDisplaceOnlyEmptyOnes() {
+    List<String> names = List.of(of(1, OURS), of(2, OURS), of(3, OURS), of(4, OURS), of(5, OURS));
+
+    assertThat(
+            BackupNames.surplus(names, of(5, OURS), GENERATIONS, 1, names.subList(3, 5)::contains))
+        .containsExactly(of(4, OURS));
+    assertThat(
+            BackupNames.surplus(names, of(5, OURS), GENERATIONS, 2, names.subList(2, 4)::contains))
+        .containsExactly(of(3, OURS), of(1, OURS));
   }
 
   @Test
   void latestBackupStaysIfOthersAreDatedLater() {
     List<String> names = List.of(of(1, OURS), of(8, OURS), of(9, OURS));
 
-    assertThat(BackupNames.surplus(names, of(1, OURS), GENERATIONS, 2))
+    assertThat(BackupNames.surplus(names, of(1, OURS), GENERATIONS, 2, name -> false))
         .containsExactly(of(8, OURS));
   }
 

@@ -3,14 +3,12 @@ package io.novakms.cli.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
+import io.novakms.caller.CallException;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
-import io.novakms.journal.BackupNames;
 import io.novakms.tool.ToolException;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +27,8 @@ import picocli.CommandLine.Spec;
             + " the node has, and exits with 1.",
     footer = {
       "  nova-kms node backup --keep 7 --dir node-1",
-      "  nova-kms node backup --download backups/ --keep 30 --node https://kms-1.example.org"
+      "  nova-kms node backup --download backups/ --keep 30 --custody-file backups/custody.json \\",
+      "      --node https://kms-1.example.org"
     })
 final class BackupCommand extends NodeSubcommand {
   @Option(
@@ -46,8 +45,17 @@ final class BackupCommand extends NodeSubcommand {
       paramLabel = "N",
       description =
           "After a complete backup, delete this cluster's backups that are older than the N newest"
-              + " complete ones, on the node's disk or in the directory of --download.")
+              + " complete ones, on the node's disk or in the directory of --download. An empty backup"
+              + " never displaces one with records.")
   private Integer keep;
+
+  @Option(
+      names = "--custody-file",
+      paramLabel = "FILE",
+      description =
+          "With --download: after a complete backup, keep the current custody file in FILE, if there"
+              + " are custodians. An outdated FILE is kept under another name.")
+  private Path custodyFile;
 
   @Spec private CommandSpec command;
 
@@ -75,6 +83,9 @@ final class BackupCommand extends NodeSubcommand {
       throw new ToolException(
           "--download - writes the backup to standard output. Redirect it, and leave out --json");
     }
+    if (custodyFile != null && (target == null || Files.isDirectory(custodyFile))) {
+      throw new ToolException("--custody-file needs --download, and must name a file");
+    }
     if (keep != null && keep < 1) {
       throw new ToolException("--keep must be at least 1");
     }
@@ -97,38 +108,42 @@ final class BackupCommand extends NodeSubcommand {
 
   private ObjectNode saveAsFile(NodeAccess node) {
     Download download = NewFile.save(target, file -> new Download(node, output()).writeTo(file));
-    download.confirm();
-    return download.result(target);
+    return finish(node, download, target);
   }
 
   private ObjectNode saveInDirectory(NodeAccess node) {
     Download download = new Download(node, output());
     Path file = target.resolve(download.name());
-    NewFile.save(file, download::writeTo).confirm();
-    ObjectNode result = download.result(file);
+    ObjectNode result = finish(node, NewFile.save(file, download::writeTo), file);
     if (keep != null && result.path("complete").asBoolean()) {
-      prune(download).forEach(result.putArray("deleted")::add);
+      new BackupDirectory(target).prune(download, keep).forEach(result.putArray("deleted")::add);
     }
     return result;
   }
 
-  private List<String> prune(Download latest) {
-    try (Stream<Path> files = Files.list(target)) {
-      List<String> names =
-          files
-              .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
-              .map(file -> file.getFileName().toString())
-              .toList();
-      List<String> surplus = BackupNames.surplus(names, latest.name(), latest.generations(), keep);
-      for (String name : surplus) {
-        Files.deleteIfExists(target.resolve(name));
+  /** The custody file comes first, so that a job which can't save it raises the backup's alert. */
+  private ObjectNode finish(NodeAccess node, Download download, Path file) {
+    ObjectNode result = download.result(file);
+    // A node that can't make a complete backup may have missed a rotation.
+    if (custodyFile != null && result.path("complete").asBoolean(true)) {
+      saveCustodyFile(node, result);
+    }
+    download.confirm();
+    return result;
+  }
+
+  private void saveCustodyFile(NodeAccess node, ObjectNode result) {
+    try {
+      JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+      if (!hasNoCustodians(status)) {
+        new CurrentCustodyFile(custodyFile, output()).renew(status, publicRoutes());
+        result.put("custody_file", custodyFile.toString());
       }
-      return surplus;
-    } catch (IOException e) {
+    } catch (CallException | ToolException e) {
       throw new CommandException(
           ExitCode.REFUSED,
-          (latest.name() + " is saved, but older backups cannot be deleted. Check the permissions")
-              + (" of " + target));
+          "The backup is saved, but the custody file is not, and nothing was deleted. "
+              + e.getMessage());
     }
   }
 
@@ -139,20 +154,20 @@ final class BackupCommand extends NodeSubcommand {
           ExitCode.OUTPUT_LOST,
           "Standard output can't be written, or its reader left early. No backup was made");
     }
-    download.confirm();
-    ObjectNode result = download.result(target);
+    ObjectNode result = finish(node, download, target);
     output().progress("Downloaded " + result.path("records") + " records.");
-    return verdict(judged(node, result));
+    return verdict(node, judged(node, result));
   }
 
   private ExitCode report(NodeAccess node, ObjectNode result) {
     judged(node, result);
     List<List<String>> rows = new ArrayList<>();
-    Stream.of("file", "records", "bytes", "complete")
+    Stream.of("file", "records", "bytes", "complete", "custody_file")
+        .filter(result::has)
         .forEach(field -> rows.add(List.of(field, result.path(field).asText())));
     result.path("deleted").forEach(name -> rows.add(List.of("deleted", name.asText())));
     output().result(result, () -> output().table(rows));
-    return verdict(result);
+    return verdict(node, result);
   }
 
   /** A node before release 1.4.0 checks nothing, so only a sole member's backup is known whole. */
@@ -166,7 +181,8 @@ final class BackupCommand extends NodeSubcommand {
     return result.put("complete", isComplete).put("missing", isComplete ? null : why);
   }
 
-  private ExitCode verdict(ObjectNode result) {
+  private ExitCode verdict(NodeAccess node, ObjectNode result) {
+    warnWithoutCustodians(node);
     boolean isComplete = result.path("complete").asBoolean();
     if (!isComplete) {
       output()

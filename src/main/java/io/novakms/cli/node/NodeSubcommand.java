@@ -3,11 +3,14 @@ package io.novakms.cli.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.admin.AdminOperation;
+import io.novakms.caller.CallException;
 import io.novakms.caller.HttpTransport;
 import io.novakms.caller.NodeAddress;
 import io.novakms.cli.ClusterNodes;
 import io.novakms.cli.ClusterOptions;
+import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
 import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.config.TypedText;
@@ -97,6 +100,31 @@ abstract class NodeSubcommand extends Subcommand {
     delivery.path("lacking").forEach(member -> output().line("  missing  " + member.asText()));
   }
 
+  /** Warns if backups would be useless after the loss of all nodes. It never fails a command. */
+  final void warnWithoutCustodians(NodeAccess node) {
+    try {
+      if (hasNoCustodians(node.call(AdminOperation.STATUS, Output.object()))) {
+        output()
+            .progress(
+                "Warning: this node has no custodians. A backup does not hold the master secret, so"
+                    + " it can't be read once the nodes are lost, unless you keep the secret's seed."
+                    + " Name custodians: see docs/guide/custody.md.");
+      }
+    } catch (CallException | CommandException | ToolException e) {
+      output().progress("Warning: the node's custodians could not be checked: " + e.getMessage());
+    }
+  }
+
+  /** Returns whether a node's status says that it has no custodians. */
+  static boolean hasNoCustodians(JsonNode status) {
+    return status.path("custodians").asInt(-1) == 0;
+  }
+
+  /** Returns a client of the node's public routes. It needs {@code --node}. */
+  final NodeClient publicRoutes() {
+    return new NodeClient(MemberReport.baseOf(url), cluster.authorities());
+  }
+
   /** Returns the options that locate the cluster. */
   final ClusterOptions cluster() {
     return cluster;
@@ -143,7 +171,7 @@ abstract class NodeSubcommand extends Subcommand {
   private NodeAddress address() {
     URI base = MemberReport.baseOf(url);
     if (unregistered) {
-      NodeClient.ReportedIdentity claimed = new NodeClient(base, cluster.authorities()).status();
+      NodeClient.ReportedIdentity claimed = publicRoutes().status();
       return new NodeAddress(base, claimed.wallet(), claimed.key());
     }
     String hint = ". Add --unregistered to rely on TLS and the node's own /status instead";

@@ -10,6 +10,7 @@ import io.novakms.cli.ExitCode;
 import io.novakms.cli.Output;
 import io.novakms.journal.BackupTransfers;
 import io.novakms.model.AppId;
+import io.novakms.model.SecretHash;
 import io.novakms.tool.ToolException;
 import java.io.File;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  nova-kms node restore backup-20261226-120000-000-2518c46a.backup --dir node-1",
       "  nova-kms node restore --upload kms.backup --node https://kms-1.example.org",
-      "  nova-kms node restore --upload kms.backup --dry-run --node https://kms-1.example.org",
+      "  nova-kms node restore --upload backups/ --dry-run --node https://kms-1.example.org",
       "  nova-kms node restore --upload kms.backup --app 2 --as monday --node https://kms-1.example.org"
     })
 final class RestoreCommand extends NodeSubcommand {
@@ -44,7 +46,9 @@ final class RestoreCommand extends NodeSubcommand {
   @Option(
       names = "--upload",
       paramLabel = "FILE",
-      description = "Send this file. Needs --node, and no disk at the node.")
+      description =
+          "Send this file, or the newest complete backup in this directory. Needs --node, and no"
+              + " disk at the node.")
   private Path source;
 
   @Option(
@@ -91,6 +95,9 @@ final class RestoreCommand extends NodeSubcommand {
     if ((app == null) != (copies == null) || app == null && prefix != null) {
       throw new ToolException("--app and --as must be given together, and --prefix needs both");
     }
+    if (source != null && Files.isDirectory(source)) {
+      source = new BackupDirectory(source).newestComplete(secretOf(node), output());
+    }
     if (source != null && !Files.isRegularFile(source)) {
       throw new ToolException(source + " does not exist, or is not a regular file");
     }
@@ -101,9 +108,15 @@ final class RestoreCommand extends NodeSubcommand {
     return isDryRun ? check(node) : merge(node);
   }
 
+  private static Optional<SecretHash> secretOf(NodeAccess node) {
+    JsonNode status = node.call(AdminOperation.STATUS, Output.object());
+    return Optional.ofNullable(status.path("secret_hash").textValue()).map(SecretHash::new);
+  }
+
   private ExitCode check(NodeAccess node) {
     JsonNode report = read(node, AdminOperation.CHECK_BACKUP, options(), "apps");
     output().result(report, () -> new RestoreOutput(output()).checked(report));
+    warnWithoutCustodians(node);
     return okIf(!warnIfIncomplete(report));
   }
 
@@ -190,7 +203,7 @@ final class RestoreCommand extends NodeSubcommand {
         request.put("data", Base64.getEncoder().encodeToString(bytes));
         ObjectNode response = node.call(AdminOperation.UPLOAD, request);
         if (isLast) {
-          return response.without("transfer");
+          return response.put("file", source.toString()).without("transfer");
         }
         request.set("transfer", response.get("transfer"));
         if (offset > 0 && offset % Download.PROGRESS_BYTES == 0) {

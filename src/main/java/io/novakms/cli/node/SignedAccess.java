@@ -36,7 +36,7 @@ final class SignedAccess implements NodeAccess {
       try {
         return ((ObjectNode) send(operation, arguments)).without(Binding.FIELD);
       } catch (CallException e) {
-        boolean isInDoubt = !operation.isRead() && e.mayHaveActed();
+        boolean isInDoubt = !changesNothing(operation, arguments) && e.mayHaveActed();
         if (e.status() == 404 && e.sealed().isMissingNode() && !isInDoubt) {
           throw new CommandException(
               ExitCode.UNAVAILABLE,
@@ -62,10 +62,20 @@ final class SignedAccess implements NodeAccess {
 
   private JsonNode send(AdminOperation operation, ObjectNode arguments) {
     Duration limit = NodeAccess.timeLimit(operation);
-    return operation.isRead()
+    return changesNothing(operation, arguments)
         ? caller.call("POST", route(operation), Optional.of(arguments), limit)
         : caller.change(
             Change.ofPerson(route(operation), arguments, route(AdminOperation.STATUS)), limit);
+  }
+
+  /** Dry runs and checks of an upload share their routes with changes. */
+  private static boolean changesNothing(AdminOperation operation, ObjectNode arguments) {
+    boolean isDryRun = arguments.path("dry_run").asBoolean();
+    return switch (operation) {
+      case UPLOAD -> !arguments.path("merge").asBoolean() && (isDryRun || !arguments.has("app"));
+      case RESTORE_APP -> isDryRun;
+      default -> operation.isRead();
+    };
   }
 
   private static String route(AdminOperation operation) {

@@ -12,10 +12,12 @@ import io.novakms.dev.ClusterOnAnvil.Node;
 import io.novakms.devnet.Anvil;
 import io.novakms.devnet.AnvilExtension;
 import io.novakms.devnet.DevChain;
+import io.novakms.testing.TestCustodians;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -97,6 +99,96 @@ class BackupCommandsTest {
     assertThat(drill.out()).contains("holds 2 records");
     assertThat(drill.err()).contains("incomplete");
     assertThat(drill.status()).isEqualTo(1);
+    assertThat(run("restore", "--upload", backups, "--dry-run").ok().err())
+        .contains("Using " + third, name(Path.of(saved)) + ": it is incomplete");
+  }
+
+  @Test
+  void emptyBackupsNeitherDeleteNorHideTheOneWithValues() throws IOException {
+    assertThat(run("restore", "--upload", backups).err()).contains("no *.backup file");
+    Path good = download();
+    Path emptied = Files.createDirectory(directory.resolve("emptied"));
+    Path onDisk = Files.copy(good, emptied.resolve(name(good)));
+    restart(Map.of("KMS_DATA_DIR", emptied.toString()));
+
+    download("--keep", 1);
+    Path empty = download("--keep", 1);
+    run("backup", "--keep", 1).ok();
+
+    assertThat(backups.toFile().list()).containsExactlyInAnyOrder(name(good), name(empty));
+    assertThat(onDisk).exists();
+    Path renamed = Files.move(good, backups.resolve("a copy (1).backup"));
+    Files.writeString(backups.resolve("z.backup"), "not a backup");
+    Result restored = run("restore", "--upload", backups, "--json").ok();
+    assertThat(restored.json().path("file").asText()).isEqualTo(renamed.toString());
+    assertThat(restored.err()).contains(name(empty) + ": it is empty", "z.backup: it is damaged");
+    assertThat(value("wallet/key")).isEqualTo("precious");
+  }
+
+  @Test
+  void nightlyJobWarnsWithoutCustodiansAndKeepsTheirFileCurrent() throws IOException {
+    Path custody = backups.resolve("custody.json");
+    Object[] nightly = {"backup", "--download", backups, "--keep", 1, "--custody-file", custody};
+    Object[] drill = {"restore", "--upload", backups, "--dry-run"};
+    assertThat(run(nightly).ok().err()).contains("can't be read once the nodes are lost");
+    assertThat(run(drill).ok().err()).contains("can't be read once the nodes are lost");
+    assertThat(custody).doesNotExist();
+
+    Map<String, String> custodians = new TestCustodians().asSettings();
+    restart(custodians);
+    assertThat(run(nightly).ok().err() + run(drill).ok().err()).doesNotContain("Warning");
+    String first = node.get("/custody/copy");
+    restart(custodians);
+    run(nightly).ok();
+    assertThat(custody).as("the file that the custodians have checked").hasContent(first);
+
+    restart(new TestCustodians().asSettings());
+    run(nightly).ok();
+    assertThat(custody).hasContent(node.get("/custody/copy"));
+    assertThat(backups.toFile().listFiles((parent, name) -> name.contains(".former-")))
+        .singleElement()
+        .satisfies(former -> assertThat(former).hasContent(first));
+
+    Path latest = download();
+    Files.writeString(custody, "notes");
+    assertThat(run(nightly).status()).isEqualTo(1);
+    assertThat(custody).hasContent("notes");
+    assertThat(latest).exists();
+  }
+
+  @Test
+  void refusedDryRunDoesNotSayThatItMayHaveChangedSomething() throws IOException {
+    Path file = download();
+    restart(Map.of("KMS_OPERATORS", "", "KMS_BACKUP_OPERATORS", DevChain.OWNER.address()));
+
+    assertThat(
+            List.of(
+                run("restore", "--upload", file, "--dry-run"),
+                copy(file, "a", "--dry-run"),
+                run("restore", name(file), "--app", APP, "--as", "a", "--dry-run")))
+        .allSatisfy(
+            refused -> {
+              assertThat(refused.err()).contains("OPERATORS").doesNotContain("taken effect");
+              assertThat(refused.status()).isEqualTo(1);
+            });
+  }
+
+  @Test
+  void downloadRemovesThePartialFilesOfKilledCommandsOnly() throws IOException {
+    Path killed = Files.writeString(backups.resolve("nova-kms123.part"), "half");
+    Path foreign = Files.writeString(backups.resolve("video.part"), "half");
+    Path running = backups.resolve("running.backup");
+
+    NewFile.save(
+        running,
+        file -> {
+          file.write('x');
+          return download();
+        });
+
+    assertThat(killed).doesNotExist();
+    assertThat(foreign).exists();
+    assertThat(running).hasContent("x");
   }
 
   @Test
@@ -147,6 +239,13 @@ class BackupCommandsTest {
     assertThat(copy(file, "c", "--prefix", "wallet").ok().out())
         .as("a copy that fits the app's own quota, but not the default one")
         .contains("Copied 1 of 1");
+  }
+
+  private void restart(Map<String, String> changes) throws IOException {
+    Map<String, String> settings = new HashMap<>(SEEDED);
+    settings.putAll(changes);
+    node.stop();
+    node.start(settings).awaitGate("open");
   }
 
   private Path download(Object... options) {
