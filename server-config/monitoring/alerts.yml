@@ -556,7 +556,8 @@ groups:
 
       - alert: KmsStoreNearlyFull
         expr: >-
-          (nova_kms_store_bytes + nova_kms_store_set_aside_bytes)
+          (((nova_kms_store_bytes - nova_kms_store_history_bytes) or nova_kms_store_bytes)
+          + nova_kms_store_set_aside_bytes)
           > 0.9 * nova_kms_store_limit_bytes
         for: 10m
         labels:
@@ -565,8 +566,8 @@ groups:
           summary: >-
             The store of {{ $labels.instance }} in the KMS {{ $labels.cluster }} is over 90 % full.
           description: >-
-            At the limit, the node refuses the writes of every app with 507, and rejects records
-            from other nodes. Raise KMS_MAX_STORE_BYTES and -Xmx on one node at a time.
+            At the limit, the node refuses the writes of every app with 507.
+            Raise KMS_MAX_STORE_BYTES and -Xmx on one node at a time.
           runbook: docs/guide/operate.md
 
       - alert: KmsWritesRefusedForSpace
@@ -577,9 +578,9 @@ groups:
         annotations:
           summary: Apps of the KMS {{ $labels.cluster }} got 507 for writes.
           description: >-
-            An app has reached MAX_APP_STORAGE_BYTES, or the store has reached KMS_MAX_STORE_BYTES.
-            No stored value is lost. The audit log names the apps. Ask them to delete data, or raise
-            the limit on every node.
+            An app has reached MAX_APP_STORAGE_BYTES or its share of KMS_MAX_HISTORY_BYTES, or the
+            store has reached KMS_MAX_STORE_BYTES. No stored value is lost. "nova-kms node apps"
+            shows each app's usage. Ask the apps to store less, or raise the limit on every node.
           runbook: docs/reference/routes.md
 
       - alert: KmsRequestsWithoutMemory

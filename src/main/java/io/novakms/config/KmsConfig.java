@@ -371,9 +371,10 @@ public record KmsConfig(
   /**
    * The key-value store.
    *
-   * @param maxAppBytes {@code MAX_APP_STORAGE_BYTES}: of the records that one app writes
-   * @param maxStoreBytes {@code KMS_MAX_STORE_BYTES}: of all records (half of what the heap has
-   *     beyond 96 MiB)
+   * @param maxAppBytes {@code MAX_APP_STORAGE_BYTES}: of one app's live values
+   * @param maxStoreBytes {@code KMS_MAX_STORE_BYTES}: of all records within the quotas (half of
+   *     what the heap has beyond 96 MiB)
+   * @param maxHistoryBytes {@code KMS_MAX_HISTORY_BYTES}: of the history beyond the apps' quotas
    * @param maxValueBytes {@code MAX_KV_VALUE_SIZE_BYTES}: of one plain value
    * @param tombstoneRetention {@code TOMBSTONE_RETENTION_MS}
    * @param maxClockSkew {@code MAX_CLOCK_SKEW_MS}: how far in the future a peer's record may be
@@ -381,6 +382,7 @@ public record KmsConfig(
   public record Store(
       long maxAppBytes,
       long maxStoreBytes,
+      long maxHistoryBytes,
       int maxValueBytes,
       Duration tombstoneRetention,
       Duration maxClockSkew) {
@@ -388,6 +390,7 @@ public record KmsConfig(
     public Store {
       Checks.positive(maxAppBytes, "the limit of an app's storage");
       Checks.positive(maxStoreBytes, "the limit of the store");
+      Checks.that(maxHistoryBytes >= 0, "the limit of the history must not be negative");
       Checks.positive(maxValueBytes, "the limit of a value");
       Checks.positive(tombstoneRetention, "the lifetime of a tombstone");
       Checks.that(

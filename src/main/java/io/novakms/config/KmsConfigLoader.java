@@ -130,6 +130,7 @@ public final class KmsConfigLoader {
         new KmsConfig.Store(
             values.get(Settings.MAX_APP_BYTES),
             values.get(Settings.MAX_STORE_BYTES),
+            values.get(Settings.MAX_HISTORY_BYTES),
             values.get(Settings.MAX_VALUE_BYTES),
             values.get(Settings.TOMBSTONE_RETENTION),
             values.get(Settings.MAX_CLOCK_SKEW)),

@@ -240,6 +240,14 @@ final class Settings {
       Setting.of("KMS_MAX_STORE_BYTES", bytes(1L, 1024L * 1024 * MIB))
           .derived(values -> Optional.of(Long.toString(HeapShares.ofThisProcess().ofStore())));
 
+  static final Setting<Long> MAX_HISTORY_BYTES =
+      Setting.of("KMS_MAX_HISTORY_BYTES", bytes(0L, 1024L * 1024 * MIB))
+          .derived(
+              values ->
+                  values
+                      .find(MAX_STORE_BYTES)
+                      .map(store -> Long.toString(HeapShares.ofThisProcess().ofHistory(store))));
+
   static final Setting<Integer> MAX_VALUE_BYTES =
       Setting.of("MAX_KV_VALUE_SIZE_BYTES", bytes(1, 64 * MIB)).orPackagedDefault();
 

@@ -4,8 +4,8 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Wallet;
 import io.novakms.store.Change;
 import io.novakms.store.DataRecord;
+import io.novakms.store.Merge;
 import io.novakms.store.RecordsUnderSecret;
-import io.novakms.store.VectorClock.Order;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -225,7 +225,6 @@ final class InheritedJournals {
   }
 
   private static boolean follows(DataRecord now, DataRecord before) {
-    Order order = before.version().compareWith(now.version());
-    return order == Order.BEFORE || order == Order.EQUAL;
+    return Merge.join(now, before, now.updatedAtMs()).record().equals(now);
   }
 }

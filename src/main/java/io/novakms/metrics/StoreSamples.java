@@ -13,8 +13,16 @@ final class StoreSamples {
         .gauge("store_tombstones", "Deletions that are remembered", now.tombstones())
         .gauge("store_bytes", "Bytes that all records take in memory", now.bytes())
         .gauge(
+            "store_history_bytes",
+            "The part of nova_kms_store_bytes that is history beyond the apps' quotas",
+            now.historyBytes())
+        .gauge(
+            "store_history_limit_bytes",
+            "How much the history beyond the apps' quotas may take: KMS_MAX_HISTORY_BYTES",
+            now.maxHistoryBytes())
+        .gauge(
             "store_limit_bytes",
-            "How much all records may take together: KMS_MAX_STORE_BYTES",
+            "How much all apps may fill within their quotas: KMS_MAX_STORE_BYTES",
             now.mostBytes())
         .gauge(
             "store_set_aside_bytes",

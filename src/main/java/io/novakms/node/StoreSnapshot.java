@@ -14,8 +14,10 @@ import java.util.Map;
  * @param namespaces apps that have any record
  * @param values values that can be read
  * @param tombstones deletions that are remembered
- * @param bytes bytes that all records take in memory, as they count against the quotas
- * @param mostBytes how many they may take, with those of former master secrets
+ * @param bytes bytes that all records take in memory
+ * @param historyBytes the part of them that is history beyond the apps' quotas
+ * @param maxHistoryBytes the limit of that part
+ * @param mostBytes how many the rest may take, with those of former master secrets
  * @param formerSecrets how many former master secrets have records that are set aside
  * @param formerBytes bytes that those take
  * @param changes the sequence number of the latest change in the feed
@@ -26,6 +28,8 @@ public record StoreSnapshot(
     long values,
     long tombstones,
     long bytes,
+    long historyBytes,
+    long maxHistoryBytes,
     long mostBytes,
     int formerSecrets,
     long formerBytes,
@@ -47,6 +51,8 @@ public record StoreSnapshot(
         totals.values(),
         totals.tombstones(),
         totals.bytes(),
+        totals.historyBytes(),
+        store.limits().maxHistoryBytes(),
         totals.mostBytes(),
         totals.formerSecrets(),
         totals.formerBytes(),

@@ -4,10 +4,12 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.model.AppId;
 import io.novakms.store.StoreTotals.Fullness;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
- * The memory that the records of one app take: counted against the app's quota and the budget of
- * the store, and shown in its totals. Not thread-safe: the namespace's lock guards it.
+ * Counts the memory of one app's records. Only live values count against the quota. History uses
+ * the rest of the quota first, and then the history part of the {@link StoreBudget}, so it never
+ * takes the room of another app's values. Not thread-safe: the namespace's lock guards it.
  */
 final class AppUsage {
   private static final System.Logger LOG = LogContext.logger("io.novakms.store");
@@ -22,8 +24,13 @@ final class AppUsage {
   private final long maxReplicatedBytes;
   private final StoreBudget budget;
   private final StoreTotals totals;
-  private long bytes;
-  private long records;
+  private final BooleanSupplier hasOlderMember;
+  Charge held = Charge.NONE;
+
+  /** What the budget counts for this app: {@link #held}, and a reservation if there is one. */
+  private Charge booked = Charge.NONE;
+
+  private long values;
   private boolean hasRecords;
   private boolean isOverReported;
 
@@ -31,7 +38,12 @@ final class AppUsage {
   private Fullness fullness;
 
   /** No records. */
-  AppUsage(AppId app, StoreLimits limits, StoreBudget budget, StoreTotals totals) {
+  AppUsage(
+      AppId app,
+      StoreLimits limits,
+      StoreBudget budget,
+      StoreTotals totals,
+      BooleanSupplier hasOlderMember) {
     this.app = app;
     this.isExempt = LedgerKeys.isNamespace(app);
     this.maxBytes = limits.quotaOf(app);
@@ -42,69 +54,90 @@ final class AppUsage {
     this.maxReplicatedBytes = limits.maxReplicatedBytesOf(app);
     this.budget = budget;
     this.totals = totals;
+    this.hasOlderMember = hasOlderMember;
   }
 
-  long bytes() {
-    return bytes;
+  AppStorage storage() {
+    long share = hasOlderMember.getAsBoolean() ? 0 : budget.historyShare(excess(booked));
+    long maxHistory = DataRecord.saturatedSum(Math.max(0, maxBytes - held.live()), share);
+    return new AppStorage(app, values, held.live(), held.history(), maxHistory);
   }
 
-  /** Reserves room for a write of the app that takes {@code growth} bytes more, where there is. */
-  boolean tryReserve(long growth) {
-    return !isFull(growth) && budget.tryTake(growth);
-  }
-
-  /** Why there is no room for a write of the app that takes {@code growth} bytes more. */
-  StoreFullException full(long growth) {
-    return isFull(growth) ? StoreFullException.ofApp(maxBytes) : StoreFullException.ofNode();
+  /** Returns whether values and history together would exceed the quota after {@code growth}. */
+  boolean outgrowsQuota(Charge growth) {
+    return isOver(held.ofApp(), growth.ofApp(), maxBytes);
   }
 
   /**
-   * Reserves room for a record of another member that takes {@code growth} bytes more.
+   * Reserves room for a write of the app, until {@link #release}.
    *
-   * @throws StoreFullException where there is none
+   * @throws StoreFullException if there is none
    */
-  void reserveForMember(long growth) {
-    if (isExempt) {
-      return;
+  void reserve(Charge growth) {
+    if (isFull(growth.live())) {
+      throw StoreFullException.ofApp(maxBytes);
     }
-    if (isOver(growth, maxReplicatedBytes)) {
-      throw StoreFullException.ofAppForMembers();
+    Charge next = held.plus(growth);
+    long moreHistory = excess(next) - excess(booked);
+    // An older member would count this history against the room of all apps.
+    if (moreHistory > 0 && hasOlderMember.getAsBoolean()) {
+      throw StoreFullException.ofHistoryBesideOlderMember();
     }
-    if (!budget.tryTake(growth)) {
-      throw StoreFullException.ofNode();
-    }
+    budget.takeForApp(main(next) - main(booked), moreHistory, excess(booked));
+    booked = next;
   }
 
-  /** Gives back what was reserved: the record is counted by itself now, or was not stored. */
-  void release(long reserved) {
-    addToBudget(-reserved);
+  /**
+   * Reserves room for a record of another member, until {@link #release}.
+   *
+   * @throws StoreFullException if there is none
+   */
+  void reserveForMember(Charge growth) {
+    if (isExempt || growth.memory() <= 0) {
+      return;
+    }
+    if (isOver(held.ofApp(), growth.ofApp(), maxReplicatedBytes)) {
+      throw StoreFullException.ofAppForMembers();
+    }
+    Charge next = held.plus(growth);
+    budget.take(main(next) - main(booked), excess(next) - excess(booked));
+    booked = next;
+  }
+
+  /** Ends a reservation, so that the budget counts exactly the records that are held. */
+  void release() {
+    if (!isExempt && !booked.equals(held)) {
+      budget.add(main(held) - main(booked), excess(held) - excess(booked));
+      booked = held;
+    }
   }
 
   void added(Entry entry) {
-    bytes += entry.chargedBytes;
-    records++;
-    addToBudget(entry.chargedBytes);
+    Charge charge = Charge.of(entry, false);
+    held = held.plus(charge);
+    values += Long.signum(charge.live());
     totals.added(entry);
   }
 
   void removed(Entry entry, boolean hadExpired) {
-    bytes -= entry.chargedBytes;
-    records--;
-    addToBudget(-entry.chargedBytes);
+    Charge charge = Charge.of(entry, hadExpired);
+    held = held.minus(charge);
+    values -= Long.signum(charge.live());
     totals.removed(entry);
     totals.expired(hadExpired ? -1 : 0);
   }
 
-  /** Brings the totals up to date after a change. */
+  /** Brings the budget and the totals up to date after a change. */
   void changed(boolean isEmpty) {
     if (isExempt) {
       return;
     }
+    release();
     if (hasRecords == isEmpty) {
       hasRecords = !isEmpty;
       totals.namespaces(isEmpty ? -1 : 1);
     }
-    if (bytes > maxBytes && !isOverReported) {
+    if (held.live() > maxBytes && !isOverReported) {
       isOverReported = true;
       LOG.log(
           System.Logger.Level.WARNING,
@@ -114,23 +147,27 @@ final class AppUsage {
           quotaSetting,
           Long.toString(maxBytes));
     }
-    Fullness now = Fullness.of(bytes, maxBytes);
+    Fullness now = Fullness.of(held.live(), maxBytes);
     if (now != fullness) {
       totals.moved(fullness, now);
       fullness = now;
     }
   }
 
-  /** That {@code values} of its values more were seen to have expired. */
-  void expired(int values) {
-    totals.expired(values);
+  /** Moves a value into the history, or back if the clock has stepped back. */
+  void expired(Entry entry, boolean hasExpired) {
+    Charge change = Charge.of(entry, hasExpired).minus(Charge.of(entry, !hasExpired));
+    held = held.plus(change);
+    values += Long.signum(change.live());
+    totals.expired(hasExpired ? 1 : -1);
   }
 
   /**
    * Takes the app out of the totals, with all its records, of which {@code expired} were seen to
-   * have expired; their memory stays taken.
+   * have expired; their memory stays taken, in the main part of the budget.
    */
   void end(List<Entry> records, int expired) {
+    budget.add(excess(booked), -excess(booked));
     records.forEach(totals::removed);
     totals.expired(-expired);
     totals.namespaces(hasRecords ? -1 : 0);
@@ -143,18 +180,22 @@ final class AppUsage {
    * what grows by less than any record costs does nothing else.
    */
   private boolean isFull(long growth) {
-    boolean replaces = bytes > maxBytes && growth < RecordCost.BASE_BYTES;
-    return isOver(growth, replaces ? maxBytes + records * RecordCost.BASE_BYTES : maxBytes);
+    boolean replaces = held.live() > maxBytes && growth < RecordCost.BASE_BYTES;
+    return isOver(
+        held.live(), growth, replaces ? maxBytes + values * RecordCost.BASE_BYTES : maxBytes);
   }
 
-  private void addToBudget(long change) {
-    if (!isExempt) {
-      budget.add(change);
-    }
+  /** Returns the history that does not fit into the quota. */
+  private long excess(Charge charge) {
+    return Math.max(0, charge.ofApp() - Math.max(maxBytes, charge.live()));
+  }
+
+  private long main(Charge charge) {
+    return charge.memory() - excess(charge);
   }
 
   /** Whether {@code growth} bytes more are too much; what adds nothing never is. */
-  private boolean isOver(long growth, long most) {
+  private static boolean isOver(long bytes, long growth, long most) {
     return growth > 0 && bytes + growth > most;
   }
 }

@@ -42,6 +42,8 @@ public final class ChangeFeed {
   private volatile long acknowledged = UNKNOWN;
   private volatile long replicated = START;
   private volatile long compared = START;
+  private volatile long exchanged = START;
+  private volatile boolean hasOlderMember;
 
   // Where the feed was at the last two sweeps of expired records. Before them all count as behind.
   private volatile long lastSweep = START + 1;
@@ -97,6 +99,33 @@ public final class ChangeFeed {
    */
   public void compared(long position) {
     compared = position;
+  }
+
+  /** Returns whether there is no member that this node compares its records with. */
+  boolean comparesWithNobody() {
+    return compared == Long.MAX_VALUE;
+  }
+
+  /**
+   * Tells the feed that this node has merged all records of every other member, at a time when that
+   * member held what is numbered up to {@code position}.
+   */
+  public void exchanged(long position) {
+    exchanged = position;
+  }
+
+  /** Returns whether this node has merged every write that is concurrent with {@code entry}. */
+  boolean isExchanged(Entry entry) {
+    return !entry.isNotFed() && entry.sequence <= exchanged;
+  }
+
+  /** Tells the feed whether a member is known to have no separate memory for history. */
+  public void olderMember(boolean isPresent) {
+    hasOlderMember = isPresent;
+  }
+
+  boolean hasOlderMember() {
+    return hasOlderMember;
   }
 
   /** Whether every other member is known to have {@code entry}, or it is not in the feed. */

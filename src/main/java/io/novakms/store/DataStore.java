@@ -22,14 +22,16 @@ import java.util.random.RandomGenerator;
  *   <li>A write that returned is stored, is in the {@link #feed}, and wins over everything that the
  *       store held of its key, here and on every node that merges it (protocol, section 8).
  *   <li>Nothing is evicted to make room: a full namespace, or a full store, refuses new values.
- *       Deletions, and whatever takes no more room than what it replaces, are always accepted.
- *       Records of other nodes have a limit of their own for each app ({@link StoreLimits}), and
- *       the same one for the whole.
+ *       Deletions, and whatever takes no more room than the live value that it replaces, are always
+ *       accepted. Records of other nodes have a limit of their own for each app ({@link
+ *       StoreLimits}), and a reserve beyond what apps may fill.
+ *   <li>An app's quota counts its live values. Its history is bounded separately ({@link
+ *       AppUsage}).
  *   <li>All records together, those of former master secrets included, take no more memory than
- *       {@link StoreLimits#maxStoreBytes}, by what a record costs ({@link RecordCost}).
+ *       {@link StoreLimits#maxTotalBytes}, by what a record costs ({@link RecordCost}).
  *   <li>A value that expired is never returned, whether it was collected or not. It is remembered
- *       like a deletion, and counts meanwhile; where an app needs the room, only until every other
- *       member has it.
+ *       like a deletion, until {@linkplain ExpiredValues a tombstone} replaces it. A node that
+ *       compares its records with no member forgets it instead if the app needs the room.
  *   <li>A deletion, and a value that expired, is remembered until every other member has
  *       acknowledged it, and for {@link StoreLimits#tombstoneRetention} at least.
  *   <li>Apps share nothing but the feed.
@@ -88,7 +90,7 @@ public final class DataStore {
     this.forgetting = Objects.requireNonNull(forgetting, "forgetting");
     this.feed = new ChangeFeed(random);
     this.log = Objects.requireNonNull(log, "log");
-    this.budget = new StoreBudget(limits.maxStoreBytes(), former, forgetting);
+    this.budget = new StoreBudget(limits, former, forgetting);
     this.totals = new StoreTotals(budget, former);
     this.stored = storedUnder(null);
   }
@@ -273,7 +275,7 @@ public final class DataStore {
                 log,
                 pool,
                 replaced,
-                new AppUsage(app, limits, budget, totals),
+                new AppUsage(app, limits, budget, totals, feed::hasOlderMember),
                 digest,
                 closed));
   }

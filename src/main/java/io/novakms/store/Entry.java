@@ -55,12 +55,26 @@ final class Entry {
    */
   boolean isReplayed;
 
+  /**
+   * Whether the record's retention was over when it arrived, as with old parts of a journal. It is
+   * about to be forgotten, and does not count for its app. Set before the entry is indexed.
+   */
+  boolean isOverdue;
+
+  /** Whether this process made the record without a claim. Guarded by the namespace's lock. */
+  boolean isOwnPlainWrite;
+
   Entry(AppId app, DataRecord record, Wallet origin, long deadlineMs) {
     this.app = app;
     this.record = record;
     this.origin = origin;
     this.chargedBytes = record.chargedBytes();
     this.deadlineMs = deadlineMs;
+  }
+
+  /** Returns the entry with the earlier deadline. Either may be null, and then counts as later. */
+  static Entry earlier(Entry one, Entry other) {
+    return other == null || one != null && one.deadlineMs <= other.deadlineMs ? one : other;
   }
 
   /** Whether it is not in the change feed. */

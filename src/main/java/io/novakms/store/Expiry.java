@@ -8,20 +8,21 @@ import java.util.function.Consumer;
  *
  * <p>An expired value is kept for as long as a tombstone, from its end on. No app can read it, but
  * it still wins over the value that it replaced, which a node that was away may have; to forget it
- * earlier would bring that value back. Its content is kept: a tombstone in its place would be
- * another record, which replicas that saw the same records would not all have.
+ * earlier would bring that value back. Usually {@linkplain ExpiredValues a tombstone} takes its
+ * place long before.
  */
 final class Expiry {
   private final DeadlineHeap values = new DeadlineHeap();
 
   // Values that were seen to have expired, so that they can be counted without a walk over them.
-  private final DeadlineHeap expired = new DeadlineHeap();
+  final ExpiredValues expired;
   private final DeadlineHeap tombstones = new DeadlineHeap();
   private final long retentionMs;
   private long settledUntilMs = Long.MIN_VALUE;
 
   Expiry(StoreLimits limits) {
     retentionMs = limits.tombstoneRetention().toMillis();
+    expired = new ExpiredValues(retentionMs);
   }
 
   void add(Entry entry) {
@@ -78,14 +79,14 @@ final class Expiry {
   }
 
   /**
-   * The value that was the first to expire, where it may be forgotten to make room, as every other
-   * member has it. Null where there is none. Others that expired after it wait for it, so that none
-   * has to be looked for.
+   * The value that was the first to expire, if it may be forgotten to make room: every other member
+   * has it, and none would bring it back in a comparison. Null where there is none. Others that
+   * expired after it wait for it, so that none has to be looked for.
    */
   Entry firstToMakeRoom(ChangeFeed feed, long nowMs) {
     Entry value = firstValue();
     boolean isFree = value != null && !value.record.isLive(nowMs) && feed.isAcknowledged(value);
-    return isFree ? value : null;
+    return isFree && feed.comparesWithNobody() ? value : null;
   }
 
   /**
@@ -135,9 +136,6 @@ final class Expiry {
   }
 
   private Entry firstValue() {
-    Entry one = expired.first();
-    Entry other = values.first();
-    boolean isOne = other == null || one != null && one.deadlineMs <= other.deadlineMs;
-    return isOne ? one : other;
+    return Entry.earlier(expired.first(), values.first());
   }
 }

@@ -45,8 +45,23 @@ public record Merge(MergeOutcome outcome, DataRecord record) {
           existing.hasContentOf(incoming)
               ? new Merge(MergeOutcome.IGNORED_EQUAL_VERSION, existing)
               : larger(existing, incoming, existing.version());
-      case CONCURRENT -> larger(existing, incoming, existing.version().max(incoming.version()));
+      case CONCURRENT -> larger(existing, incoming, joined(existing, incoming));
     };
+  }
+
+  /**
+   * Joins two concurrent clocks, without bringing back the entries that the winner has {@linkplain
+   * VectorClock#trimmed dropped}. Clocks of the same content are joined in full, so that this node
+   * converges with a release that drops nothing.
+   */
+  private static VectorClock joined(DataRecord one, DataRecord other) {
+    VectorClock both = one.version().max(other.version());
+    if (one.hasContentOf(other)) {
+      return both;
+    }
+    DataRecord winner = one.isLaterThan(other) ? one : other;
+    VectorClock kept = winner.version().max(both.trimmed(winner.updatedAtMs()));
+    return kept.equals(winner.version()) ? winner.version() : kept;
   }
 
   private static boolean isWrittenAnew(DataRecord existing, DataRecord incoming, long nowMs) {

@@ -1,6 +1,7 @@
 package io.novakms.store;
 
 import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import java.time.Clock;
 import java.util.Iterator;
@@ -22,10 +23,14 @@ final class Namespace {
   /** How many records are collected before the lock is released for other calls. */
   private static final int SLICE = 1024;
 
+  /** How many expired values a sweep replaces at most, so that it cannot flood the journal. */
+  private static final int MAX_REPLACED = 4 * SLICE;
+
   /** In the place of the log, for records that it has. */
   private static final RecordLog LOGGED = (app, record) -> {};
 
   private final AppId app;
+  private final Wallet self;
   private final ChangeFeed feed;
   private final RecordLog log;
   private final WalletPool pool;
@@ -61,6 +66,7 @@ final class Namespace {
       Supplier<StoreDigest> digest,
       BooleanSupplier closed) {
     this.app = app;
+    this.self = self;
     this.feed = feed;
     this.log = log;
     this.pool = pool;
@@ -90,23 +96,29 @@ final class Namespace {
         .toList();
   }
 
-  /** Returns the app's usage. Takes time in proportion to its records, without the lock. */
-  AppStorage storage(long nowMs) {
-    long values = entries.values().stream().filter(entry -> entry.record.isLive(nowMs)).count();
-    synchronized (this) {
-      return new AppStorage(app, values, usage.bytes());
-    }
+  /** Returns the app's usage. */
+  synchronized AppStorage storage(Clock clock) {
+    follow(clock);
+    return usage.storage();
   }
 
   /** Returns a page of the keys that have a value; see {@link KeyIndex#page}. */
   synchronized List<String> keys(String prefix, Optional<String> after, int limit, Clock clock) {
+    follow(clock);
+    return listed.page(prefix, after, limit);
+  }
+
+  /** Counts and lists exactly the values that are live by {@code clock}. */
+  private void follow(Clock clock) {
     // Read under the lock, so that a concurrent sweep does not look like a step of the clock.
     long nowMs = clock.millis();
     if (!closed.getAsBoolean()) {
-      usage.expired(-expiry.unsettle(nowMs, this::list));
+      int returned = expiry.unsettle(nowMs, this::unexpire);
       settle(nowMs);
+      if (returned > 0) {
+        usage.changed(false);
+      }
     }
-    return listed.page(prefix, after, limit);
   }
 
   /** Returns the time that a write of {@code key} would get at {@code nowMs}. */
@@ -130,29 +142,33 @@ final class Namespace {
   synchronized DataRecord put(
       String key, byte[] ciphertext, long ttlMs, Stamping stamping, long nowMs, long forgetMs) {
     requireOpen();
-    DataRecord record = stamping.checked(draft(key, ciphertext, ttlMs, nowMs));
-    while (!usage.tryReserve(growth(record))) {
-      makeRoom(record, forgetMs);
+    settle(nowMs);
+    DataRecord record;
+    do {
       record = stamping.checked(draft(key, ciphertext, ttlMs, nowMs));
-    }
-    long reserved = growth(record);
+    } while (!reserveOrMakeRoom(growth(record), forgetMs));
     try {
       store(entries.get(key), record, null, forgetMs, log);
     } finally {
-      usage.release(reserved);
+      usage.release();
     }
+    entries.get(key).isOwnPlainWrite = true;
     return record;
   }
 
-  /** Throws what {@link #put} would throw for want of room, and stores nothing. */
-  synchronized void requireRoom(
-      String key, byte[] ciphertext, long ttlMs, long nowMs, long forgetMs) {
+  /** See {@link RecordsUnderSecret#requireRoom}. */
+  synchronized long requireRoom(
+      String key, byte[] ciphertext, long ttlMs, long pendingBytes, long nowMs, long forgetMs) {
     requireOpen();
+    settle(nowMs);
     DataRecord record = draft(key, ciphertext, ttlMs, nowMs);
-    while (!usage.tryReserve(growth(record))) {
-      makeRoom(record, forgetMs);
-    }
-    usage.release(growth(record));
+    Charge pending = new Charge(pendingBytes, pendingBytes, pendingBytes);
+    Charge growth;
+    do {
+      growth = growth(record);
+    } while (!reserveOrMakeRoom(growth.plus(pending), forgetMs));
+    usage.release();
+    return Math.max(0, Math.max(growth.ofApp(), growth.live()));
   }
 
   Optional<DataRecord> delete(String key, Stamping stamping, long nowMs, long forgetMs) {
@@ -248,7 +264,7 @@ final class Namespace {
 
   /**
    * Forgets records that are of no more use at {@code forgetMs}, and says how many. Those that
-   * expired by {@code nowMs} are set apart.
+   * expired by {@code nowMs} are set apart, and replaced by tombstones when that is due.
    */
   int collect(long nowMs, long forgetMs) {
     settle(nowMs);
@@ -258,6 +274,10 @@ final class Namespace {
       before = collected;
       collected += collectSlice(forgetMs);
     } while (collected - before == SLICE);
+    int left = LedgerKeys.isNamespace(app) ? 0 : MAX_REPLACED;
+    while (left > 0 && replaceExpired(nowMs, forgetMs)) {
+      left--;
+    }
     return collected;
   }
 
@@ -313,9 +333,37 @@ final class Namespace {
   }
 
   private synchronized int settleSlice(long nowMs) {
-    int settled = closed.getAsBoolean() ? 0 : expiry.settle(nowMs, SLICE, this::unlist);
-    usage.expired(settled);
+    int settled = closed.getAsBoolean() ? 0 : expiry.settle(nowMs, SLICE, this::expire);
+    if (settled > 0) {
+      usage.changed(false);
+    }
     return settled;
+  }
+
+  private void expire(Entry entry) {
+    unlist(entry);
+    usage.expired(entry, true);
+  }
+
+  private void unexpire(Entry entry) {
+    list(entry);
+    usage.expired(entry, false);
+  }
+
+  /** Replaces one expired value by its tombstone, and returns whether it did. */
+  private synchronized boolean replaceExpired(long nowMs, long forgetMs) {
+    Entry value = expiry.expired.firstToReplace(feed, Math.min(nowMs, forgetMs));
+    if (value == null || closed.getAsBoolean()) {
+      return false;
+    }
+    try {
+      // With an origin, deleteAgain does not take it for an unfinished deletion by the app.
+      store(value, ExpiredValues.tombstoneOf(value.record), self, forgetMs, log);
+      return true;
+    } catch (KmsException e) {
+      // The journal takes no records now, and reports that itself. The next sweep tries again.
+      return false;
+    }
   }
 
   private synchronized int collectSlice(long forgetMs) {
@@ -330,15 +378,25 @@ final class Namespace {
   }
 
   /**
-   * Forgets an expired value for {@code record}; but none that another member may not have received
-   * yet.
+   * Reserves room for a write of the app and returns true, or forgets an expired value and returns
+   * false.
+   *
+   * @throws StoreFullException if neither is possible
    */
-  private void makeRoom(DataRecord record, long forgetMs) {
+  private boolean reserveOrMakeRoom(Charge growth, long forgetMs) {
     Entry expired = expiry.firstToMakeRoom(feed, forgetMs);
-    if (expired == null) {
-      throw usage.full(growth(record));
+    if (expired == null || !usage.outgrowsQuota(growth)) {
+      try {
+        usage.reserve(growth);
+        return true;
+      } catch (StoreFullException e) {
+        if (expired == null) {
+          throw e;
+        }
+      }
     }
     forget(expired);
+    return false;
   }
 
   /**
@@ -350,20 +408,21 @@ final class Namespace {
       change.run();
       return;
     }
-    long growth = growth(record);
-    usage.reserveForMember(growth);
+    usage.reserveForMember(growth(record));
     try {
       change.run();
     } finally {
-      usage.release(growth);
+      usage.release();
     }
   }
 
-  /** How many bytes more {@code record} takes than what it replaces; 0 where it takes fewer. */
-  private long growth(DataRecord record) {
+  /** Returns how much more {@code record} counts than the record that it replaces. */
+  private Charge growth(DataRecord record) {
     Entry previous = entries.get(record.key());
-    int replaced = previous == null ? 0 : previous.chargedBytes;
-    return Math.max(0, (long) record.chargedBytes() - replaced);
+    Charge charge = Charge.of(record);
+    return previous == null
+        ? charge
+        : charge.minus(Charge.of(previous, expiry.expired.contains(previous)));
   }
 
   private void requireOpen() {
@@ -390,7 +449,8 @@ final class Namespace {
    * it again from another just after it forgot it. While a member is behind, which may lack the
    * record, it is: until then no node forgets it. If it replaces a record that was passed on, it is
    * passed on too, and is kept as if its retention started now: otherwise nodes would forget it
-   * before it reached all of them, and the two records would circulate without end.
+   * before it reached all of them, and the two records would circulate without end. That does not
+   * apply to a replay, or each restart would renew all deletions that the journal still has.
    */
   private void store(
       Entry previous, DataRecord record, Wallet origin, long forgetMs, RecordLog to) {
@@ -400,13 +460,14 @@ final class Namespace {
     }
     boolean over = expiry.isOver(record, forgetMs);
     boolean follows = previous != null && previous.sequence != Entry.NOT_FED;
-    long deadlineMs = over && follows ? forgetMs - 1 : Expiry.deadlineMs(record);
+    boolean isRenewed = over && follows && to != LOGGED;
+    long deadlineMs = isRenewed ? forgetMs - 1 : Expiry.deadlineMs(record);
     Entry entry = new Entry(app, record, origin, deadlineMs);
+    entry.isOverdue = over && !isRenewed;
     if (follows || !over || feed.isAnyMemberBehind()) {
       feed.change(previous, entry);
     }
     index(previous, entry);
-    usage.changed(entries.isEmpty());
   }
 
   /**
@@ -418,6 +479,7 @@ final class Namespace {
     to.append(app, record);
     Wallet from = previous.origin == null ? null : origin;
     Entry entry = new Entry(app, record, from, previous.deadlineMs);
+    entry.isOverdue = previous.isOverdue;
     feed.replace(previous, entry);
     index(previous, entry);
   }
@@ -430,6 +492,7 @@ final class Namespace {
     entries.put(next.record.key(), next);
     expiry.add(next);
     usage.added(next);
+    usage.changed(false);
     list(next);
   }
 

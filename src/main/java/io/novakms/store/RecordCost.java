@@ -1,12 +1,12 @@
 package io.novakms.store;
 
 /**
- * How much memory a record takes, and so what it counts against its app's quota and against {@code
- * KMS_MAX_STORE_BYTES}: the bytes of its key and its stored value, {@link #BASE_BYTES} for
- * everything that goes with them (the record, its clock, its entry, and its places in the map, the
- * feed and the heap of deadlines), and {@link #NODE_BYTES} for each node beyond {@link #FREE_NODES}
- * that its clock names. A tombstone is a record without a value. A long value takes 20 bytes more
- * for each of its {@linkplain ValuePieces pieces}, which do not count.
+ * How much memory a record takes, and so what it {@linkplain Charge counts against the limits}: the
+ * bytes of its key and its stored value, {@link #BASE_BYTES} for everything that goes with them
+ * (the record, its clock, its entry, and its places in the map, the feed and the heap of
+ * deadlines), and {@link #NODE_BYTES} for each node beyond {@link #FREE_NODES} that its clock
+ * names. A tombstone is a record without a value. A long value takes 20 bytes more for each of its
+ * {@linkplain ValuePieces pieces}, which do not count.
  *
  * <p>A test measures that a record takes no more, with references of four bytes (heaps up to 32
  * GB).
@@ -28,6 +28,11 @@ final class RecordCost {
     return BASE_BYTES
         + KeyText.memoryBytes(record.key())
         + record.ciphertextBytes()
-        + NODE_BYTES * Math.max(0, record.version().size() - FREE_NODES);
+        + ofClock(record.version());
+  }
+
+  /** Returns the part of a record's cost that depends on how many nodes have written its key. */
+  static int ofClock(VectorClock clock) {
+    return NODE_BYTES * Math.max(0, clock.size() - FREE_NODES);
   }
 }

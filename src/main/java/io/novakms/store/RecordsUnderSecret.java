@@ -60,9 +60,8 @@ public final class RecordsUnderSecret {
    * @param ttlMs how long it is valid, in milliseconds, 0 for ever; may be {@link Long#MAX_VALUE}
    * @return the record that was stored
    * @throws KmsException {@link Kind#BAD_REQUEST} where the key or the validity is out of range;
-   *     {@link StoreFullException} where the app's records would take more than {@link
-   *     StoreLimits#maxAppBytes}, or all records more than {@link StoreLimits#maxStoreBytes}, and
-   *     this write adds to them. Nothing that can be read has changed then
+   *     {@link StoreFullException} if this write would exceed one of the {@link StoreLimits}.
+   *     Nothing that can be read has changed then
    */
   public DataRecord put(AppId app, String key, byte[] ciphertext, long ttlMs) {
     return put(app, key, ciphertext, ttlMs, Stamping.ANY);
@@ -92,8 +91,19 @@ public final class RecordsUnderSecret {
 
   /** Throws what {@link #put} would throw now, and stores nothing. */
   public void requireRoom(AppId app, String key, byte[] ciphertext, long ttlMs) {
+    requireRoom(app, key, ciphertext, ttlMs, 0);
+  }
+
+  /**
+   * Throws what {@link #put} would throw if the app had {@code pendingBytes} more of live values,
+   * and stores nothing.
+   *
+   * @return the bytes that this write adds, to be included in the next call's {@code pendingBytes}
+   */
+  public long requireRoom(AppId app, String key, byte[] ciphertext, long ttlMs, long pendingBytes) {
     requireValid(key, ciphertext, ttlMs);
-    namespace(app).requireRoom(key, ciphertext, ttlMs, clock.millis(), forgetting.millis());
+    return namespace(app)
+        .requireRoom(key, ciphertext, ttlMs, pendingBytes, clock.millis(), forgetting.millis());
   }
 
   private static void requireValid(String key, byte[] ciphertext, long ttlMs) {
@@ -231,9 +241,9 @@ public final class RecordsUnderSecret {
     }
   }
 
-  /** Returns the usage of {@code app}. Takes time in proportion to its records. */
+  /** Returns the usage of {@code app}. */
   public AppStorage storage(AppId app) {
-    return ask(app, known -> Optional.of(known.storage(clock.millis())))
+    return ask(app, known -> Optional.of(known.storage(clock)))
         .orElseGet(() -> new AppStorage(app, 0, 0));
   }
 

@@ -1,55 +1,94 @@
 package io.novakms.store;
 
 import java.time.Clock;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
- * The memory of a whole store: all records of all apps, and those of {@linkplain FormerStores
- * former master secrets}. What is taken never exceeds the limit. Thread-safe, without a lock unless
- * there is no room.
+ * The memory of a whole store, in three parts. The <i>main</i> part holds what is within the apps'
+ * quotas, and the records of {@linkplain FormerStores former master secrets}. The <i>history</i>
+ * part holds the history that does not fit into an app's quota. The <i>reserve</i> is only for
+ * records from other members, which may also use whatever is free in the other parts. Thread-safe.
  */
 final class StoreBudget {
-  private final long most;
+  private final StoreLimits limits;
   private final FormerStores former;
   private final Clock clock;
-  private final AtomicLong taken = new AtomicLong();
+
+  // Both guarded by the lock of this object.
+  private long main;
+  private long history;
 
   /**
-   * A budget of which nothing is taken.
+   * Creates a budget of which nothing is taken.
    *
-   * @param most the limit, in bytes
-   * @param former what gives way once it was kept for long enough
-   * @param clock says how long that was
+   * @param former gives way once it has been kept for long enough by {@code clock}
    */
-  StoreBudget(long most, FormerStores former, Clock clock) {
-    this.most = most;
+  StoreBudget(StoreLimits limits, FormerStores former, Clock clock) {
+    this.limits = limits;
     this.former = former;
     this.clock = clock;
   }
 
-  /** Takes {@code bytes} more, where there is room for them; else changes nothing. */
-  boolean tryTake(long bytes) {
-    if (bytes == 0 || taken.addAndGet(bytes) <= most) {
-      return true;
+  /**
+   * Takes room for an app's write.
+   *
+   * @param ownHistory how much of the history part the app has so far
+   * @throws StoreFullException if there is none; nothing is taken then
+   */
+  synchronized void takeForApp(long moreMain, long moreHistory, long ownHistory) {
+    if (moreHistory > 0 && ownHistory + moreHistory > historyShare(ownHistory)) {
+      throw StoreFullException.ofHistory();
     }
-    long freed = former.dropOldest(clock.millis());
-    while (freed > 0) {
-      if (taken.addAndGet(-freed) <= most) {
-        return true;
-      }
-      freed = former.dropOldest(clock.millis());
-    }
-    taken.addAndGet(-bytes);
-    return false;
+    require(() -> moreMain <= 0 || main + moreMain <= limits.maxStoreBytes());
+    take(moreMain, moreHistory);
   }
 
-  /** Counts a change that needs no room, or for which there is room. */
-  void add(long bytes) {
-    taken.addAndGet(bytes);
+  /**
+   * Takes room from any part, including the reserve.
+   *
+   * @throws StoreFullException if there is none; nothing is taken then
+   */
+  synchronized void take(long moreMain, long moreHistory) {
+    long more = moreMain + moreHistory;
+    require(() -> more <= 0 || main + history + more <= limits.maxTotalBytes());
+    add(moreMain, moreHistory);
   }
 
-  /** The limit. */
+  /**
+   * Returns how much of the history part an app may have that has {@code own} bytes of it: two
+   * thirds of what the other apps leave. So the app with the most history is refused first, and
+   * some room always remains for the others.
+   */
+  synchronized long historyShare(long own) {
+    return Math.max(0, limits.maxHistoryBytes() - (history - own)) / 3 * 2;
+  }
+
+  /** Counts a change of the main part that needs no room, or for which there is room. */
+  void add(long moreMain) {
+    add(moreMain, 0);
+  }
+
+  synchronized void add(long moreMain, long moreHistory) {
+    main += moreMain;
+    history += moreHistory;
+  }
+
+  synchronized long history() {
+    return history;
+  }
+
+  /** Returns the size of the main part. */
   long most() {
-    return most;
+    return limits.maxStoreBytes();
+  }
+
+  private void require(BooleanSupplier fits) {
+    while (!fits.getAsBoolean()) {
+      long freed = former.dropOldest(clock.millis());
+      if (freed == 0) {
+        throw StoreFullException.ofNode();
+      }
+      main -= freed;
+    }
   }
 }

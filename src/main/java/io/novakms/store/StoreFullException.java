@@ -9,6 +9,11 @@ import io.novakms.model.KmsException;
 public final class StoreFullException extends KmsException {
   private static final long serialVersionUID = 1L;
 
+  private static final String HISTORY_FULL =
+      "the history of this app is full: the cluster remembers each deleted or expired key for"
+          + " TOMBSTONE_RETENTION_MS, and for longer while a member is away. Deleting keys does not"
+          + " help. Create fewer new keys, or ask the operator to ";
+
   private final boolean ofApp;
 
   private StoreFullException(boolean ofApp, String message) {
@@ -25,6 +30,20 @@ public final class StoreFullException extends KmsException {
             + " bytes more for each, may take "
             + maxBytes
             + " bytes together; delete some, or write smaller ones");
+  }
+
+  /** The app's values fit its quota, but its history leaves no room for the write. */
+  static StoreFullException ofHistory() {
+    return new StoreFullException(true, HISTORY_FULL + "raise KMS_MAX_HISTORY_BYTES");
+  }
+
+  /** As {@link #ofHistory}, while the history must fit into the quota. */
+  static StoreFullException ofHistoryBesideOlderMember() {
+    return new StoreFullException(
+        true,
+        HISTORY_FULL
+            + "upgrade all nodes: KMS_MAX_HISTORY_BYTES has no effect"
+            + " while a member runs a release before 1.5.0");
   }
 
   /** The app has no room for a record that a member sends. */

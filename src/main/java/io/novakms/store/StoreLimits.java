@@ -1,5 +1,6 @@
 package io.novakms.store;
 
+import io.novakms.config.HeapShares;
 import io.novakms.config.KmsConfig;
 import io.novakms.model.AppId;
 import java.time.Duration;
@@ -8,8 +9,10 @@ import java.util.Map;
 /**
  * The limits of a store.
  *
- * @param maxAppBytes how much memory the records that one app writes may take together
- * @param maxStoreBytes how much memory all records of all apps may take together
+ * @param maxAppBytes the quota: how much memory the live values of one app may take
+ * @param maxStoreBytes how much memory all apps together may fill within their quotas
+ * @param maxHistoryBytes the further memory for history that does not fit into an app's quota
+ * @param reserveBytes the further memory that only records from other members may take
  * @param tombstoneRetention how long a deletion is remembered at least, and the end of a value that
  *     expired: no app can read it any more, but it still wins over the value that it replaced
  * @param exceptions the quotas that replace {@code maxAppBytes} for some apps
@@ -17,27 +20,40 @@ import java.util.Map;
 public record StoreLimits(
     long maxAppBytes,
     long maxStoreBytes,
+    long maxHistoryBytes,
+    long reserveBytes,
     Duration tombstoneRetention,
     Map<AppId, Long> exceptions) {
   /** Checks that no limit is negative. */
   public StoreLimits {
-    if (maxAppBytes < 0 || maxStoreBytes < 0 || tombstoneRetention.isNegative()) {
+    if (maxAppBytes < 0
+        || maxStoreBytes < 0
+        || maxHistoryBytes < 0
+        || reserveBytes < 0
+        || tombstoneRetention.isNegative()) {
       throw new IllegalArgumentException("a limit of the store must not be negative");
     }
     exceptions = Map.copyOf(exceptions);
   }
 
-  /** Creates limits under which all apps have the same quota. */
+  /** Creates limits with the same quota for all apps, and no memory beyond the store's. */
   public StoreLimits(long maxAppBytes, long maxStoreBytes, Duration tombstoneRetention) {
-    this(maxAppBytes, maxStoreBytes, tombstoneRetention, Map.of());
+    this(maxAppBytes, maxStoreBytes, 0, 0, tombstoneRetention, Map.of());
+  }
+
+  /** Returns these limits with further memory for history and for records from other members. */
+  StoreLimits withRoom(long history, long reserve) {
+    return new StoreLimits(
+        maxAppBytes, maxStoreBytes, history, reserve, tombstoneRetention, exceptions);
   }
 
   /** Returns these limits with other quotas, in bytes, for the apps in {@code quotas}. */
   public StoreLimits except(Map<AppId, Long> quotas) {
-    return new StoreLimits(maxAppBytes, maxStoreBytes, tombstoneRetention, quotas);
+    return new StoreLimits(
+        maxAppBytes, maxStoreBytes, maxHistoryBytes, reserveBytes, tombstoneRetention, quotas);
   }
 
-  /** Returns how many bytes the records that {@code app} writes may take together. */
+  /** Returns how many bytes the live values of {@code app} may take together. */
   public long quotaOf(AppId app) {
     return exceptions.getOrDefault(app, maxAppBytes);
   }
@@ -45,17 +61,29 @@ public record StoreLimits(
   /**
    * How much memory the records of one app may take when members send some of them: twice its
    * quota, since nodes that were cut off from each other took writes each, and no less than a
-   * quarter of the whole, since members that count in another way may have accepted more.
+   * quarter of the whole, since members that count in another way may have accepted more. The
+   * memory for history and the reserve come on top.
    */
   long maxReplicatedBytesOf(AppId app) {
     // A lower exception must not refuse what members without that exception have acknowledged.
     long quota = Math.max(maxAppBytes, quotaOf(app));
-    return Math.max(DataRecord.saturatedSum(quota, quota), maxStoreBytes / 4);
+    return plusRoom(Math.max(DataRecord.saturatedSum(quota, quota), maxStoreBytes / 4));
+  }
+
+  /** Returns how much memory all records may take, including those from other members. */
+  long maxTotalBytes() {
+    return plusRoom(maxStoreBytes);
+  }
+
+  private long plusRoom(long bytes) {
+    return DataRecord.saturatedSum(bytes, DataRecord.saturatedSum(maxHistoryBytes, reserveBytes));
   }
 
   /** The limits that {@code config} sets. */
   public static StoreLimits of(KmsConfig.Store config) {
-    return new StoreLimits(
-        config.maxAppBytes(), config.maxStoreBytes(), config.tombstoneRetention());
+    long store = config.maxStoreBytes();
+    long history = config.maxHistoryBytes();
+    return new StoreLimits(config.maxAppBytes(), store, config.tombstoneRetention())
+        .withRoom(history, HeapShares.ofThisProcess().ofReserve(store, history));
   }
 }

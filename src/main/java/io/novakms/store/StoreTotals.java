@@ -84,9 +84,14 @@ public final class StoreTotals {
     return sum(tombstones);
   }
 
-  /** Bytes that all records take in memory, as they count against the quotas. */
+  /** Bytes that all records take in memory. */
   public long bytes() {
     return sum(bytes);
+  }
+
+  /** Returns the part of {@link #bytes} that is history beyond the apps' quotas. */
+  public long historyBytes() {
+    return budget.history();
   }
 
   /** All records that are held: expired values and deletions, too. */

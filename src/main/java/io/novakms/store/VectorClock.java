@@ -2,6 +2,7 @@ package io.novakms.store;
 
 import io.novakms.model.Wallet;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -31,6 +32,12 @@ public final class VectorClock {
 
   /** The clock that has seen nothing. */
   public static final VectorClock EMPTY = new VectorClock(NodeSet.NONE, new long[0]);
+
+  /** How long after its last write of a key a node's entry may be {@linkplain #trimmed dropped}. */
+  private static final long RECENT_MS = Duration.ofHours(1).toMillis();
+
+  /** Smaller counters are not times: legacy members count their writes from 1. */
+  private static final long EARLIEST_TIME_MS = 1_000_000_000_000L;
 
   /** How one clock compares with another. */
   public enum Order {
@@ -96,7 +103,8 @@ public final class VectorClock {
   }
 
   /**
-   * This clock with the counter of {@code node} raised by at least one, and to {@code atLeast}.
+   * This clock with the counter of {@code node} raised by at least one, and to {@code atLeast},
+   * which is the time of the write. The result is {@linkplain #trimmed trimmed}.
    *
    * <p>At the end of what is representable, a counter at {@link Long#MAX_VALUE} or a new entry that
    * is smaller than those of a clock of {@link #MAX_ENTRIES}, the clock stays as it is instead of
@@ -108,15 +116,35 @@ public final class VectorClock {
     if (index >= 0) {
       long old = counters[index];
       long[] raised = counters.clone();
-      raised[index] = old == Long.MAX_VALUE ? old : Math.max(old + 1, atLeast);
-      return new VectorClock(nodes, raised);
+      raised[index] = Math.max(old + 1, atLeast);
+      return old == Long.MAX_VALUE ? this : new VectorClock(nodes, raised).trimmed(atLeast);
     }
     int at = -index - 1;
     long[] raised = new long[counters.length + 1];
     System.arraycopy(counters, 0, raised, 0, at);
     raised[at] = Math.max(1, atLeast);
     System.arraycopy(counters, at, raised, at + 1, counters.length - at);
-    return cut(nodes.with(at, node), raised);
+    return cut(nodes.with(at, node), raised).trimmed(atLeast);
+  }
+
+  /**
+   * Returns this clock without the nodes that last wrote more than an hour before {@code timeMs},
+   * except for the latest {@link RecordCost#FREE_NODES}. Otherwise a key that is rewritten would
+   * gain an entry for each wallet that the cluster ever had. It is safe for the same reason as
+   * {@link #MAX_ENTRIES}.
+   */
+  VectorClock trimmed(long timeMs) {
+    if (counters.length <= RecordCost.FREE_NODES) {
+      return this;
+    }
+    long[] sorted = counters.clone();
+    Arrays.sort(sorted);
+    long oldest = Math.min(timeMs - RECENT_MS, sorted[sorted.length - RecordCost.FREE_NODES]);
+    int[] kept =
+        IntStream.range(0, counters.length)
+            .filter(i -> counters[i] >= oldest || counters[i] < EARLIEST_TIME_MS)
+            .toArray();
+    return kept.length == counters.length ? this : select(nodes, counters, kept);
   }
 
   /** How this clock compares with {@code other}. */
@@ -167,6 +195,10 @@ public final class VectorClock {
             .mapToInt(Integer::intValue)
             .sorted()
             .toArray();
+    return select(nodes, counters, kept);
+  }
+
+  private static VectorClock select(NodeSet nodes, long[] counters, int[] kept) {
     NodeSet most = NodeSet.of(Arrays.stream(kept).mapToObj(nodes::get).toList());
     return new VectorClock(most, Arrays.stream(kept).mapToLong(i -> counters[i]).toArray());
   }

@@ -101,6 +101,7 @@ class KmsConfigLoaderTest {
             new KmsConfig.Store(
                 10_485_760,
                 HeapShares.ofThisProcess().ofStore(),
+                HeapShares.ofThisProcess().ofStore() / 4,
                 1_048_576,
                 Duration.ofDays(1),
                 Duration.ofSeconds(30)));
@@ -177,6 +178,7 @@ class KmsConfigLoaderTest {
             "KMS_OPEN_WITHOUT_SNAPSHOT", "true",
             "MAX_APP_STORAGE_BYTES", "100000",
             "KMS_MAX_STORE_BYTES", "200000",
+            "KMS_MAX_HISTORY_BYTES", "70000",
             "MAX_KV_VALUE_SIZE_BYTES", "1000",
             "TOMBSTONE_RETENTION_MS", "30000",
             "MAX_CLOCK_SKEW_MS", "0",
@@ -260,7 +262,8 @@ class KmsConfigLoaderTest {
                 new KmsConfig.Writes(
                     WriteConcern.ALL, Duration.ofMillis(1234), List.of("once/", "lock")),
                 new KmsConfig.Sync(Duration.ofSeconds(14), 15, 1_000_000, true),
-                new KmsConfig.Store(100_000, 200_000, 1000, Duration.ofSeconds(30), Duration.ZERO),
+                new KmsConfig.Store(
+                    100_000, 200_000, 70_000, 1000, Duration.ofSeconds(30), Duration.ZERO),
                 new KmsConfig.Auth(
                     Duration.ofSeconds(16),
                     17,

@@ -40,6 +40,7 @@ class SavedSettingsTest {
           Map.entry("HTTPS_PROXY", "http://proxy.example:3128"),
           Map.entry("NO_PROXY", "10.0.0.0/8,.svc.cluster.local"),
           Map.entry("KMS_MAX_STORE_BYTES", "209158144"),
+          Map.entry("KMS_MAX_HISTORY_BYTES", "52289536"),
           Map.entry("KMS_BACKUP_OPERATORS", "0x" + "ab".repeat(20) + ",0x" + "cd".repeat(20)),
           Map.entry("KMS_OPERATORS", "0x" + "ab".repeat(20) + ",0x" + "cd".repeat(20)),
           Map.entry("KMS_TRUSTED_PROXIES", "127.0.0.1,::1"),

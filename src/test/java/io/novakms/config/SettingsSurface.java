@@ -10,7 +10,7 @@ public final class SettingsSurface {
 
   private static final String DEFAULT = " (default)";
   private static final Set<String> OF_THE_HEAP =
-      Set.of("KMS_MAX_STORE_BYTES", "KMS_REQUEST_MEMORY_BYTES");
+      Set.of("KMS_MAX_STORE_BYTES", "KMS_MAX_HISTORY_BYTES", "KMS_REQUEST_MEMORY_BYTES");
 
   private SettingsSurface() {}
 

@@ -249,6 +249,7 @@ class PrometheusRouteTest extends ServedNode {
     app.call("DELETE", TestApp.DATA, TestApp.object().put("key", "b"));
     Exposition some = scrape();
     app.call("PUT", TestApp.DATA, TestApp.value("c", new byte[900]));
+    app.call("PUT", TestApp.DATA, TestApp.value("d", new byte[1]));
     Exposition full = scrape();
 
     assertThat(some.value("nova_kms_store_values")).isEqualTo(1);
@@ -260,6 +261,8 @@ class PrometheusRouteTest extends ServedNode {
     assertThat(full.value("nova_kms_store_app_limit_bytes")).isEqualTo(2000);
     assertThat(full.value("nova_kms_store_limit_bytes"))
         .isEqualTo(node.config.store().maxStoreBytes());
+    assertThat(full.value("nova_kms_store_history_bytes"))
+        .isEqualTo(full.value("nova_kms_store_bytes") - 2000);
     assertThat(full.value("nova_kms_store_set_aside_bytes")).isZero();
     assertThat(full.value("nova_kms_store_set_aside_secrets")).isZero();
     assertThat(full.value("nova_kms_store_bytes")).isEqualTo(StoreStats.of(node.store).bytes());

@@ -579,7 +579,7 @@ final class Cluster {
    * journal gives back is taken whatever room there is.
    */
   private void quota(AppId app, Machine machine) {
-    long bytes = machine.isRunning() ? StoreStats.of(machine.node().store(), app).bytes() : 0;
+    long bytes = machine.isRunning() ? StoreStats.liveBytes(machine.node().store(), app) : 0;
     if (machines.size() == 1
         && legacy.isEmpty()
         && machine.incarnations() == 1

@@ -45,6 +45,12 @@ final class SparseDisk implements Disk {
     long durableLength;
   }
 
+  /** Returns about how much heap the pages of the files take, with their entries in the maps. */
+  long heapBytes() {
+    return (PAGE + 72L)
+        * names.values().stream().mapToLong(file -> file.seen.size() + file.durable.size()).sum();
+  }
+
   /** Replaces all files with copies of those on {@code other}, as someone with access could. */
   void overwriteWith(SparseDisk other) {
     names.clear();

@@ -38,6 +38,15 @@ class AccountingPropertiesTest {
       assertThat(store.totals().namespaces()).isEqualTo(recount.namespaces());
       assertThat(store.totals().tombstones()).isEqualTo(recount.tombstones());
       assertThat(store.totals().bytes()).isEqualTo(recount.bytes());
+      AppStorage storage = store.stored.storage(APP);
+      assertThat(storage.values()).isEqualTo(recount.keys());
+      assertThat(storage.liveBytes())
+          .isEqualTo(
+              store.keys(APP).stream()
+                  .mapToLong(key -> store.get(APP, key).orElseThrow().chargedBytes())
+                  .sum());
+      assertThat(store.totals().historyBytes())
+          .isEqualTo(Math.min(storage.historyBytes(), Math.max(0, storage.bytes() - MAX)));
     }
   }
 
@@ -59,12 +68,13 @@ class AccountingPropertiesTest {
 
   private static void put(Call call, DataStore store) {
     StoreStats before = StoreStats.of(store, APP);
+    long counted = store.stored.storage(APP).bytes();
     List<Change> changes = Samples.changes(store);
     try {
       store.put(APP, call.key, new byte[call.length], call.number % 3 == 0 ? call.number : 0);
       // Above the quota a value can be replaced by one that is a little longer.
-      long most = before.bytes() > MAX ? before.bytes() + RecordCost.BASE_BYTES : MAX;
-      assertThat(StoreStats.of(store, APP).bytes()).isLessThanOrEqualTo(most);
+      long most = counted > MAX ? counted + RecordCost.BASE_BYTES : MAX;
+      assertThat(store.stored.storage(APP).bytes()).isLessThanOrEqualTo(most);
     } catch (KmsException e) {
       assertThat(e.kind()).isEqualTo(KmsException.Kind.STORAGE_FULL);
       assertThat(StoreStats.of(store, APP).keys()).isEqualTo(before.keys());

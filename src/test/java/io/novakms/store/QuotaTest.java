@@ -156,12 +156,14 @@ class QuotaTest {
   }
 
   @Test
-  void expiredValuesMakeRoomOnceEveryMemberHasThem() {
+  void expiredValuesMakeRoomOnceEveryMemberHasThemAndNoneCompares() {
     two.put(APP, "a", new byte[49], 10);
     two.put(APP, "b", new byte[48], 20);
     two.feed().acknowledged(1);
     assertFull(() -> two.put(APP, "c", new byte[20], 0));
     time.advance(11);
+    assertFull(() -> two.put(APP, "c", new byte[20], 0));
+    two.feed().compared(Long.MAX_VALUE);
     two.put(APP, "c", new byte[20], 0);
     assertThat(two.keys(APP)).containsExactly("b", "c");
     assertThat(StoreStats.of(two, APP).bytes()).isEqualTo(49 + 21 + 2 * BASE);
@@ -169,6 +171,7 @@ class QuotaTest {
 
   @Test
   void expiredValueThatAMemberMayLackStays() {
+    two.feed().compared(Long.MAX_VALUE);
     DataRecord expired = two.put(APP, "a", new byte[49], 10);
     two.put(APP, "b", new byte[48], 0);
     time.advance(2 * Samples.DAY_MS);

@@ -29,13 +29,19 @@ public record StoreStats(long namespaces, long keys, long tombstones, long bytes
     return namespace == null ? EMPTY : of(store, app, namespace);
   }
 
+  /** Returns the memory of the live values of {@code app}, as the store last counted it. */
+  public static long liveBytes(DataStore store, AppId app) {
+    Namespace namespace = store.stored.namespaces.get(app);
+    return namespace == null ? 0 : namespace.usage.held.live();
+  }
+
   private static StoreStats of(DataStore store, AppId app, Namespace namespace) {
     Stream<DataRecord> held = namespace.entries.values().stream().map(entry -> entry.record);
     return new StoreStats(
         namespace.entries.isEmpty() ? 0 : 1,
         store.keys(app).size(),
         held.filter(DataRecord::isTombstone).count(),
-        namespace.usage.bytes());
+        namespace.usage.held.memory());
   }
 
   private StoreStats plus(StoreStats other) {

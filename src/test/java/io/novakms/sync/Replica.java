@@ -68,7 +68,7 @@ public final class Replica implements FakeNetwork.Host {
   public static final Duration SKEW = Duration.ofSeconds(30);
   public static final KmsConfig.Sync SETTINGS = settings(500, 50L << 20);
   public static final KmsConfig.Store LIMITS =
-      new KmsConfig.Store(1L << 24, 1L << 30, 1 << 20, Duration.ofDays(1), SKEW);
+      new KmsConfig.Store(1L << 24, 1L << 30, 0, 1 << 20, Duration.ofDays(1), SKEW);
 
   /** A registry that has every app. */
   public static final RecordIntake.Apps ALL_APPS =

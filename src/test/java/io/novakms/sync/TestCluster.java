@@ -89,6 +89,7 @@ public final class TestCluster {
         new KmsConfig.Store(
             Replica.LIMITS.maxAppBytes(),
             Replica.LIMITS.maxStoreBytes(),
+            Replica.LIMITS.maxHistoryBytes(),
             maxValueBytes,
             Replica.LIMITS.tombstoneRetention(),
             Replica.LIMITS.maxClockSkew());

@@ -54,7 +54,8 @@ public final class FormerNode {
   private static final BatchLimit ALL =
       new BatchLimit(Integer.MAX_VALUE, Long.MAX_VALUE, record -> 0);
   private static final KmsConfig.Store LIMITS =
-      new KmsConfig.Store(1L << 24, 1L << 30, 1 << 20, Duration.ofDays(1), Duration.ofSeconds(30));
+      new KmsConfig.Store(
+          1L << 24, 1L << 30, 0, 1 << 20, Duration.ofDays(1), Duration.ofSeconds(30));
 
   private final Wallet wallet;
   private final VerifiedSecret secret;

@@ -14,6 +14,8 @@ final class PeerRepair {
   private boolean isInSync;
   private long inSyncAt;
   private long deliveredTo = ChangeFeed.START;
+  private long exchangedTo = ChangeFeed.START;
+  private long deliveredAtStart = ChangeFeed.START;
 
   /** The session under way; null where there is none. */
   RepairSession session;
@@ -21,9 +23,18 @@ final class PeerRepair {
   /** When that began. */
   long begun;
 
+  /** Whether the peer's latest known status lacks the extension {@code history}. */
+  boolean isOlder;
+
   /** A peer that is due now. */
   PeerRepair(long now) {
     this.due = now;
+  }
+
+  void begin(RepairSession started, long now) {
+    session = started;
+    begun = now;
+    deliveredAtStart = deliveredTo;
   }
 
   boolean isDue(long now) {
@@ -45,6 +56,9 @@ final class PeerRepair {
   void equalAt(long head, boolean isCaughtUp, long now, long next) {
     inSync(isCaughtUp, now);
     deliveredTo = Math.max(deliveredTo, head);
+    if (isCaughtUp) {
+      exchangedTo = Math.max(exchangedTo, head);
+    }
     isDiffering = false;
     due = next;
   }
@@ -55,6 +69,9 @@ final class PeerRepair {
     isDiffering = result.buckets() > 0;
     inSync(result.isComplete() && result.isCaughtUp(), begun);
     due = next;
+    if (isInSync) {
+      exchangedTo = Math.max(exchangedTo, result.isEqual() ? head : deliveredAtStart);
+    }
     if (result.isDelivered()) {
       deliveredTo = Math.max(deliveredTo, head);
     }
@@ -69,6 +86,11 @@ final class PeerRepair {
   /** Up to where in the feed of this node the peer is known to have everything. */
   long deliveredTo() {
     return deliveredTo;
+  }
+
+  /** Returns this peer's position for {@link ChangeFeed#exchanged}. */
+  long exchangedTo() {
+    return exchangedTo;
   }
 
   private void inSync(boolean is, long when) {

@@ -95,6 +95,8 @@ public final class Repair {
       }
     }
     feed.compared(comparedTo(members));
+    feed.exchanged(exchangedTo(members));
+    feed.olderMember(peers.values().stream().anyMatch(peer -> peer.isOlder));
   }
 
   /**
@@ -170,7 +172,10 @@ public final class Repair {
     peers.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
     for (Peer peer : members.peers()) {
       if (canCompareWith(peer)) {
-        peers.computeIfAbsent(peer.wallet(), wallet -> new PeerRepair(now));
+        PeerRepair state = peers.computeIfAbsent(peer.wallet(), wallet -> new PeerRepair(now));
+        status(peer)
+            .ifPresent(
+                known -> state.isOlder = !known.protocol().contains(SyncExtensions.SIGNED_REMOVAL));
       }
     }
     peers.values().stream()
@@ -202,6 +207,18 @@ public final class Repair {
         .orElse(Long.MAX_VALUE);
   }
 
+  /** Stays at the start if there is no other member, or one that cannot be compared with. */
+  private long exchangedTo(PeerSet members) {
+    if (!members.unknown().isEmpty()) {
+      return ChangeFeed.START;
+    }
+    return members.peers().stream()
+        .map(peer -> peers.get(peer.wallet()))
+        .mapToLong(state -> state == null ? ChangeFeed.START : state.exchangedTo())
+        .min()
+        .orElse(ChangeFeed.START);
+  }
+
   private long deliveredTo(Wallet peer) {
     PeerRepair state = peers.get(peer);
     return state == null ? ChangeFeed.START : state.deliveredTo();
@@ -229,8 +246,7 @@ public final class Repair {
   private void start(VerifiedSecret secret, Peer peer, PeerRepair state, long now) {
     RepairSession session = new RepairSession(context, received, peer, secret);
     long head = feed.head();
-    state.session = session;
-    state.begun = now;
+    state.begin(session, now);
     session
         .run()
         .whenComplete((result, failure) -> ended(peer.wallet(), session, head, result, failure));

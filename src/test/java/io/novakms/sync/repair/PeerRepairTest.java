@@ -28,6 +28,16 @@ class PeerRepairTest {
   }
 
   @Test
+  void recordsAreExchangedOnlyByACompleteComparisonAfterTheirDelivery() {
+    for (boolean isComplete : List.of(true, false, true)) {
+      assertThat(peer.exchangedTo()).isEqualTo(ChangeFeed.START);
+      peer.begin(null, NOW);
+      peer.ended(new RepairSession.Result(false, isComplete, true, 1, true), 7, LATER);
+    }
+    assertThat(peer.exchangedTo()).isEqualTo(7);
+  }
+
+  @Test
   void waitsAfterFailuresDoubleUpToAnInterval() {
     assertThat(peer.failed(NOW, INTERVAL)).as("the first in a row").isTrue();
     assertDueAfter(Duration.ofSeconds(5));
