@@ -1136,12 +1136,14 @@ paths:
         the master secret
       description: >-
         In the envelope of the request: `DeltaRequest` or `SnapshotRequest` or `SnapshotPageRequest`
-        or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimPageRequest` or
+        or `RepairRequest` or `LookupRequest` or `ClaimRequest` or `ClaimBatchRequest` or
+        `ClaimPageRequest` or
         `MembershipRequest` or `RotationRequest` or `OutageRequest` or `CallersRequest` or
         `OriginRequest` or
         `MasterSecretRequest`.
         In that of the answer: `DeltaResponse` or `SnapshotResponse` or
         `SnapshotPageResponse` or `RepairResponse` or `LookupResponse` or `ClaimResponse` or
+        `ClaimBatchResponse` or
         `ClaimPageResponse` or `MembershipResponse` or `RotationResponse` or `OutageResponse` or
         `CallersResponse` or `OriginResponse` or `MasterSecretResponse`.
       security: [{x-kms-signature: [], x-kms-nonce: [], x-kms-timestamp: []}]
@@ -1175,6 +1177,7 @@ paths:
                 - {$ref: "#/components/schemas/RepairRequest"}
                 - {$ref: "#/components/schemas/LookupRequest"}
                 - {$ref: "#/components/schemas/ClaimRequest"}
+                - {$ref: "#/components/schemas/ClaimBatchRequest"}
                 - {$ref: "#/components/schemas/ClaimPageRequest"}
                 - {$ref: "#/components/schemas/MembershipRequest"}
                 - {$ref: "#/components/schemas/RotationRequest"}
@@ -1197,6 +1200,7 @@ paths:
                   - {$ref: "#/components/schemas/RepairResponse"}
                   - {$ref: "#/components/schemas/LookupResponse"}
                   - {$ref: "#/components/schemas/ClaimResponse"}
+                  - {$ref: "#/components/schemas/ClaimBatchResponse"}
                   - {$ref: "#/components/schemas/ClaimPageResponse"}
                   - {$ref: "#/components/schemas/MembershipResponse"}
                   - {$ref: "#/components/schemas/RotationResponse"}
@@ -1794,6 +1798,63 @@ components:
         used: {$ref: "#/components/schemas/Amount", description: The charges that still count}
         remaining: {$ref: "#/components/schemas/Amount", description: What can be charged now}
 
+    ClaimBatchRequest:
+      description: >-
+        Several claims and proposals in one message, each with the effect of a request of its own.
+        It goes only to nodes that list `claim_batch`.
+      type: object
+      required: [type, life, lives, claims]
+      properties:
+        type: {description: "`claim_batch`", type: string, const: claim_batch}
+        life: {description: The sender's incarnation, type: integer, format: int64, minimum: 1}
+        lives:
+          description: The latest incarnation of each member that it knows of
+          $ref: "#/components/schemas/CountersByWallet"
+        claims:
+          description: >-
+            The fields of each `ClaimRequest`, apart from those that this message states for all
+          type: array
+          minItems: 1
+          maxItems: 256
+          items: {type: object, additionalProperties: true}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        bound:
+          $ref: "#/components/schemas/BoundRequest"
+          description: What the message belongs to.
+    ClaimBatchResponse:
+      description: >-
+        The results of the first entries of a `claim_batch`, in their order. The sender repeats the
+        other entries.
+      type: object
+      required: [status, life, lives, results]
+      properties:
+        status: {description: "`ok`", type: string, const: ok}
+        life: {description: The incarnation of this node, type: integer, format: int64, minimum: 1}
+        lives:
+          description: The latest incarnation of each member that it knows of
+          $ref: "#/components/schemas/CountersByWallet"
+        results:
+          description: >-
+            The fields of each `ClaimResponse`, apart from those that this message states for all.
+            An empty object stands for an entry that failed
+          type: array
+          minItems: 1
+          items: {type: object, additionalProperties: true}
+        process: {$ref: "#/components/schemas/ProcessStatement", description: The sender}
+        membership_digest:
+          $ref: "#/components/schemas/MembershipDigest"
+          description: Identifies the sender's memberships
+        memberships:
+          $ref: "#/components/schemas/MembershipLog"
+          description: The memberships that the sender knows of
+        without_claims:
+          $ref: "#/components/schemas/MembersWithoutClaims"
+          description: Members that take no part in conditional writes
+        bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
+        holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
     ClaimPageRequest:
       description: >-
         Asks for a page of what a node keeps for claims. Only towards a node that names `claims`

@@ -51,17 +51,22 @@ public record ClaimRequest(
    */
   public static ClaimRequest of(JsonNode body, Wallet caller) {
     try {
-      return new ClaimRequest(
-          view(body, caller),
-          RecordKey.of(body),
-          Optional.ofNullable(body.path(PROMISE).textValue()).map(Ballot::parse),
-          List.of(ACCEPT, LEDGER_ACCEPT).contains(SyncJson.type(body))
-              ? Optional.of(ProposalData.of(body))
-              : Optional.empty(),
-          WriteName.of(body));
+      return read(body, view(body, caller));
     } catch (IllegalArgumentException e) {
       throw new KmsException(Kind.BAD_REQUEST, "the claim is malformed", e);
     }
+  }
+
+  /** Reads all fields but the view, and throws IllegalArgumentException if one is malformed. */
+  static ClaimRequest read(JsonNode body, IncarnationView view) {
+    return new ClaimRequest(
+        view,
+        RecordKey.of(body),
+        Optional.ofNullable(body.path(PROMISE).textValue()).map(Ballot::parse),
+        List.of(ACCEPT, LEDGER_ACCEPT).contains(SyncJson.type(body))
+            ? Optional.of(ProposalData.of(body))
+            : Optional.empty(),
+        WriteName.of(body));
   }
 
   static IncarnationView view(JsonNode body, Wallet member) {
@@ -78,8 +83,14 @@ public record ClaimRequest(
 
   /** The request as it goes into the envelope. */
   public ObjectNode toJson() {
-    ObjectNode body = SyncJson.request(type(), Optional.empty());
+    ObjectNode body = toEntry();
     IncarnationViewJson.write(body, view);
+    return body;
+  }
+
+  /** Returns the request without its view, as an entry of a {@link ClaimBatch}. */
+  public ObjectNode toEntry() {
+    ObjectNode body = SyncJson.request(type(), Optional.empty());
     recordKey.writeTo(body);
     ballot.ifPresent(one -> body.put(PROMISE, one.toString()));
     proposal.ifPresent(one -> one.writeTo(body));

@@ -1,6 +1,7 @@
 package io.novakms.message;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.Wallet;
 import io.novakms.quorum.IncarnationView;
@@ -54,22 +55,33 @@ public record ClaimResponse(
   public static ClaimResponse of(JsonNode answer, Wallet peer) {
     SyncJson.requireOk(answer, "its response does not state its promise");
     try {
-      return new ClaimResponse(
-          ClaimRequest.view(answer, peer),
-          Verdict.valueOf(answer.path(VERDICT).asText()),
-          answer.path(LATEST).asLong(),
-          Optional.of(answer.path(RECORD)).filter(JsonNode::isObject),
-          Optional.of(answer.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
-          WriteTrace.of(answer));
+      return read(answer, ClaimRequest.view(answer, peer));
     } catch (IllegalArgumentException e) {
       throw new NotAcknowledgedException("its answer to a claim is malformed");
     }
+  }
+
+  /** Reads all fields but the view, and throws IllegalArgumentException if one is malformed. */
+  static ClaimResponse read(JsonNode answer, IncarnationView view) {
+    return new ClaimResponse(
+        view,
+        Verdict.valueOf(answer.path(VERDICT).asText()),
+        answer.path(LATEST).asLong(),
+        Optional.of(answer.path(RECORD)).filter(JsonNode::isObject),
+        Optional.of(answer.path(ACCEPTED)).filter(JsonNode::isObject).map(ProposalData::of),
+        WriteTrace.of(answer));
   }
 
   /** The answer as it goes into the envelope. */
   public ObjectNode toJson() {
     ObjectNode json = SyncJson.ok();
     IncarnationViewJson.write(json, view);
+    return json.setAll(toEntry());
+  }
+
+  /** Returns the response without its view, as an entry of a {@link ClaimBatch}. */
+  public ObjectNode toEntry() {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put(VERDICT, verdict.name()).put(LATEST, latestMs);
     record.ifPresent(one -> json.set(RECORD, one));
     accepted.ifPresent(one -> one.writeTo(json.putObject(ACCEPTED)));

@@ -1,10 +1,12 @@
 package io.novakms.sync;
 
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,21 +32,26 @@ public interface ClaimedKeys {
    * consistent read or conditional write can have seen it yet.
    *
    * @param blind other members that have not shown the write to a claim, and hold a later record
-   * @return the write with its new time; empty if only {@link #settle} can take it further
+   * @return the write with its new time; empty if only {@link #settleAll} can take it further
    */
   Optional<DataRecord> restamp(AppId app, DataRecord write, long timeMs, Set<Wallet> blind);
 
   /**
-   * Takes a plain write further that too few members count, and waits until it is in as many stores
-   * as {@code concern} demands, like one that met no promise.
+   * Decides plain writes that too few members count, and waits until each is in as many stores as
+   * its concern demands. The writes share their messages.
+   *
+   * @return the result of each write, in the same order. It fails with UNAVAILABLE if the write is
+   *     not decided in time, or another write took its place: it may survive
+   */
+  List<Attempt<Settled>> settleAll(List<Unsettled> writes);
+
+  /**
+   * A plain write that a claim has to decide.
    *
    * @param earlier the names under which a retry may have taken effect before a rotation
-   * @param concern a majority at least
-   * @return the record as it is now, and how many members have it
-   * @throws io.novakms.model.KmsException UNAVAILABLE where that is not decided in time, or another
-   *     write took its place: it may survive
+   * @param concern at least a majority
    */
-  Settled settle(AppId app, DataRecord record, EarlierSeals earlier, WriteConcern concern);
+  record Unsettled(AppId app, DataRecord record, EarlierSeals earlier, WriteConcern concern) {}
 
   /**
    * A plain write that was decided.

@@ -1,7 +1,9 @@
 package io.novakms.sync;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.store.BatchLimit;
 import io.novakms.store.DataRecord;
+import java.util.Map;
 
 /**
  * The lengths of {@code /sync} bodies. Legacy nodes have the same limit, so what is sent stays
@@ -35,6 +37,11 @@ public final class Payload {
 
   private static final int ESCAPED = 6;
 
+  /** Two quotes or brackets, and a separator. */
+  private static final int PUNCTUATION_BYTES = 3;
+
+  private static final int LONG_DIGITS = 20;
+
   private Payload() {}
 
   /** How many bytes of records fit into a body whose envelope has {@code maxPayloadBytes}. */
@@ -67,7 +74,27 @@ public final class Payload {
 
   /** A limit for one batch or page. */
   public static BatchLimit batch(int records, long maxPayloadBytes) {
-    return new BatchLimit(records, Math.min(BATCH_BYTES, room(maxPayloadBytes)), Payload::maxBytes);
+    return new BatchLimit(records, batchBytes(maxPayloadBytes), Payload::maxBytes);
+  }
+
+  /** Returns how many bytes the entries of one batch or page may take together. */
+  public static long batchBytes(long maxPayloadBytes) {
+    return Math.min(BATCH_BYTES, room(maxPayloadBytes));
+  }
+
+  /** Returns an upper bound of the bytes that {@code json} takes in a body. */
+  public static long jsonBytes(JsonNode json) {
+    if (json.isValueNode()) {
+      return PUNCTUATION_BYTES + (json.isTextual() ? quotedBytes(json.textValue()) : LONG_DIGITS);
+    }
+    long bytes = PUNCTUATION_BYTES;
+    for (Map.Entry<String, JsonNode> field : json.properties()) {
+      bytes += PUNCTUATION_BYTES + quotedBytes(field.getKey());
+    }
+    for (JsonNode value : json) {
+      bytes += jsonBytes(value);
+    }
+    return bytes;
   }
 
   /** What {@code record} takes in a body, in bytes; rather a little more. */

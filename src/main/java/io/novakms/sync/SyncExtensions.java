@@ -2,6 +2,7 @@ package io.novakms.sync;
 
 import io.novakms.handover.Handovers;
 import io.novakms.message.CallerList;
+import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
 import io.novakms.message.LedgerJson;
@@ -82,7 +83,8 @@ public final class SyncExtensions {
           LedgerJson.EXTENSION,
           CallerList.EXTENSION,
           OriginRequest.TYPE,
-          SIGNED_REMOVAL);
+          SIGNED_REMOVAL,
+          ClaimBatch.TYPE);
 
   /**
    * Whether a node that names {@code protocol} is a legacy one: it can't be asked for what it

@@ -50,6 +50,7 @@ final class Machine implements Network.Host {
   private Map<String, DataRecord> journalled = Map.of();
 
   private boolean isEarlier;
+  private boolean takesClaimBatches = true;
   private int openedIn;
   private TeeKeys keys;
   private Consumer<Machine> onTaken = machine -> {};
@@ -119,6 +120,15 @@ final class Machine implements Network.Host {
   /** Returns {@code tee} as {@link #equipWith} adapts it. */
   SimulatedTee equip(SimulatedTee tee) {
     return equipment.apply(tee);
+  }
+
+  /** From its next process on it takes each claim in a message of its own, like release 1.4.0. */
+  void refuseClaimBatches() {
+    takesClaimBatches = false;
+  }
+
+  boolean takesClaimBatches() {
+    return takesClaimBatches;
   }
 
   boolean isEarlier() {
@@ -392,7 +402,7 @@ final class Machine implements Network.Host {
     if (isEarlier) {
       given = EarlierProtocol.earlier(request, given);
     }
-    answer.accept(given);
+    answer.accept(takesClaimBatches ? given : WithoutClaimBatches.inStatus(request, given));
     if (given.status() == 200 && request.body().isPresent()) {
       onTaken.accept(this);
     }

@@ -85,6 +85,9 @@ final class SimulatedWorld implements World {
 
   @Override
   public Substitutes substitutes() {
+    if (!machine.takesClaimBatches()) {
+      return new WithoutClaimBatches();
+    }
     return machine.isEarlier() ? new WithoutMemberships() : Substitutes.NONE;
   }
 

@@ -68,7 +68,7 @@ public class AppData {
     this.values = values;
     this.writes = writes;
     this.maxResponseBytes = config.http().exchange().maxResponseBytes();
-    this.steps = new DataSteps(writes, absent, config.writes().timeout());
+    this.steps = new DataSteps(writes, claims, absent, config.writes().timeout());
     this.lists = new KeyLists(store, repair, maxResponseBytes);
     this.conditional = new ConditionalData(claims, catchUp, values, config.writes());
     this.maxValueBytes = config.store().maxValueBytes();
@@ -161,7 +161,11 @@ public class AppData {
     Optional<Stamping> plain = plainStamping(request, attempt, write.writeConcern());
     return plain.isPresent() && !conditional.isWrittenOnce(write.key())
         ? put(request, write, sealed, plain.get())
-        : new DataStep.Alone(() -> Json.tree(conditional.write(request, write, sealed)));
+        : conditional.write(request, write, sealed, heldBytes(request, write.key()));
+  }
+
+  private int heldBytes(AuthenticatedRequest<AppCaller> request, String key) {
+    return stored(request).record(app(request), key).map(DataRecord::ciphertextBytes).orElse(0);
   }
 
   /** Returns how to stamp {@code attempt} as a plain write; empty if a claim must decide it. */
@@ -223,12 +227,15 @@ public class AppData {
     Optional<Stamping> plain =
         plainStamping(request, WriteAttempt.of(deletion), deletion.writeConcern());
     if (plain.isEmpty()) {
-      return new DataStep.Alone(
-          () ->
+      return new DataStep.Claim(
+          conditional.deletion(request, deletion),
+          heldBytes(request, deletion.key()),
+          outcome ->
               deleted(
                   request,
                   deletion,
-                  conditional.delete(request, deletion).orElseThrow(AppData::noValue)));
+                  ConditionalData.deleted(deletion.conditions(), outcome)
+                      .orElseThrow(AppData::noValue)));
     }
     return deleteHere(
         request,

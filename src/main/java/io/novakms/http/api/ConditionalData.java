@@ -4,8 +4,8 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StoredValues;
 import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.message.ConflictException;
+import io.novakms.http.message.Json;
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.Majority;
 import io.novakms.model.WriteConcern;
 import io.novakms.quorum.CatchUp;
@@ -83,14 +83,33 @@ final class ConditionalData {
   }
 
   /**
-   * Writes {@code write}, whose value is {@code sealed}.
+   * Returns the step that writes {@code write}, whose value is {@code sealed}. The step fails as
+   * {@link ConditionalWrites#write} does, and with a {@link ConflictException} if the condition
+   * does not hold or a write-once key has another value.
    *
-   * @throws ConflictException where its condition does not hold, or it is to be written once and
-   *     there is another value
-   * @throws KmsException as {@link ConditionalWrites#write}
+   * @param heldBytes the size of the key's present record
    */
-  DataWriteResponse write(
-      AuthenticatedRequest<AppCaller> request, DataWriteRequest write, byte[] sealed) {
+  DataStep write(
+      AuthenticatedRequest<AppCaller> request,
+      DataWriteRequest write,
+      byte[] sealed,
+      int heldBytes) {
+    if (RuntimeWallet.privateKeyOf(write.key()).isEmpty()) {
+      return claim(request, write, sealed, heldBytes);
+    }
+    // A wallet's address depends on a consistent read of its private key.
+    return new DataStep.Alone(
+        () -> {
+          DataStep.Claim claim = claim(request, write, sealed, heldBytes);
+          return claim.response().apply(writes.write(request.secret(), claim.write()));
+        });
+  }
+
+  private DataStep.Claim claim(
+      AuthenticatedRequest<AppCaller> request,
+      DataWriteRequest write,
+      byte[] sealed,
+      int heldBytes) {
     WriteAttempt attempt = WriteAttempt.of(write);
     Preconditions conditions = write.conditions();
     boolean creates = !conditions.isConditional() && settings.isCreateOnly(write.key());
@@ -99,19 +118,27 @@ final class ConditionalData {
     Optional<AppValue> other =
         address(request, write.key())
             .filter(address -> !Arrays.equals(address.plain(), write.value()));
-    Outcome outcome =
-        writes.write(
-            request.secret(),
-            new ConditionalWrite(
-                app(request),
-                write.key(),
-                live -> condition.holds(live) && (live.isPresent() || other.isEmpty()),
-                Optional.of(new SealedValue(sealed, write.ttlMs())),
-                conditions.id(),
-                settings.concern().atLeast(write.writeConcern()),
-                attempt
-                    .identity(creates)
-                    .with(attempt.earlierSeals(values, request.secret(), app(request)))));
+    return new DataStep.Claim(
+        new ConditionalWrite(
+            app(request),
+            write.key(),
+            live -> condition.holds(live) && (live.isPresent() || other.isEmpty()),
+            Optional.of(new SealedValue(sealed, write.ttlMs())),
+            conditions.id(),
+            settings.concern().atLeast(write.writeConcern()),
+            attempt
+                .identity(creates)
+                .with(attempt.earlierSeals(values, request.secret(), app(request)))),
+        heldBytes,
+        outcome -> Json.tree(response(request, write, creates, other, outcome)));
+  }
+
+  private DataWriteResponse response(
+      AuthenticatedRequest<AppCaller> request,
+      DataWriteRequest write,
+      boolean creates,
+      Optional<AppValue> other,
+      Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
       return new DataWriteResponse(
           app(request).value(),
@@ -146,27 +173,25 @@ final class ConditionalData {
         && Arrays.equals(AppValue.open(request, record, values).plain(), value);
   }
 
-  /**
-   * Deletes what {@code deletion} names.
-   *
-   * @return how many members have the deletion; empty where there is no value, and none was asked
-   *     for by its version
-   * @throws ConflictException where its condition does not hold
-   * @throws KmsException as {@link ConditionalWrites#write}
-   */
-  Optional<Integer> delete(AuthenticatedRequest<AppCaller> request, DataDeleteRequest deletion) {
+  /** Returns the write that deletes the key of {@code deletion}. */
+  ConditionalWrite deletion(AuthenticatedRequest<AppCaller> request, DataDeleteRequest deletion) {
     Preconditions conditions = deletion.conditions();
-    Outcome outcome =
-        writes.write(
-            request.secret(),
-            new ConditionalWrite(
-                app(request),
-                deletion.key(),
-                conditions.condition(),
-                Optional.empty(),
-                conditions.id(),
-                settings.concern().atLeast(deletion.writeConcern()),
-                WriteAttempt.of(deletion).identity(false)));
+    return new ConditionalWrite(
+        app(request),
+        deletion.key(),
+        conditions.condition(),
+        Optional.empty(),
+        conditions.id(),
+        settings.concern().atLeast(deletion.writeConcern()),
+        WriteAttempt.of(deletion).identity(false));
+  }
+
+  /**
+   * Returns how many members hold a deletion; empty if there was no value and no condition.
+   *
+   * @throws ConflictException if its condition did not hold
+   */
+  static Optional<Integer> deleted(Preconditions conditions, Outcome outcome) {
     if (outcome instanceof Outcome.Written written) {
       return Optional.of(written.replicas());
     }

@@ -2,6 +2,8 @@ package io.novakms.http.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.store.DataRecord;
+import io.novakms.sync.claim.ConditionalWrite;
+import io.novakms.sync.claim.Outcome;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import java.util.Optional;
@@ -28,6 +30,14 @@ sealed interface DataStep {
 
   /** The operation asks the other members for a key that has no value on this node. */
   record Lookup(String key, Function<Optional<DataRecord>, DataStep> next) implements DataStep {}
+
+  /**
+   * The operation is a write that a claim decides.
+   *
+   * @param heldBytes the size of the key's present record, of which each member returns a copy
+   */
+  record Claim(ConditionalWrite write, int heldBytes, Function<Outcome, JsonNode> response)
+      implements DataStep {}
 
   /** The operation needs quorum rounds of its own, which it cannot share with others. */
   record Alone(Supplier<JsonNode> work) implements DataStep {}

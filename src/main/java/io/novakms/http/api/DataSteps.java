@@ -7,6 +7,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Ticker;
 import io.novakms.registry.AppCaller;
+import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.push.ReplicatedWrites;
 import java.time.Duration;
@@ -21,11 +22,20 @@ final class DataSteps {
   /** After this many write time-outs in total, a batch starts no further quorum round. */
   private static final int MAX_TIMEOUTS = 3;
 
+  /** Maximum size of the present records of claims that run together. It bounds their memory. */
+  private static final int MAX_HELD_BYTES = 1 << 20;
+
   private final ReplicatedWrites writes;
+  private final ConditionalWrites claims;
   private final AbsentReads absent;
   private final long timeoutNanos;
 
-  DataSteps(ReplicatedWrites writes, AbsentReads absent, Duration writeTimeout) {
+  DataSteps(
+      ReplicatedWrites writes,
+      ConditionalWrites claims,
+      AbsentReads absent,
+      Duration writeTimeout) {
+    this.claims = claims;
     this.writes = writes;
     this.absent = absent;
     this.timeoutNanos = writeTimeout.toNanos();
@@ -38,8 +48,8 @@ final class DataSteps {
   }
 
   /**
-   * Runs operations on distinct keys. Their writes share one journal sync and one push, and their
-   * misses share one lookup.
+   * Runs operations on distinct keys. Their writes share one journal sync and one push, their
+   * misses share one lookup, and their claims share each round.
    *
    * @param operations each yields its first step, or throws if the operation is invalid
    * @return the response or the failure of each operation, in the same order
@@ -64,7 +74,7 @@ final class DataSteps {
                   steps.stream().map(DataStep.Lookup::key).toList()),
           (step, found) -> step.next().apply(found));
     }
-    runRemaining(all, begun, ticker);
+    runRemaining(request, all, begun, ticker);
     return all.stream().map(Progress::result).toList();
   }
 
@@ -88,20 +98,51 @@ final class DataSteps {
   }
 
   /**
-   * Runs the operations that cannot share a wait, one after another. It stops as soon as one wait
-   * has timed out. Otherwise a batch could hold its thread for a hundred time-outs.
+   * Runs the operations that need quorum rounds, one group after another. It stops as soon as one
+   * wait has timed out. Otherwise a batch could hold its thread for a hundred time-outs.
    */
-  private void runRemaining(List<Progress> all, long begun, Ticker ticker) {
+  private void runRemaining(
+      AuthenticatedRequest<AppCaller> request, List<Progress> all, long begun, Ticker ticker) {
     long lastStart = begun;
     boolean isLate = false;
-    for (Progress operation : all) {
-      if (operation.step instanceof DataStep.Alone alone) {
-        long now = ticker.nanos();
-        isLate |= now - lastStart >= timeoutNanos || now - begun >= MAX_TIMEOUTS * timeoutNanos;
-        lastStart = now;
-        operation.advance(isLate ? DataSteps::notStarted : () -> done(alone));
+    for (List<Progress> group : groups(all)) {
+      long now = ticker.nanos();
+      isLate |= now - lastStart >= timeoutNanos || now - begun >= MAX_TIMEOUTS * timeoutNanos;
+      lastStart = now;
+      if (isLate) {
+        group.forEach(operation -> operation.advance(DataSteps::notStarted));
+      } else if (group.get(0).step instanceof DataStep.Alone alone) {
+        group.get(0).advance(() -> done(alone));
+      } else {
+        share(
+            group,
+            DataStep.Claim.class,
+            steps ->
+                claims.writeAll(
+                    request.secret(), steps.stream().map(DataStep.Claim::write).toList()),
+            (step, outcome) -> new DataStep.Done(step.response().apply(outcome)));
       }
     }
+  }
+
+  /** Returns the groups of claims, followed by a group for each operation that runs alone. */
+  private static List<List<Progress>> groups(List<Progress> all) {
+    List<List<Progress>> groups = new ArrayList<>();
+    long bytes = 0;
+    for (Progress operation : all) {
+      if (operation.step instanceof DataStep.Claim claim) {
+        bytes += claim.heldBytes();
+        if (groups.isEmpty() || bytes > MAX_HELD_BYTES) {
+          groups.add(new ArrayList<>());
+          bytes = claim.heldBytes();
+        }
+        groups.get(groups.size() - 1).add(operation);
+      }
+    }
+    all.stream()
+        .filter(operation -> operation.step instanceof DataStep.Alone)
+        .forEach(operation -> groups.add(List.of(operation)));
+    return groups;
   }
 
   private static DataStep done(DataStep.Alone alone) {

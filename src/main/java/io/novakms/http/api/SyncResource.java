@@ -6,6 +6,7 @@ import io.novakms.http.guard.AuthenticatedRequest;
 import io.novakms.http.guard.RequestAudit;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.message.CallerList;
+import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.DeltaRequest;
@@ -51,6 +52,7 @@ public class SyncResource {
           ClaimRequest.ACCEPT,
           ClaimRequest.LEDGER_CLAIM,
           ClaimRequest.LEDGER_ACCEPT,
+          ClaimBatch.TYPE,
           ClaimPageRequest.TYPE,
           CallerList.TYPE,
           OriginRequest.TYPE,

@@ -1,69 +1,91 @@
 package io.novakms.sync.claim;
 
 import io.novakms.model.AppId;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
- * The claims and proposals for one member. At most {@value #AT_ONCE} are under way: a member
- * refuses what is over its share for a peer, and would then refuse pushes of plain writes, too. The
- * others wait, and apps take turns, so that one with many delays no other. Safe for use by many
- * threads.
+ * The queue of claims and proposals for one member. At most {@value #AT_ONCE} messages are under
+ * way, because a member refuses requests beyond a peer's share, and would then also refuse pushes
+ * of plain writes. Requests that wait share the next message. Apps take turns, so that one app's
+ * flood does not delay another. Thread-safe.
+ *
+ * @param <R> the type of the requests
  */
-final class ClaimLane {
-  /** Half of the requests that a member takes of a peer at once. */
+final class ClaimLane<R extends ClaimLane.Request> {
+  /** Half of the requests that a member takes from a peer at once. */
   static final int AT_ONCE = 8;
 
   // Guarded by the lock of this object. The app that is next comes first.
-  private final Map<AppId, Map<Object, Request>> waiting = new LinkedHashMap<>();
+  private final Map<AppId, OfApp> waiting = new LinkedHashMap<>();
   private int underWay;
 
-  /**
-   * A request for the member.
-   *
-   * @param round what it belongs to; of one round one request waits at most
-   * @param isOver whether nobody needs its answer any more; must take no lock
-   * @param send sends it; {@link #ended} is to be called once it is answered or has failed
-   */
-  record Request(AppId app, Object round, BooleanSupplier isOver, Runnable send) {}
+  /** A request for the member. Its methods must take no lock. */
+  interface Request {
+    AppId app();
 
-  /** Sends {@code request} now, or when it is its turn unless it is over by then. */
-  void submit(Request request) {
-    synchronized (this) {
-      if (underWay == AT_ONCE) {
-        waiting
-            .computeIfAbsent(request.app(), none -> new LinkedHashMap<>())
-            .putIfAbsent(request.round(), request);
-        return;
+    /** Returns the round that it belongs to. At most one request of a round waits. */
+    Object round();
+
+    boolean isProposal();
+
+    long bytes();
+
+    /** Returns whether its response is no longer needed. */
+    boolean isOver();
+  }
+
+  /** Proposals go first, so that a long queue finishes operations before it begins new ones. */
+  private final class OfApp {
+    private final Map<Object, R> proposals = new LinkedHashMap<>();
+    private final Map<Object, R> claims = new LinkedHashMap<>();
+
+    Map<Object, R> next() {
+      return proposals.isEmpty() ? claims : proposals;
+    }
+  }
+
+  /** Queues {@code request}. */
+  synchronized void add(R request) {
+    OfApp app = waiting.computeIfAbsent(request.app(), none -> new OfApp());
+    (request.isProposal() ? app.proposals : app.claims).putIfAbsent(request.round(), request);
+  }
+
+  /**
+   * Removes the requests of the next message, which is under way until {@link #ended} is called.
+   *
+   * @param maxBytes does not apply to a single request
+   * @return an empty list if no message is to be sent now
+   */
+  synchronized List<R> take(int maxRequests, long maxBytes) {
+    List<R> message = new ArrayList<>();
+    long bytes = 0;
+    while (underWay < AT_ONCE && message.size() < maxRequests && !waiting.isEmpty()) {
+      OfApp app = waiting.values().iterator().next();
+      R oldest = app.next().values().iterator().next();
+      if (!oldest.isOver()) {
+        bytes += oldest.bytes();
+        if (bytes > maxBytes && !message.isEmpty()) {
+          break;
+        }
+        message.add(oldest);
       }
+      app.next().remove(oldest.round());
+      waiting.remove(oldest.app());
+      if (!app.next().isEmpty()) {
+        waiting.put(oldest.app(), app);
+      }
+    }
+    if (!message.isEmpty()) {
       underWay++;
     }
-    request.send().run();
+    return message;
   }
 
-  /** A request that was sent has ended; sends the next. */
-  void ended() {
-    next().ifPresent(request -> request.send().run());
-  }
-
-  private synchronized Optional<Request> next() {
-    while (!waiting.isEmpty()) {
-      AppId app = waiting.keySet().iterator().next();
-      Map<Object, Request> ofApp = waiting.remove(app);
-      Iterator<Request> oldestFirst = ofApp.values().iterator();
-      Request oldest = oldestFirst.next();
-      oldestFirst.remove();
-      if (!ofApp.isEmpty()) {
-        waiting.put(app, ofApp);
-      }
-      if (!oldest.isOver().getAsBoolean()) {
-        return Optional.of(oldest);
-      }
-    }
+  /** Notes that a message was answered or has failed. */
+  synchronized void ended() {
     underWay--;
-    return Optional.empty();
   }
 }

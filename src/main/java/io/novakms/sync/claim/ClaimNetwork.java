@@ -1,8 +1,8 @@
 package io.novakms.sync.claim;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.novakms.diagnostics.LogContext;
 import io.novakms.message.Ballot;
+import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.ClaimResponse;
 import io.novakms.message.ClaimResponse.Verdict;
@@ -10,34 +10,30 @@ import io.novakms.message.RecordKey;
 import io.novakms.model.DoublingDelay;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
-import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
+import io.novakms.peer.Probe;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.quorum.Quorum;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.store.VectorClock;
-import io.novakms.sync.PushFailure;
+import io.novakms.sync.Payload;
 import io.novakms.sync.SyncContext;
+import io.novakms.sync.SyncHandler;
 import io.novakms.sync.claim.Found.Answer;
 import io.novakms.sync.claim.Operation.Reply;
 import io.novakms.sync.claim.Operation.Round;
-import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** Carries the questions of operations to the members, this node included. Thread-safe. */
 final class ClaimNetwork implements Operation.Network {
-  private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
-
   /** After which part of an operation's time members that are silent are asked again. */
   private static final int ROUNDS = 4;
 
@@ -48,17 +44,18 @@ final class ClaimNetwork implements Operation.Network {
   /** Shared with the registers of ledgers. */
   final LedgerTurns turns;
 
+  final LedgerMembers ledgerMembers;
+
   private final SyncContext context;
   private final ClaimMember member;
   private final ClaimMemory memory;
   private final KnownIncarnations incarnations;
   private final Supplier<PeerSet> peers;
-  private final LedgerMembers ledgerMembers;
   private final Duration timeout;
   private final Clock clock;
   private final RandomGenerator random;
   private final LongAdder rounds = new LongAdder();
-  private final Map<Wallet, ClaimLane> lanes = new ConcurrentHashMap<>();
+  private final ClaimSender sender;
 
   /**
    * A network of the members.
@@ -72,7 +69,7 @@ final class ClaimNetwork implements Operation.Network {
       ClaimMemory memory,
       KnownIncarnations incarnations,
       Supplier<PeerSet> peers,
-      LedgerMembers ledgerMembers,
+      Function<Wallet, Optional<Probe>> lastProbe,
       Duration timeout,
       Clock clock,
       RandomGenerator random) {
@@ -81,7 +78,8 @@ final class ClaimNetwork implements Operation.Network {
     this.memory = memory;
     this.incarnations = incarnations;
     this.peers = peers;
-    this.ledgerMembers = ledgerMembers;
+    this.ledgerMembers = new LedgerMembers(lastProbe);
+    this.sender = new ClaimSender(context, peers, lastProbe, timeout);
     this.timeout = timeout;
     this.clock = clock;
     this.random = random;
@@ -100,6 +98,17 @@ final class ClaimNetwork implements Operation.Network {
       }
     }
     return response;
+  }
+
+  /** Returns the handler of peers' {@link ClaimBatch} requests. */
+  SyncHandler batchHandler() {
+    return new ClaimBatchHandler(
+        this::answer, incarnations::own, Payload.batchBytes(context.settings().maxPayloadBytes()));
+  }
+
+  /** Runs {@code work}, which must not wait. The operations that it starts share their messages. */
+  void gather(Runnable work) {
+    sender.gather(work);
   }
 
   /** How many questions were put to the members. */
@@ -178,12 +187,19 @@ final class ClaimNetwork implements Operation.Network {
             proposal.map(Proposal::toData),
             operation.name());
     PeerSet now = peers.get();
-    lanes.keySet().removeIf(wallet -> now.peer(wallet).isEmpty());
     if (!now.isAlone()) {
-      ObjectNode body = request.toJson();
+      ObjectNode entry = request.toEntry();
+      ClaimSender.Call call =
+          new ClaimSender.Call(
+              operation,
+              round,
+              request,
+              entry,
+              Payload.jsonBytes(entry),
+              (peer, response) -> received(operation, round, peer, response));
       now.peers().stream()
           .filter(peer -> members.contains(peer.wallet()))
-          .forEach(peer -> submit(operation, round, peer, body, proposal.isPresent()));
+          .forEach(peer -> submit(peer.wallet(), call));
       now.unknown().keySet().forEach(wallet -> operation.failed(round, wallet));
       context.scheduler().after(timeout.dividedBy(ROUNDS), () -> operation.expired(round));
     }
@@ -198,44 +214,22 @@ final class ClaimNetwork implements Operation.Network {
     }
   }
 
-  private void submit(
-      Operation operation, Round round, Peer peer, ObjectNode body, boolean isProposal) {
-    if (operation.recordKey().isLedger() && !ledgerMembers.takes(peer.wallet(), isProposal)) {
-      operation.failed(round, peer.wallet());
-      return;
+  private void submit(Wallet peer, ClaimSender.Call call) {
+    if (call.request().recordKey().isLedger() && !ledgerMembers.takes(peer, call.isProposal())) {
+      call.operation().failed(call.round(), peer);
+    } else {
+      sender.submit(peer, call);
     }
-    ClaimLane lane = lanes.computeIfAbsent(peer.wallet(), none -> new ClaimLane());
-    lane.submit(
-        new ClaimLane.Request(
-            operation.recordKey().owner(),
-            round,
-            () -> operation.isOver(round),
-            () ->
-                send(operation, round, peer, body).whenComplete((done, failure) -> lane.ended())));
   }
 
-  private CompletableFuture<?> send(Operation operation, Round round, Peer peer, ObjectNode body) {
-    return context
-        .tryAsk(peer, body, operation.secret(), timeout)
-        .whenCompleteAsync(
-            (reported, failure) -> {
-              try {
-                if (failure != null) {
-                  throw new IllegalStateException(failure);
-                }
-                ClaimResponse answer = ClaimResponse.of(reported, peer.wallet());
-                incarnations.learn(answer.view());
-                if (operation.recordKey().isLedger()) {
-                  ledgerMembers.responded(peer.wallet());
-                }
-                take(operation, round, peer.wallet(), answer);
-              } catch (RuntimeException e) {
-                String why = PushFailure.of(failure == null ? e : failure).detail();
-                LOG.log(Level.DEBUG, "claim at peer {0}: {1}", peer.wallet(), why);
-                operation.failed(round, peer.wallet());
-              }
-            },
-            context.scheduler());
+  private void received(Operation operation, Round round, Wallet peer, ClaimResponse response) {
+    incarnations.learn(response.view());
+    if (operation.recordKey().isLedger()) {
+      ledgerMembers.responded(peer);
+    }
+    if (!operation.isOver(round)) {
+      take(operation, round, peer, response);
+    }
   }
 
   private void take(Operation operation, Round round, Wallet from, ClaimResponse answer) {

@@ -4,6 +4,7 @@ import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Sha256;
 import io.novakms.message.RecordKey;
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.Majority;
 import io.novakms.model.Wallet;
@@ -13,26 +14,25 @@ import io.novakms.store.DataRecord;
 import io.novakms.store.RecordsUnderSecret;
 import io.novakms.store.VectorClock;
 import io.novakms.sync.ClaimedKeys;
-import io.novakms.sync.EarlierSeals;
-import io.novakms.sync.SyncContext;
-import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.claim.ChangeFunction.Present;
 import io.novakms.sync.claim.ChangeFunction.Result;
 import io.novakms.sync.claim.ChangeFunction.Seen;
 import io.novakms.sync.claim.ChangeFunction.Written;
+import io.novakms.sync.claim.KeyTurns.Turn;
 import io.novakms.sync.claim.Operation.Decided;
 import io.novakms.sync.lookup.UndecidedException;
 import io.novakms.sync.push.ReplicatedWrites;
+import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Conditional writes and strong reads of this node's apps. Those of one key wait for each other
@@ -47,15 +47,7 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   private final ReplicatedWrites writes;
   private final boolean isJournalled;
   private final WriteConcern concern;
-  private final WaitingRequests waiting;
-  private final Duration timeout;
-
-  /** The end of the operation of each key that is under way here. */
-  private final ConcurrentMap<RecordKey, CompletableFuture<Void>> lanes = new ConcurrentHashMap<>();
-
-  /** What those do that wait for it, by that end. */
-  private final ConcurrentMap<CompletableFuture<Void>, Operation> looks = new ConcurrentHashMap<>();
-
+  private final KeyTurns turns;
   private final LongAdder conflicts = new LongAdder();
   private final LongAdder undecided = new LongAdder();
 
@@ -72,32 +64,58 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     this.writes = writes;
     this.isJournalled = isJournalled;
     this.concern = settings.concern().atLeast(WriteConcern.MAJORITY);
-    this.timeout = settings.timeout();
-    SyncContext context = claims.context;
-    this.waiting = new WaitingRequests(settings.timeout(), context.scheduler(), context.ticker());
+    this.turns = new KeyTurns(claims.context, claims.network, settings.timeout(), this::lost);
   }
 
+  /**
+   * A write to decide and store.
+   *
+   * @param awaited how many stores must hold it before the response
+   * @param alwaysWaits whether that applies even if no member keeps a journal
+   * @param result makes the result from the decision and the number of its holders
+   */
+  private record Job<T>(
+      Turn turn,
+      WriteConcern awaited,
+      boolean alwaysWaits,
+      BiFunction<Decided, Integer, T> result) {}
+
   @Override
-  public Outcome write(VerifiedSecret secret, ConditionalWrite write) {
+  public List<Attempt<Outcome>> writeAll(VerifiedSecret secret, List<ConditionalWrite> all) {
     requireAble();
     RecordsUnderSecret stored = claims.member.current(secret);
-    write
-        .value()
-        .ifPresent(
-            value ->
-                stored.requireRoom(write.app(), write.key(), value.ciphertext(), value.ttlMs()));
+    List<Attempt<Job<Outcome>>> jobs = new ArrayList<>();
+    for (ConditionalWrite write : all) {
+      try {
+        if (write.value().isPresent()) {
+          ConditionalWrite.SealedValue value = write.value().get();
+          stored.requireRoom(write.app(), write.key(), value.ciphertext(), value.ttlMs());
+        }
+        jobs.add(Attempt.of(() -> job(secret, write)));
+      } catch (KmsException e) {
+        jobs.add(Attempt.failed(e));
+      }
+    }
+    return run(secret, jobs);
+  }
+
+  private Job<Outcome> job(VerifiedSecret secret, ConditionalWrite write) {
     RecordKey recordKey = new RecordKey(write.app(), write.key());
     ChangeFunction change = new ChangeFunction.Change(id(write), write);
     if (change.afterMs() >= claims.member.latestBallotMs()) {
       throw lost("'once.sent_at_ms' is too far in the future; correct the client's clock");
     }
-    Decided decided = decide(secret, recordKey, change);
+    WriteConcern awaited = concern.atLeast(write.concern());
+    return new Job<>(
+        new Turn(recordKey, change),
+        awaited,
+        awaited == WriteConcern.ALL,
+        (decided, replicas) -> outcome(secret, recordKey, decided, replicas));
+  }
+
+  private Outcome outcome(
+      VerifiedSecret secret, RecordKey recordKey, Decided decided, int replicas) {
     if (decided.result() instanceof Written done) {
-      Optional<WriteConcern> awaited =
-          Optional.of(concern.atLeast(write.concern()))
-              .filter(
-                  asked -> isJournalled || asked == WriteConcern.ALL || claims.journals.mayExist());
-      int replicas = store(secret, recordKey, decided, awaited);
       return new Outcome.Written(done.effect().version(), done.effect().atMs(), replicas);
     }
     if (decided.result() instanceof ChangeFunction.Unknown) {
@@ -132,7 +150,9 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   public Optional<DataRecord> read(VerifiedSecret secret, AppId app, String key) {
     requireAble();
     RecordKey recordKey = new RecordKey(app, key);
-    Decided decided = decide(secret, recordKey, new ChangeFunction.Read());
+    Turn turn = new Turn(recordKey, new ChangeFunction.Read());
+    decide(secret, List.of(turn));
+    Decided decided = turn.decided();
     decided.record().ifPresent(record -> claims.commitIfThereIsRoom(secret, recordKey, record));
     return ((Seen) decided.result()).live();
   }
@@ -178,14 +198,25 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
   }
 
   @Override
-  public Settled settle(AppId app, DataRecord record, EarlierSeals earlier, WriteConcern asked) {
+  public List<Attempt<Settled>> settleAll(List<Unsettled> all) {
     requireAble();
     VerifiedSecret secret =
         claims.secret().orElseThrow(() -> lost("the master secret is not verified yet"));
-    RecordKey recordKey = new RecordKey(app, record.key());
-    Decided decided = decide(secret, recordKey, new ChangeFunction.Replace(record, earlier));
+    return run(secret, all.stream().map(write -> Attempt.of(() -> settling(write))).toList());
+  }
+
+  private Job<Settled> settling(Unsettled write) {
+    DataRecord record = write.record();
+    Turn turn =
+        new Turn(
+            new RecordKey(write.app(), record.key()),
+            new ChangeFunction.Replace(record, write.earlier()));
+    return new Job<>(
+        turn, write.concern(), true, (decided, replicas) -> settled(record, decided, replicas));
+  }
+
+  private Settled settled(DataRecord record, Decided decided, int replicas) {
     if (decided.result() instanceof Written) {
-      int replicas = store(secret, recordKey, decided, Optional.of(asked));
       // It may have been replaced by one that had seen it.
       return new Settled(
           decided
@@ -228,86 +259,10 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     }
   }
 
-  private Decided decide(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
-    Decided decided = decideInTurn(secret, recordKey, change);
+  private void decide(VerifiedSecret secret, List<Turn> all) {
+    turns.run(secret, all);
     // The members' responses may have named an older member that this node cannot reach.
     requireNoOlderMember();
-    return decided;
-  }
-
-  private Decided decideInTurn(VerifiedSecret secret, RecordKey recordKey, ChangeFunction change) {
-    if (!waiting.begin()) {
-      throw lost(waiting.count() + " conditional writes are already waiting for other members");
-    }
-    long begun = claims.context.ticker().nanos();
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    try {
-      CompletableFuture<Void> before = lanes.putIfAbsent(recordKey, over);
-      while (before != null) {
-        if (!change.canShareRead()) {
-          waiting
-              .await(before.thenApply(ended -> true), left(begun))
-              .orElseThrow(() -> lost("too many requests wait for this key"));
-          before = lanes.putIfAbsent(recordKey, over);
-          continue;
-        }
-        // Most of those that start together lose, and can be told so together.
-        Operation look = look(secret, recordKey, before);
-        Decided seen =
-            waiting.await(look.result(), left(begun)).orElseThrow(() -> lost(look.whyUndecided()));
-        Optional<Result> answer = change.answer((Seen) seen.result());
-        if (answer.isPresent()) {
-          waiting.answered();
-          return new Decided(answer.get(), seen.record(), seen.replicas());
-        }
-        before = lanes.putIfAbsent(recordKey, over);
-      }
-      Operation operation = new Operation(secret, recordKey, change, claims.network);
-      try {
-        if (change instanceof ChangeFunction.Read) {
-          operation.look();
-        } else {
-          operation.claim();
-        }
-        Decided decided =
-            waiting
-                .await(operation.result(), left(begun))
-                .orElseThrow(() -> lost(operation.whyUndecided()));
-        waiting.answered();
-        return decided;
-      } finally {
-        operation.giveUp();
-      }
-    } finally {
-      lanes.remove(recordKey, over);
-      over.complete(null);
-      waiting.end();
-    }
-  }
-
-  private Duration left(long begun) {
-    return timeout.minusNanos(claims.context.ticker().nanos() - begun);
-  }
-
-  /** The one look at a key of all that wait for the operation that ends with {@code before}. */
-  private Operation look(
-      VerifiedSecret secret, RecordKey recordKey, CompletableFuture<Void> before) {
-    Operation look = new Operation(secret, recordKey, new ChangeFunction.Read(), claims.network);
-    Operation shared = looks.putIfAbsent(before, look);
-    if (shared != null) {
-      return shared;
-    }
-    SyncContext context = claims.context;
-    before.thenRunAsync(
-        () -> {
-          // Who comes later has not waited for it.
-          looks.remove(before);
-          look.look();
-          // By then nobody waits for it any more.
-          context.scheduler().after(timeout.multipliedBy(2), look::giveUp);
-        },
-        context.scheduler());
-    return look;
   }
 
   private UndecidedException lost(String why) {
@@ -316,27 +271,60 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
         why + ". It may still take effect; repeating it is safe" + awaitedConsent());
   }
 
-  /**
-   * Stores and pushes what was decided; returns how many members are known to have it.
-   *
-   * @param awaited in how many stores it has to be by then; empty where it is enough that a
-   *     majority accepted it
-   */
-  private int store(
-      VerifiedSecret secret, RecordKey recordKey, Decided decided, Optional<WriteConcern> awaited) {
-    Optional<DataRecord> record = decided.record();
-    if (record.isEmpty()) {
-      return decided.replicas();
+  /** Decides the jobs that have not failed yet, and stores and pushes their records together. */
+  private <T> List<Attempt<T>> run(VerifiedSecret secret, List<Attempt<Job<T>>> jobs) {
+    decide(secret, jobs.stream().flatMap(job -> job.result().stream()).map(Job::turn).toList());
+    Commits commits = new Commits(secret);
+    List<Attempt<Supplier<T>>> results =
+        jobs.stream().map(job -> Attempt.of(() -> commits.add(job.get()))).toList();
+    commits.push();
+    return results.stream().map(result -> Attempt.of(() -> result.get().get())).toList();
+  }
+
+  /** The decided records of one request. */
+  private final class Commits {
+    private final VerifiedSecret secret;
+    private final boolean mayHaveJournal = isJournalled || claims.journals.mayExist();
+    private final List<ReplicatedWrites.Write> awaited = new ArrayList<>();
+    private List<Attempt<Optional<Replicated>>> held;
+    private boolean isPushDue;
+
+    Commits(VerifiedSecret secret) {
+      this.secret = secret;
     }
-    try {
-      if (awaited.isPresent()) {
-        Runnable commit = () -> claims.commitForAcknowledgement(secret, recordKey, record.get());
-        return writes.hold(recordKey.app(), record.get(), awaited.get(), commit).replicas();
+
+    /** Adds the record of {@code job}, if any. The result is available after {@link #push}. */
+    <T> Supplier<T> add(Job<T> job) {
+      Decided decided = job.turn().decided();
+      RecordKey recordKey = job.turn().recordKey;
+      if (decided.result() instanceof Written && decided.record().isPresent()) {
+        DataRecord record = decided.record().get();
+        if (mayHaveJournal || job.alwaysWaits()) {
+          int index = awaited.size();
+          Runnable commit = () -> claims.commitForAcknowledgement(secret, recordKey, record);
+          awaited.add(
+              ReplicatedWrites.Write.decided(recordKey.app(), record, job.awaited(), commit));
+          return () ->
+              job.result().apply(decided, storing(held.get(index)::get).orElseThrow().replicas());
+        }
+        isPushDue |= storing(() -> claims.commitWithoutPush(secret, recordKey, record));
       }
-      claims.commit(secret, recordKey, record.get());
-      return decided.replicas();
-    } catch (KmsException e) {
-      throw undecidedIfFull(e);
+      return () -> job.result().apply(decided, decided.replicas());
+    }
+
+    void push() {
+      if (isPushDue) {
+        claims.pushSoon();
+      }
+      held = awaited.isEmpty() ? List.of() : writes.holdAll(awaited);
+    }
+
+    private <T> T storing(Supplier<T> work) {
+      try {
+        return work.get();
+      } catch (KmsException e) {
+        throw undecidedIfFull(e);
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.novakms.sync.claim;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.LedgerJson;
@@ -117,7 +118,6 @@ public final class Claims {
     this.member =
         new ClaimMember(
             store, intake, context.catchUp(), incarnations, memory, recovery, clock, ahead);
-    this.ledgerMembers = new LedgerMembers(around.lastProbe());
     this.journals = around.journals();
     this.network =
         new ClaimNetwork(
@@ -126,10 +126,11 @@ public final class Claims {
             memory,
             incarnations,
             around.peers(),
-            ledgerMembers,
+            around.lastProbe(),
             config.writes().timeout(),
             clock,
             around.random());
+    this.ledgerMembers = network.ledgerMembers;
     this.able = around.capable();
     this.fetch =
         new ClaimFetch(context, member, memory, recovery, incarnations, around.lastProbe());
@@ -151,6 +152,8 @@ public final class Claims {
         claims,
         ClaimRequest.LEDGER_ACCEPT,
         claims,
+        ClaimBatch.TYPE,
+        network.batchHandler(),
         ClaimPageRequest.TYPE,
         request ->
             member
@@ -253,6 +256,20 @@ public final class Claims {
    *     by now; STORAGE_FULL where there is no room for it
    */
   boolean commit(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
+    boolean isNew = commitWithoutPush(secret, recordKey, record);
+    if (isNew) {
+      pushSoon();
+    }
+    return isNew;
+  }
+
+  /** Pushes the records that were committed without a push. */
+  void pushSoon() {
+    push.pushSoon();
+  }
+
+  /** As {@link #commit}, for a caller that pushes several records together afterwards. */
+  boolean commitWithoutPush(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
     RecordsUnderSecret stored = store.under(secret.hash());
     boolean isNew =
         stored
@@ -261,7 +278,6 @@ public final class Claims {
             .isEmpty();
     if (isNew) {
       stored.merge(recordKey.app(), record, context.self().get());
-      push.pushSoon();
     }
     memory.settle(recordKey, stored.record(recordKey.app(), recordKey.key()));
     return isNew;
@@ -278,9 +294,11 @@ public final class Claims {
     }
   }
 
-  /** As {@link #commit}, for a caller that then waits until peers acknowledge the record. */
+  /**
+   * As {@link #commit}, for a caller that then pushes the record and waits for acknowledgements.
+   */
   void commitForAcknowledgement(VerifiedSecret secret, RecordKey recordKey, DataRecord record) {
-    if (!commit(secret, recordKey, record)) {
+    if (!commitWithoutPush(secret, recordKey, record)) {
       // A successor came first. It includes this write, so its acknowledgements count.
       store.under(secret.hash()).passOnAgain(recordKey.app(), recordKey.key());
     }

@@ -1,11 +1,13 @@
 package io.novakms.sync.claim;
 
 import io.novakms.model.AppId;
+import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.store.DataRecord;
 import io.novakms.sync.lookup.UndecidedException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,7 +36,17 @@ public interface ConditionalWrites {
    * @throws io.novakms.store.StoreFullException where there is no room for it; nothing has changed
    * @throws KmsException UNAVAILABLE where the cluster has another master secret by now
    */
-  Outcome write(VerifiedSecret secret, ConditionalWrite write);
+  default Outcome write(VerifiedSecret secret, ConditionalWrite write) {
+    return writeAll(secret, List.of(write)).get(0).get();
+  }
+
+  /**
+   * Performs writes of one app to distinct keys, each as {@link #write} does. They share their
+   * messages, one journal sync and one push.
+   *
+   * @return the outcome or the failure of each write, in the same order
+   */
+  List<Attempt<Outcome>> writeAll(VerifiedSecret secret, List<ConditionalWrite> writes);
 
   /**
    * The live value that a majority of the members has decided; it is merged here, too.

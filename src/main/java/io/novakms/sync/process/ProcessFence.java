@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.SyncMac;
 import io.novakms.journal.JournalPosition;
+import io.novakms.message.ClaimBatch;
 import io.novakms.message.ClaimPageRequest;
 import io.novakms.message.ClaimRequest;
 import io.novakms.message.LookupRequest;
@@ -59,6 +60,7 @@ public final class ProcessFence extends AmendingTransport {
           LookupRequest.TYPE,
           ClaimRequest.CLAIM,
           ClaimRequest.LEDGER_CLAIM,
+          ClaimBatch.TYPE,
           RepairRequest.TYPE,
           SnapshotPageRequest.TYPE);
 

@@ -76,6 +76,18 @@ public final class ReplicatedWrites {
     public Write(AppId app, String key, WriteConcern asked, Supplier<Optional<DataRecord>> store) {
       this(app, key, asked, store, Long.MAX_VALUE, () -> EarlierSeals.NONE);
     }
+
+    /** Returns the write of a decided record. {@code store} stores it, unless it was replaced. */
+    public static Write decided(AppId app, DataRecord record, WriteConcern asked, Runnable store) {
+      return new Write(
+          app,
+          record.key(),
+          asked,
+          () -> {
+            store.run();
+            return Optional.of(record);
+          });
+    }
   }
 
   /**
@@ -128,13 +140,12 @@ public final class ReplicatedWrites {
    * @param store has it in the store afterwards, or what replaced it
    */
   public Replicated hold(AppId app, DataRecord record, WriteConcern asked, Runnable store) {
-    Supplier<Optional<DataRecord>> stored =
-        () -> {
-          store.run();
-          return Optional.of(record);
-        };
-    Write write = new Write(app, record.key(), asked, stored);
-    return writeAll(List.of(write), true).get(0).get().orElseThrow();
+    return holdAll(List.of(Write.decided(app, record, asked, store))).get(0).get().orElseThrow();
+  }
+
+  /** Like {@link #hold} for several {@linkplain Write#decided decided records}. */
+  public List<Attempt<Optional<Replicated>>> holdAll(List<Write> writes) {
+    return writeAll(writes, true);
   }
 
   /** Has writes heed {@code keys}, from before the first one on. */
@@ -155,17 +166,74 @@ public final class ReplicatedWrites {
     List<Started> started = new ArrayList<>();
     try {
       writes.forEach(write -> started.add(new Started(write, isDecided, begun)));
-      Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
-      log.gather(() -> started.forEach(write -> write.store(records)));
-      // Asked for now: later it would be that of what others have written meanwhile, too.
-      JournalSync sync = new JournalSync(log.durable());
-      if (!records.isEmpty()) {
-        push.stored(records);
-      }
-      return started.stream().map(write -> Attempt.of(() -> write.finish(sync))).toList();
+      replicate(started);
+      restamp(unfinished(started));
+      settle(unfinished(started));
+      return started.stream().map(write -> write.outcome).toList();
     } finally {
       started.forEach(write -> push.forget(write.pending));
       waiting.end();
+    }
+  }
+
+  private static List<Started> unfinished(List<Started> writes) {
+    return writes.stream().filter(write -> write.outcome == null).toList();
+  }
+
+  /** Stores and pushes writes. Those that meet a promise or an objection remain unfinished. */
+  private void replicate(List<Started> writes) {
+    Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
+    log.gather(() -> writes.forEach(write -> write.store(records)));
+    // Asked for now: later it would be that of what others have written meanwhile, too.
+    JournalSync sync = new JournalSync(log.durable());
+    if (!records.isEmpty()) {
+      push.stored(records);
+    }
+    for (Started write : writes) {
+      try {
+        write.await(sync);
+      } catch (RuntimeException e) {
+        write.outcome = Attempt.failed(e);
+      }
+    }
+  }
+
+  /**
+   * Pushes writes once more, each with a time later than every record that members held before it.
+   * The first push has then served as the query of a two-round write (Attiya, Bar-Noy, Dolev), so
+   * the second one meets no objection that counts.
+   */
+  private void restamp(List<Started> writes) {
+    Map<Started, Started> repeated = new LinkedHashMap<>();
+    try {
+      for (Started write : writes) {
+        write.restamped().ifPresent(again -> repeated.put(write, again));
+      }
+      if (!repeated.isEmpty()) {
+        replicate(List.copyOf(repeated.values()));
+        repeated.forEach(Started::continueAs);
+      }
+    } finally {
+      repeated.values().forEach(again -> push.forget(again.pending));
+    }
+  }
+
+  /**
+   * Has claims decide writes that met a promise. {@link #holdAll} counts those that are decided.
+   */
+  private void settle(List<Started> writes) {
+    if (writes.isEmpty()) {
+      return;
+    }
+    Attempt<List<Attempt<ClaimedKeys.Settled>>> results =
+        Attempt.of(
+            () ->
+                claimed.orElseThrow().settleAll(writes.stream().map(Started::unsettled).toList()));
+    for (int i = 0; i < writes.size(); i++) {
+      int index = i;
+      Supplier<ClaimedKeys.Settled> result = () -> results.get().get(index).get();
+      Started write = writes.get(i);
+      write.outcome = Attempt.of(() -> Optional.of(write.settled(result)));
     }
   }
 
@@ -201,6 +269,9 @@ public final class ReplicatedWrites {
     private Attempt<Optional<DataRecord>> stored;
     private boolean isClaimed;
 
+    /** Null while the write is unfinished. */
+    private Attempt<Optional<Replicated>> outcome;
+
     Started(Write write, boolean isDecided, long begun) {
       this.write = write;
       this.begun = begun;
@@ -231,10 +302,11 @@ public final class ReplicatedWrites {
               });
     }
 
-    Optional<Replicated> finish(JournalSync sync) {
+    void await(JournalSync sync) {
       Optional<DataRecord> record = stored.get();
       if (record.isEmpty()) {
-        return Optional.empty();
+        outcome = Attempt.of(Optional::empty);
+        return;
       }
       int replicas =
           isClaimed
@@ -243,11 +315,10 @@ public final class ReplicatedWrites {
                   .await(pending.result(), settings.timeout().minus(elapsed()))
                   .orElse(PendingWrite.ENDED);
       Duration waited = elapsed();
-      // Each claimed key needs quorum rounds of its own, so their total time needs a bound.
+      // A claim has a time-out of its own, so the total time needs a bound.
       boolean isLate = waited.compareTo(settings.timeout().multipliedBy(2)) > 0;
       if (replicas == PendingWrite.CLAIMED && !isLate) {
-        return restamped(record.get())
-            .or(() -> Optional.of(settled(write, record.get(), concern, begun)));
+        return;
       }
       if (replicas == PendingWrite.ENDED || replicas == PendingWrite.CLAIMED) {
         count(waited);
@@ -256,17 +327,12 @@ public final class ReplicatedWrites {
       sync.await();
       waiting.answered();
       listener.replicated(waited);
-      return Optional.of(new Replicated(record.get(), replicas));
+      outcome = Attempt.of(() -> Optional.of(new Replicated(record.get(), replicas)));
     }
 
-    /**
-     * Pushes the write once more, with a time later than every record that members held before it.
-     * The first push has then served as the query of a two-round write (Attiya, Bar-Noy, Dolev), so
-     * the second one meets no objection that counts.
-     *
-     * @return empty if the write cannot be given another time this way
-     */
-    private Optional<Replicated> restamped(DataRecord record) {
+    /** Returns the second push of this write; empty if no later time may answer the objections. */
+    Optional<Started> restamped() {
+      DataRecord record = stored.get().orElseThrow();
       Objections objections = push.objections(pending);
       if (objections.isEmpty() || objections.timeMs() > write.latestMs()) {
         return Optional.empty();
@@ -279,35 +345,38 @@ public final class ReplicatedWrites {
               new Write(write.app(), write.key(), concern, store, Long.MAX_VALUE, write.earlier()),
               false,
               begun);
+      again.pending.ignoreObjections();
+      return Optional.of(again);
+    }
+
+    /** Takes over the state of the second push, unless that could not give the write a new time. */
+    void continueAs(Started again) {
+      if (again.stored.result().filter(Optional::isEmpty).isEmpty()) {
+        stored = again.stored;
+        outcome = again.outcome;
+      }
+    }
+
+    ClaimedKeys.Unsettled unsettled() {
+      return new ClaimedKeys.Unsettled(
+          write.app(), stored.get().orElseThrow(), write.earlier().get(), concern);
+    }
+
+    Replicated settled(Supplier<ClaimedKeys.Settled> result) {
       try {
-        again.pending.ignoreObjections();
-        Map<PendingWrite, DataRecord> records = new LinkedHashMap<>();
-        again.store(records);
-        JournalSync sync = new JournalSync(log.durable());
-        push.stored(records);
-        return again.finish(sync);
-      } finally {
-        push.forget(again.pending);
+        ClaimedKeys.Settled settled = result.get();
+        return new Replicated(settled.record(), settled.replicas());
+      } catch (KmsException e) {
+        if (e.code().equals(NOT_REPLICATED)) {
+          throw e;
+        }
+        count(elapsed());
+        throw refused(e.getMessage());
       }
     }
 
     private Duration elapsed() {
       return Duration.ofNanos(ticker.nanos() - begun);
-    }
-  }
-
-  /** Goes on with a write that met a promise. Once it is decided, {@link #hold} counts its end. */
-  private Replicated settled(Write write, DataRecord record, WriteConcern concern, long begun) {
-    try {
-      ClaimedKeys.Settled settled =
-          claimed.orElseThrow().settle(write.app(), record, write.earlier().get(), concern);
-      return new Replicated(settled.record(), settled.replicas());
-    } catch (KmsException e) {
-      if (e.code().equals(NOT_REPLICATED)) {
-        throw e;
-      }
-      count(Duration.ofNanos(ticker.nanos() - begun));
-      throw refused(e.getMessage());
     }
   }
 

@@ -3,73 +3,82 @@ package io.novakms.sync.claim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.novakms.model.AppId;
-import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ClaimLaneTest {
-  private final ClaimLane lane = new ClaimLane();
-  private final List<String> sent = new ArrayList<>();
+  private static final long BYTES = 10;
 
-  @BeforeEach
-  void fill() {
-    for (int i = 0; i < ClaimLane.AT_ONCE; i++) {
-      submit(2, "first " + i, false);
-    }
-    assertThat(sent).hasSize(ClaimLane.AT_ONCE);
-    sent.clear();
-  }
+  private final ClaimLane<Named> lane = new ClaimLane<>();
+
+  private record Named(AppId app, String round, boolean isProposal, long bytes, boolean isOver)
+      implements ClaimLane.Request {}
 
   @Test
-  void furtherRequestWaitsUntilOneHasEnded() {
-    submit(2, "a", false);
-    submit(2, "b", false);
-    assertThat(sent).isEmpty();
+  void furtherMessageWaitsUntilOneHasEnded() {
+    for (int i = 0; i < ClaimLane.AT_ONCE; i++) {
+      add(2, "first " + i);
+      assertThat(take(1)).hasSize(1);
+    }
+    add(2, "a", "b");
+    assertThat(take(1)).isEmpty();
 
     lane.ended();
 
-    assertThat(sent).containsExactly("a");
+    assertThat(take(1)).containsExactly("a");
+    assertThat(take(1)).isEmpty();
   }
 
   @Test
   void appsTakeTurns() {
-    List.of("a", "b", "c").forEach(round -> submit(2, round, false));
-    submit(3, "other", false);
+    add(2, "a", "b", "c");
+    add(3, "other");
 
-    end(4);
-
-    assertThat(sent).containsExactly("a", "other", "b", "c");
+    assertThat(take(1)).containsExactly("a");
+    assertThat(take(9)).containsExactly("other", "b", "c");
   }
 
   @Test
   void requestThatIsOverOrWaitsAlreadyIsNotSent() {
-    submit(2, "over", true);
-    submit(2, "a", false);
-    submit(2, "a", false);
+    lane.add(new Named(AppId.of(2), "over", false, BYTES, true));
+    add(2, "a", "a");
 
-    end(3);
-
-    assertThat(sent).containsExactly("a");
+    assertThat(take(9)).containsExactly("a");
   }
 
   @Test
-  void placeThatNobodyWaitedForIsFreeAgain() {
-    lane.ended();
-
-    submit(2, "a", false);
-    submit(2, "b", false);
-
-    assertThat(sent).containsExactly("a");
-  }
-
-  private void submit(int app, String round, boolean isOver) {
-    lane.submit(new ClaimLane.Request(AppId.of(app), round, () -> isOver, () -> sent.add(round)));
-  }
-
-  private void end(int requests) {
-    for (int i = 0; i < requests; i++) {
-      lane.ended();
+  void emptyQueueTakesNoPlace() {
+    for (int i = 0; i < ClaimLane.AT_ONCE; i++) {
+      assertThat(take(1)).isEmpty();
     }
+    add(2, "a");
+
+    assertThat(take(1)).containsExactly("a");
+  }
+
+  @Test
+  void proposalsGoBeforeTheClaimsOfTheirApp() {
+    add(2, "claim");
+    lane.add(new Named(AppId.of(2), "proposal", true, BYTES, false));
+
+    assertThat(take(9)).containsExactly("proposal", "claim");
+  }
+
+  @Test
+  void onlyASingleRequestMayExceedTheSizeLimit() {
+    add(2, "a", "b", "c", "d");
+
+    assertThat(lane.take(9, 2 * BYTES)).map(Named::round).containsExactly("a", "b");
+    assertThat(lane.take(9, 1)).map(Named::round).containsExactly("c");
+  }
+
+  private void add(int app, String... rounds) {
+    for (String round : rounds) {
+      lane.add(new Named(AppId.of(app), round, false, BYTES, false));
+    }
+  }
+
+  private List<String> take(int maxRequests) {
+    return lane.take(maxRequests, Long.MAX_VALUE).stream().map(Named::round).toList();
   }
 }

@@ -428,7 +428,7 @@ public final class RegisterExploration {
               memory,
               incarnations,
               () -> peers,
-              new LedgerMembers(member -> Optional.empty()),
+              member -> Optional.empty(),
               Duration.ofMillis(patience),
               clock,
               chance);

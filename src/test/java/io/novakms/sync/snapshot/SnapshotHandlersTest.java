@@ -241,7 +241,8 @@ class SnapshotHandlersTest {
             "budgets",
             "recent_callers",
             "secret_origin",
-            "signed_removal");
+            "signed_removal",
+            "claim_batch");
   }
 
   private void assertBadRequest(ObjectNode fields) {

@@ -1,0 +1,222 @@
+package io.novakms.sync.claim;
+
+import io.novakms.message.RecordKey;
+import io.novakms.model.Attempt;
+import io.novakms.model.KmsException;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.WaitingRequests;
+import io.novakms.sync.claim.ChangeFunction.Seen;
+import io.novakms.sync.claim.Operation.Decided;
+import io.novakms.sync.lookup.UndecidedException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Function;
+
+/**
+ * Runs the operations of this node's requests until they are decided. Operations on different keys
+ * run together and share their messages. Those on one key take turns, so that a node does not
+ * overtake itself. A request holds no key while it waits for another, which rules out deadlocks.
+ * Thread-safe.
+ */
+final class KeyTurns {
+  /** Maximum time of a request whose operations keep being decided, in time-outs. */
+  private static final int MAX_TIMEOUTS = 3;
+
+  private final SyncContext context;
+  private final ClaimNetwork network;
+  private final Duration timeout;
+  private final Function<String, UndecidedException> undecided;
+  private final WaitingRequests waiting;
+
+  /** The end of the operation that is under way for each key. */
+  private final ConcurrentMap<RecordKey, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
+
+  /** The read that is shared by the operations that wait for such an end. */
+  private final ConcurrentMap<CompletableFuture<Void>, Operation> looks = new ConcurrentHashMap<>();
+
+  /** One operation on one key. Used by the thread of its request. */
+  static final class Turn {
+    final RecordKey recordKey;
+    private final ChangeFunction change;
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private Operation operation;
+    private Attempt<Decided> outcome;
+
+    Turn(RecordKey recordKey, ChangeFunction change) {
+      this.recordKey = recordKey;
+      this.change = change;
+    }
+
+    /** Returns the decision after {@link KeyTurns#run}, or throws the reason why there is none. */
+    Decided decided() {
+      return outcome.get();
+    }
+  }
+
+  /** Creates the turns of a node. {@code undecided} makes the exception for a given cause. */
+  KeyTurns(
+      SyncContext context,
+      ClaimNetwork network,
+      Duration timeout,
+      Function<String, UndecidedException> undecided) {
+    this.context = context;
+    this.network = network;
+    this.timeout = timeout;
+    this.undecided = undecided;
+    this.waiting = new WaitingRequests(timeout, context.scheduler(), context.ticker());
+  }
+
+  /** Gives each turn an outcome. It gives up once none has been decided for a whole time-out. */
+  void run(VerifiedSecret secret, List<Turn> turns) {
+    if (!waiting.begin()) {
+      String why = waiting.count() + " conditional writes are already waiting for other members";
+      turns.forEach(turn -> fail(turn, why));
+      return;
+    }
+    try {
+      Request request = new Request(secret);
+      for (List<Turn> open = turns; !open.isEmpty(); open = unfinished(open)) {
+        request.runFree(open);
+        request.awaitTaken(unfinished(open));
+      }
+    } finally {
+      turns.forEach(this::release);
+      waiting.end();
+    }
+  }
+
+  private static List<Turn> unfinished(List<Turn> turns) {
+    return turns.stream().filter(turn -> turn.outcome == null).toList();
+  }
+
+  private void fail(Turn turn, String why) {
+    turn.outcome = Attempt.failed(undecided.apply(why));
+  }
+
+  private void release(Turn turn) {
+    if (turn.operation != null && !turn.operation.result().isDone()) {
+      turn.operation.giveUp();
+    }
+    ends.remove(turn.recordKey, turn.end);
+    turn.end.complete(null);
+  }
+
+  /** The waits of one request, which share a deadline. */
+  private final class Request {
+    private final VerifiedSecret secret;
+    private final long begun = context.ticker().nanos();
+    private long lastDecided = begun;
+
+    Request(VerifiedSecret secret) {
+      this.secret = secret;
+    }
+
+    /** Runs the operations whose keys are free. */
+    void runFree(List<Turn> turns) {
+      List<Turn> free = new ArrayList<>();
+      for (Turn turn : turns) {
+        if (ends.putIfAbsent(turn.recordKey, turn.end) == null) {
+          free.add(turn);
+        }
+      }
+      network.gather(() -> free.forEach(this::start));
+      for (Turn turn : free) {
+        await(turn, turn.operation).ifPresent(decided -> succeed(turn, decided));
+        release(turn);
+      }
+    }
+
+    private void start(Turn turn) {
+      turn.operation = new Operation(secret, turn.recordKey, turn.change, network);
+      try {
+        if (turn.change instanceof ChangeFunction.Read) {
+          turn.operation.look();
+        } else {
+          turn.operation.claim();
+        }
+      } catch (KmsException e) {
+        turn.operation.result().completeExceptionally(e);
+      }
+    }
+
+    /** Waits for the operations that hold the keys of {@code turns} now. */
+    void awaitTaken(List<Turn> turns) {
+      List<Runnable> waits = new ArrayList<>();
+      for (Turn turn : turns) {
+        CompletableFuture<Void> before = ends.get(turn.recordKey);
+        if (before != null && turn.change.canShareRead()) {
+          // Most of the operations that start together lose, and one read can tell them all.
+          Operation look = look(turn.recordKey, before);
+          waits.add(() -> await(turn, look).ifPresent(seen -> answerFrom(turn, seen)));
+        } else if (before != null) {
+          waits.add(() -> awaitEnd(turn, before));
+        }
+      }
+      waits.forEach(Runnable::run);
+    }
+
+    private void awaitEnd(Turn turn, CompletableFuture<Void> before) {
+      if (waiting.await(before.thenApply(ended -> true), left()).isEmpty()) {
+        fail(turn, "too many requests wait for this key");
+      }
+    }
+
+    private void answerFrom(Turn turn, Decided seen) {
+      turn.change
+          .answer((Seen) seen.result())
+          .ifPresent(result -> succeed(turn, new Decided(result, seen.record(), seen.replicas())));
+    }
+
+    /** Returns the decision of {@code operation}. If there is none, {@code turn} fails. */
+    private Optional<Decided> await(Turn turn, Operation operation) {
+      try {
+        Optional<Decided> decided = waiting.await(operation.result(), left());
+        if (decided.isEmpty()) {
+          fail(turn, operation.whyUndecided());
+        }
+        return decided;
+      } catch (KmsException e) {
+        turn.outcome = Attempt.failed(e);
+        return Optional.empty();
+      }
+    }
+
+    private void succeed(Turn turn, Decided decided) {
+      turn.outcome = Attempt.of(() -> decided);
+      waiting.answered();
+      // A decision that is only collected after a time-out must not begin another wait.
+      if (left().compareTo(Duration.ZERO) > 0) {
+        lastDecided = context.ticker().nanos();
+      }
+    }
+
+    private Duration left() {
+      long extension = Math.min(lastDecided - begun, (MAX_TIMEOUTS - 1) * timeout.toNanos());
+      return timeout.plusNanos(extension - (context.ticker().nanos() - begun));
+    }
+
+    /** Returns the read that begins once {@code before} has ended. */
+    private Operation look(RecordKey recordKey, CompletableFuture<Void> before) {
+      Operation look = new Operation(secret, recordKey, new ChangeFunction.Read(), network);
+      Operation shared = looks.putIfAbsent(before, look);
+      if (shared != null) {
+        return shared;
+      }
+      before.thenRunAsync(
+          () -> {
+            // A request that arrives after the read has begun must not share it.
+            looks.remove(before);
+            look.look();
+            context.scheduler().after(timeout.multipliedBy(MAX_TIMEOUTS), look::giveUp);
+          },
+          context.scheduler());
+      return look;
+    }
+  }
+}
