@@ -10,7 +10,7 @@ spec:
     requests:
       storage: 20Gi
 ---
-# Downloads a backup from the first node that gives a complete one.
+# Downloads a backup and the custody file from the first node that gives a complete backup.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -49,6 +49,7 @@ spec:
                 - |
                   for pod in nova-kms-0 nova-kms-1 nova-kms-2; do
                     nova-kms node backup --node "https://$pod.$NODE_DOMAIN" --download /backups --keep 30 \
+                      --custody-file /backups/custody.json \
                       --key /etc/nova-kms-backup/key --password-file /etc/nova-kms-backup/password && exit 0
                   done
                   exit 1

@@ -24,4 +24,5 @@ spec:
           - ReadWriteOncePod
         resources:
           requests:
+            # Existing installations can't change this. XFS needs 300Mi: add components/journal.
             storage: 16Mi

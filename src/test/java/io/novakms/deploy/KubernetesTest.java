@@ -53,6 +53,22 @@ class KubernetesTest {
   }
 
   @Test
+  void journalIsOnAVolumeOfItsOwnAndTheKeysKeepTheirs() throws IOException {
+    ObjectNode set = Overlay.statefulSet("components/plain-server", "components/journal");
+
+    check(set);
+    assertThat(claims(set)).containsExactly("keys 1Gi", "data 4Gi");
+    assertThat(named(node(set).get("env"), "KMS_DATA_DIR").get("value"))
+        .isEqualTo(named(node(set).get("volumeMounts"), "data").required("mountPath"));
+  }
+
+  @Test
+  void claimsOfExistingInstallationsStayBecauseKubernetesRefusesAChange() {
+    assertThat(claims(Overlay.statefulSet())).isEmpty();
+    assertThat(claims(Overlay.statefulSet("components/plain-server"))).containsExactly("keys 16Mi");
+  }
+
+  @Test
   void backupJobIsValidAndNoServiceSelectsItsPod() throws IOException {
     List<JsonNode> objects = Overlay.objects("components/backup/cron-job.yaml");
     for (JsonNode object : objects) {
@@ -210,6 +226,21 @@ class KubernetesTest {
 
   private static JsonNode node(ObjectNode set) {
     return set.at("/spec/template/spec/containers/0");
+  }
+
+  private static JsonNode named(JsonNode list, String name) {
+    return list.valueStream()
+        .filter(item -> item.path("name").asText().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static List<String> claims(ObjectNode set) {
+    return set.at("/spec/volumeClaimTemplates")
+        .valueStream()
+        .map(
+            claim -> claim.at("/metadata/name").asText() + " " + claim.findPath("storage").asText())
+        .toList();
   }
 
   private static List<String> ports(JsonNode node) {

@@ -39,7 +39,7 @@ final class Overlay {
 
   /**
    * Fields replace fields, and null takes them away; elements of lists are matched by their keys,
-   * as Kubernetes does.
+   * as Kubernetes does. The list of claims has no key, so it is replaced.
    */
   private static void merge(ObjectNode target, ObjectNode patch) {
     for (Map.Entry<String, JsonNode> field : patch.properties()) {
@@ -48,7 +48,7 @@ final class Overlay {
         target.remove(field.getKey());
       } else if (old instanceof ObjectNode object) {
         merge(object, (ObjectNode) field.getValue());
-      } else if (old instanceof ArrayNode list) {
+      } else if (old instanceof ArrayNode list && !field.getKey().equals("volumeClaimTemplates")) {
         field.getValue().forEach(element -> mergeElement(list, (ObjectNode) element));
       } else {
         target.set(field.getKey(), field.getValue());
