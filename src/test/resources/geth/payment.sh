@@ -12,7 +12,7 @@ sign_payment() {
   echo "{\"chain_id\": 1337, \"nonce\": $1, \"to\": \"$payee\", \"value\": \"100000000000000000\",
     \"gas_limit\": 250000, \"max_fee_per_gas\": \"30000000000\",
     \"max_priority_fee_per_gas\": \"25000000000\"}" |
-    nova-kms sign agent --transaction - --policy agent.json --app-keys shop --ca ca/ca.pem --json
+    nova-kms sign agent --transaction - --policy agent.json --app-keys shop --json
 }
 
 payee=0x5aaeb6053f3e94c9b9a09f33669435e7ef1beaed
@@ -23,8 +23,8 @@ cat > agent.json << END
    "max_value": "100000000000000000", "max_fee": "10000000000000000"}}]}
 END
 
-until nova-kms cluster status --ca ca/ca.pem; do sleep 5; done
-agent=$(nova-kms key show agent --app 2 --policy agent.json --ca ca/ca.pem --json | field address)
+nova-kms cluster status --wait
+agent=$(nova-kms key show agent --app 2 --policy agent.json --json | field address)
 nova-kms registry fund "${agent%%$'\n'*}" 1 --yes
 rpc eth_sendRawTransaction "\"$(sign_payment 0 | field raw_transaction)\""
 for _ in $(seq 60); do

@@ -55,7 +55,10 @@ class AppInProductionIT {
       String printed =
           GuideCommands.run(
               NAME,
-              "```sh\ncp \"$NOVA_KMS_SETTINGS\" .\n```\n" + GuideCommands.pages(NAME) + CLIENT,
+              "```sh\ncp \"$NOVA_KMS_SETTINGS\" .\n```\n"
+                  + GuideCommands.replaced(
+                      GuideCommands.pages(NAME), "remove WALLET", "remove $(wallet_of shop-a)")
+                  + CLIENT,
               "NOVA_KMS_SETTINGS=" + settings,
               "NOVA_KMS_KEY_FILE=" + cluster.ownerKey(),
               "PYTHON=" + python);

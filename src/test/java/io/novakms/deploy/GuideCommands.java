@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Runs the commands of the guide as they stand, in one shell and an empty directory. Blocks that
  * are marked {@code sh} run. Those marked {@code bash} need root, an enclave or another machine.
+ * Steps that the guide gives in words can use the functions of {@code guide/reader.sh}.
  */
 final class GuideCommands {
   private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
@@ -34,6 +36,38 @@ final class GuideCommands {
       text.append(Files.readString(Path.of("docs", "guide", name + ".md")));
     }
     return text.toString();
+  }
+
+  /** Returns the section of a page from {@code heading} up to the next heading. */
+  static String section(String page, String heading) throws IOException {
+    String text = pages(page);
+    assertThat(text).containsOnlyOnce(heading);
+    return text.substring(text.indexOf(heading)).split("\n##", 2)[0];
+  }
+
+  /** Returns a block that runs {@code commands}. */
+  static String block(String commands) {
+    return "\n```sh\n" + commands + "\n```\n";
+  }
+
+  /** Returns a block that runs a script of {@code src/test/resources}. */
+  static String script(String name) throws IOException {
+    return block(Files.readString(Path.of("src", "test", "resources", name)));
+  }
+
+  /** Replaces {@code passage}, and fails unless the text has it exactly once. */
+  static String replaced(String text, String passage, String replacement) {
+    assertThat(text).containsOnlyOnce(passage);
+    return text.replace(passage, replacement);
+  }
+
+  /** Inserts the commands that do what the reader is told in words, by the key of each step. */
+  static String following(String text, Map<String, String> steps) {
+    String result = text;
+    for (Map.Entry<String, String> step : steps.entrySet()) {
+      result = replaced(result, step.getKey(), step.getKey() + block(step.getValue()));
+    }
+    return result;
   }
 
   /**
@@ -55,7 +89,7 @@ final class GuideCommands {
         script,
         SHELL
             + COMMANDS
-                .matcher(text)
+                .matcher(script("guide/reader.sh") + text)
                 .results()
                 .map(block -> block.group(1))
                 .collect(Collectors.joining("\n")));

@@ -1,9 +1,15 @@
 package io.novakms.deploy;
 
+import static io.novakms.deploy.GuideCommands.block;
+import static io.novakms.deploy.GuideCommands.following;
+import static io.novakms.deploy.GuideCommands.replaced;
+import static io.novakms.deploy.GuideCommands.script;
+import static io.novakms.deploy.GuideCommands.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,10 +37,35 @@ class StartDocIT {
   @Test
   void firstClusterAlertsAndIsBackedUpRepairedRotatedAndExtended() throws Exception {
     boolean alerts = Tool.isThere("prometheus");
-    String start = GuideCommands.pages("start");
+    String alert =
+        following(
+            section("start", ALERT),
+            Map.of(
+                "Stop node 3", "stop_node 3; eventually fires KmsNodeDown",
+                "Start the node again", "start_node 3; nova-kms cluster status --wait"));
+    String backups =
+        following(
+            GuideCommands.pages("backups"),
+            Map.of(
+                "## A drill", "nightly; nightly",
+                "stop node 3, delete `node-3/data`",
+                    "stop_node 3; rm -r node-3/data; start_node 3"));
+    String undoWithoutTheKey =
+        replaced(section("backups", "## Undo an app's mistake"), "monday/greeting", "monday/none")
+            .replaceAll("(?m)^(printf|nova-kms node) .*", "");
+    String members =
+        following(
+            replaced(GuideCommands.pages("members"), "remove WALLET", "remove $(wallet_of node-4)"),
+            Map.of("shows `not_registered`", "eventually shows 4 not_registered"));
     String pages =
-        (alerts ? start : start.substring(0, start.indexOf(ALERT)))
-            + GuideCommands.pages("backups", "operate", "rotate", "members");
+        firstCluster()
+            + (alerts ? alert : "")
+            + nightlyJob(2)
+            + replaced(backups, "## A dead disk", undoWithoutTheKey)
+            + section("backups", "## A drill")
+            + section("secrets", "## Set a secret")
+            + GuideCommands.pages("operate", "rotate")
+            + members;
 
     String printed = GuideCommands.run("start", pages, QUICK_NODES);
 
@@ -45,8 +76,9 @@ class StartDocIT {
             "deleted",
             "opens completely",
             "Copied 1 of 1",
-            "opens completely",
             "hello, cluster",
+            "opens completely",
+            "DB_PASSWORD",
             "generation 1",
             "4 of 4 members serve");
     assertThat(Path.of("target/clusters/start/empty/backups").toFile().list())
@@ -58,21 +90,17 @@ class StartDocIT {
 
   /**
    * The guide's first cluster and rotation on geth, which demands Polygon's minimum tip here. It
-   * shares this class with the other test because the guide's ports are fixed.
+   * shares this class with the other tests because the guide's ports are fixed.
    */
   @Test
   void firstClusterIsRotatedAndAnAgentPaysOnGeth() throws Exception {
     Assumptions.assumeTrue(
         Tool.isThere("geth") || "required".equals(System.getProperty("kms.geth")),
         "there is no geth on the PATH; .ci/geth installs one");
-    String start = GuideCommands.pages("start");
-    assertThat(start).contains(ANVIL);
     String pages =
-        start.substring(0, start.indexOf(ALERT)).replace(ANVIL, GETH)
+        replaced(firstCluster(), ANVIL, GETH)
             + GuideCommands.pages("rotate")
-            + "```sh\n"
-            + Files.readString(Path.of("src", "test", "resources", "geth", "payment.sh"))
-            + "```";
+            + script("geth/payment.sh");
 
     assertThat(GuideCommands.run("geth", pages, QUICK_NODES))
         .containsSubsequence(
@@ -81,5 +109,17 @@ class StartDocIT {
             "generation 1",
             "the payee has 0x16345785d8a0000 wei on Geth/",
             "budget 'daily' has no room");
+  }
+
+  private static String firstCluster() throws IOException {
+    String start = GuideCommands.pages("start");
+    return start.substring(0, start.indexOf(ALERT));
+  }
+
+  /** Defines the shell function {@code nightly} as the guide's job, with fewer backups to keep. */
+  private static String nightlyJob(int keep) throws IOException {
+    return block("nightly() {")
+        + replaced(section("backups", "## Every night"), "--keep 30", "--keep " + keep)
+        + block("}");
   }
 }
