@@ -26,7 +26,6 @@ import io.novakms.node.TickListener;
 import io.novakms.quorum.CatchUp;
 import io.novakms.registry.AppAuthorizer;
 import io.novakms.registry.rpc.ChainListener;
-import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.Purpose;
@@ -232,10 +231,14 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   /** Watches what is kept so that it need not be asked for or computed again. */
-  public NodeMetrics watch(AppAuthorizer apps, MasterSecretHolder secret, Tee tee) {
+  public NodeMetrics watch(
+      AppAuthorizer apps,
+      Supplier<CacheCounts> extractions,
+      Supplier<CacheCounts> dataKeys,
+      Tee tee) {
     watchCache("app_permissions", apps::counts);
-    watchCache("extracted_keys", secret::extractions);
-    watchCache("data_keys", secret::dataKeys);
+    watchCache("extracted_keys", extractions);
+    watchCache("data_keys", dataKeys);
     if (tee.agreements().isPresent()) {
       watchCache("key_agreements", () -> tee.agreements().orElse(CacheCounts.NONE));
     }

@@ -3,7 +3,7 @@ package io.novakms.node;
 import java.util.function.Consumer;
 
 /**
- * One piece of a node's periodic work. {@link NodeDuties} lists them all.
+ * One piece of a node's periodic work. {@code NodeDuties} lists them all.
  *
  * @param when the condition under which a tick runs it
  * @param name what it does, as the manual's page on the architecture lists it

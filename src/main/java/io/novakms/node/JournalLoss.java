@@ -56,7 +56,7 @@ public final class JournalLoss implements JournalListener {
   }
 
   /** Reads the note, once. Must be called before the master secret is checked. */
-  synchronized void load() {
+  public synchronized void load() {
     notes.load(parts.journal().isPresent());
   }
 
@@ -161,7 +161,7 @@ public final class JournalLoss implements JournalListener {
   /**
    * Notes how far the journal reaches. A new journal is noted before it takes a write of an app.
    */
-  void notePosition(VerifiedSecret secret) {
+  public void notePosition(VerifiedSecret secret) {
     synchronized (this) {
       origin = secret.secret().firstHash();
     }

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * One tick: discover, verify self, check the secret, open the gate, push. Each step begins only
  * after the one before it succeeded. A fault that a step verified closes the gate at once; a
  * failure to verify leaves an open gate to its lease. Between the steps, it runs the duties that
- * {@link NodeDuties} lists.
+ * {@code NodeDuties} lists.
  */
 public final class NodeTick {
   private static final System.Logger LOG = LogContext.logger("io.novakms.node");
@@ -47,10 +47,17 @@ public final class NodeTick {
     Optional<String> check(ChainBlock block, PeerSet peers);
   }
 
+  /** Compares the master secret with the chain's hash; {@link MasterSecretReconciler#check}. */
+  @FunctionalInterface
+  public interface SecretStep {
+    /** Returns the verified secret, or the reason why there is none yet; bounded in time. */
+    SecretCheck check(ChainSnapshot chain, Member self, PeerSet members);
+  }
+
   private final Chain chain;
   private final Tee tee;
   private final PeerCache peers;
-  private final MasterSecretReconciler reconciler;
+  private final SecretStep reconciler;
   private final ClockCheck clocks;
   private final Duties duties;
   private final Duration lease;
@@ -74,7 +81,7 @@ public final class NodeTick {
       Chain chain,
       Tee tee,
       PeerCache peers,
-      MasterSecretReconciler reconciler,
+      SecretStep reconciler,
       ClockCheck clocks,
       Duties duties,
       Duration lease,

@@ -42,7 +42,7 @@ public final class OutageReadiness {
    * Probes the last known peers if the chain can't be read. A failed tick would probe nobody,
    * although the peers' gates may be closing just now. Returns at once.
    */
-  void probePeers() {
+  public void probePeers() {
     PeerSet known = node.peers().current();
     if (node.reads().areFailing() && known.self().filter(Member::isEligible).isPresent()) {
       known.peers().forEach(node.health()::renew);
@@ -50,21 +50,21 @@ public final class OutageReadiness {
   }
 
   /** Starts to read the chain's id unless it is known. Returns at once. */
-  void learnChainIdSoon() {
+  public void learnChainIdSoon() {
     if (!node.chain().knowsChainId()) {
       chainId.start();
     }
   }
 
   /** Starts to read what requests will need if this tick is the last good one. Returns at once. */
-  void renewPermissionsSoon() {
+  public void renewPermissionsSoon() {
     if (hasGrace) {
       renewal.start();
     }
   }
 
   /** Starts to exchange the recent callers with the other members. Returns at once. */
-  void exchangeCallers(VerifiedSecret secret, PeerSet members) {
+  public void exchangeCallers(VerifiedSecret secret, PeerSet members) {
     node.exchange().exchange(secret, members);
   }
 }

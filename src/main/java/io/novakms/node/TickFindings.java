@@ -58,7 +58,7 @@ public final class TickFindings {
     wasMember = wasMemberBefore;
   }
 
-  Optional<NotReady> missing() {
+  public Optional<NotReady> missing() {
     return missing;
   }
 

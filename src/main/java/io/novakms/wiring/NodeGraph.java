@@ -306,7 +306,7 @@ public final class NodeGraph implements AutoCloseable {
             registry.chain,
             tee,
             peers,
-            secrets.reconciler,
+            secrets.reconciler::check,
             grace.clockCheck(clocks),
             duties,
             config.tick().lease(),
@@ -361,7 +361,7 @@ public final class NodeGraph implements AutoCloseable {
         .watch(access.nonces, access.limits)
         .watchLog("audit", access.audit::status)
         .watchLog("general", () -> LogContext.output().status())
-        .watch(registry.apps, secret, tee)
+        .watch(registry.apps, secret::extractions, secret::dataKeys, tee)
         .watch(custody)
         .watch(storage.backups)
         .watch(handovers);

@@ -268,23 +268,25 @@ class RecoveryTest {
               tee,
               new PeerCache(tee::wallet, Members.KMS, new UrlPolicy(true, true), time, time, LEASE),
               new MasterSecretReconciler(
-                  holder,
-                  new SecretBootstrap(
                       holder,
-                      tee,
-                      chain,
+                      new SecretBootstrap(
+                          holder,
+                          tee,
+                          chain,
+                          continuity,
+                          peers -> Map.of(),
+                          TestHandovers.off().origins(),
+                          time),
                       continuity,
-                      peers -> Map.of(),
-                      TestHandovers.off().origins(),
-                      time),
-                  continuity,
-                  TestSecrets.fetch(
-                      ScriptedPeers.answering((peer, body, mac, deadline) -> answer(peer, body)),
-                      time,
-                      LEASE),
-                  peer -> network.get(peer.publicKey()).gate.state() instanceof Serving,
-                  custody,
-                  new NoRotation()),
+                      TestSecrets.fetch(
+                          ScriptedPeers.answering(
+                              (peer, body, mac, deadline) -> answer(peer, body)),
+                          time,
+                          LEASE),
+                      peer -> network.get(peer.publicKey()).gate.state() instanceof Serving,
+                      custody,
+                      new NoRotation())
+                  ::check,
               (block, peers) -> Optional.empty(),
               new Duties(
                   List.of(
