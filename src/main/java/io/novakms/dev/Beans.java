@@ -2,6 +2,9 @@ package io.novakms.dev;
 
 import io.novakms.config.KmsConfig;
 import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.NodeShutdown;
+import io.novakms.wiring.RegistryProducers;
+import io.novakms.wiring.StatusGraph;
 import io.novakms.wiring.World;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -18,39 +21,60 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Builds the WAR's resources and filters from a node's graph by their own {@code @Inject}
- * annotations, so that there is no second list of who needs what. The HTTP entry uses only
- * singletons without qualifiers, which do not justify the start-up time of a CDI container.
+ * Builds a node and its resources without a container. It follows the same {@code @Inject}
+ * constructors and producer fields as CDI, so there is no second list of dependencies. A node has
+ * only singletons without qualifiers, which do not justify the start-up time of a CDI container.
  */
-final class Beans {
-  private final NodeGraph node;
-  private final Map<Class<?>, Object> built = new HashMap<>();
+public final class Beans implements AutoCloseable {
+  private final NodeShutdown shutdown = new NodeShutdown();
+  private final Map<Type, Object> built = new HashMap<>();
 
-  Beans(NodeGraph node, KmsConfig config, World world) {
-    this.node = node;
-    built.putAll(Map.of(NodeGraph.class, node, KmsConfig.class, config, World.class, world));
+  /**
+   * Builds a node that does not tick yet. If that fails, it stops the parts that were built.
+   *
+   * @throws io.novakms.model.KmsException if the keystore or the data directory can't be used
+   */
+  public Beans(KmsConfig config, World world) {
+    built.putAll(Map.of(KmsConfig.class, config, World.class, world, NodeShutdown.class, shutdown));
+    built.put(NodeGraph.class, new NodeGraph(this::get));
+    try {
+      // Every bean with a producer is one of these two, or among their dependencies.
+      get(StatusGraph.class);
+      get(RegistryProducers.class);
+    } catch (RuntimeException e) {
+      shutdown.close();
+      throw e;
+    }
   }
 
   /** Returns the one instance of {@code type}. */
-  synchronized Object get(Class<?> type) {
-    Object bean = built.get(type);
-    if (bean == null) {
+  public synchronized <T> T get(Class<T> type) {
+    if (!built.containsKey(type)) {
       try {
-        Optional<Method> producer = producerOf(type);
-        bean = producer.isPresent() ? producer.get().invoke(node) : build(type);
+        register(type, build(type));
       } catch (ReflectiveOperationException e) {
-        throw new IllegalStateException("can't build " + type.getName(), e);
+        throw e.getCause() instanceof RuntimeException refusal
+            ? refusal
+            : new IllegalStateException("can't build " + type.getName(), e);
       }
-      built.put(type, bean);
     }
-    return bean;
+    return type.cast(built.get(type));
   }
 
-  private static Optional<Method> producerOf(Class<?> type) {
-    return Stream.of(NodeGraph.class.getMethods())
-        .filter(method -> method.isAnnotationPresent(Produces.class))
-        .filter(method -> method.getReturnType() == type)
-        .findFirst();
+  /** Stops the node. */
+  @Override
+  public void close() {
+    shutdown.close();
+  }
+
+  private void register(Class<?> type, Object bean) throws IllegalAccessException {
+    built.put(type, bean);
+    for (Field field : type.getDeclaredFields()) {
+      if (field.isAnnotationPresent(Produces.class)) {
+        field.setAccessible(true);
+        built.put(field.getGenericType(), field.get(bean));
+      }
+    }
   }
 
   private Object build(Class<?> type) throws ReflectiveOperationException {
@@ -83,7 +107,7 @@ final class Beans {
       Object bean = resolveOne(generic.getActualTypeArguments()[0]);
       return (Provider<Object>) () -> bean;
     }
-    return get((Class<?>) type);
+    return built.containsKey(type) ? built.get(type) : get((Class<?>) type);
   }
 
   private static boolean isInjected(AccessibleObject member) {

@@ -5,15 +5,13 @@ import io.novakms.config.KmsConfig;
 import io.novakms.config.LoadedConfig;
 import io.novakms.crypto.CryptoProviders;
 import io.novakms.dev.capsule.ListenAddress;
-import io.novakms.journal.NodeJournal;
-import io.novakms.journal.RewriteState;
-import io.novakms.model.KmsException;
+import io.novakms.node.Gate;
 import io.novakms.node.GateState;
 import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.tool.ToolException;
-import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.TickBean;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ServerWorld;
 import java.io.IOException;
@@ -38,7 +36,7 @@ final class DevNode implements AutoCloseable {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(DevNode::daemon);
   private final List<String> warnings;
-  private final NodeGraph graph;
+  private final Beans beans;
   private final EmbeddedServer server;
 
   /**
@@ -62,12 +60,11 @@ final class DevNode implements AutoCloseable {
           }
         };
     this.warnings = loaded.warnings();
-    this.graph = new NodeGraph(loaded.config(), world);
+    this.beans = new Beans(loaded.config(), world);
     try {
-      this.server =
-          new EmbeddedServer(new Beans(graph, loaded.config(), world), address, port, scratch);
+      this.server = new EmbeddedServer(beans, address, port, scratch);
     } catch (IOException | RuntimeException e) {
-      graph.close();
+      beans.close();
       throw e;
     }
   }
@@ -87,35 +84,21 @@ final class DevNode implements AutoCloseable {
    * @throws ToolException if it does not serve in time
    */
   void open() throws InterruptedException {
-    timer.scheduleWithFixedDelay(graph.heartbeat()::beat, 0, 1, TimeUnit.SECONDS);
+    timer.scheduleWithFixedDelay(beans.get(TickBean.class)::beat, 0, 1, TimeUnit.SECONDS);
     long start = System.nanoTime();
-    while (graph.gate().state() instanceof GateState.Unavailable closed) {
+    while (beans.get(Gate.class).state() instanceof GateState.Unavailable closed) {
       if (System.nanoTime() - start > OPENING_TIMEOUT.toNanos()) {
         throw new ToolException("The node did not open: " + closed.detail());
       }
-      graph.journal().ifPresent(DevNode::consent);
+      beans.get(JournalConsent.class).giveIfNeeded();
       Thread.sleep(POLL.toMillis());
-    }
-  }
-
-  /** Only this command writes the directory, so a journal of an older generation is genuine. */
-  private static void consent(NodeJournal journal) {
-    try {
-      if (journal.rewriteState() == RewriteState.UNREAD) {
-        journal.readOlderJournal();
-      }
-    } catch (KmsException e) {
-      // A tick may act on an earlier consent between the check and the call.
-      if (e.kind() != KmsException.Kind.CONFLICT) {
-        throw e;
-      }
     }
   }
 
   @Override
   public void close() {
     timer.shutdownNow();
-    graph.close();
+    beans.close();
     server.close();
     workers.shutdown();
   }

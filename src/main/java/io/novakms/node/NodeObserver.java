@@ -7,11 +7,9 @@ import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.KnownIncarnations;
-import io.novakms.secret.MasterSecretHolder;
-import io.novakms.secret.SecretContinuity;
 import io.novakms.secret.SecretStanding;
+import io.novakms.secret.SecretStatus;
 import io.novakms.secret.rotation.RotationStatus;
-import io.novakms.secret.rotation.Rotations;
 import io.novakms.store.DataStore;
 import io.novakms.sync.process.OwnProcess;
 import io.novakms.sync.push.DeltaPush;
@@ -26,124 +24,104 @@ import java.util.function.Supplier;
  * takes a look at each member, so probes ask for single facts. Safe for use by many threads.
  */
 public final class NodeObserver {
-  private final Optional<URI> configuredUrl;
-  private final Tee tee;
-  private final Gate gate;
-  private final Heartbeat heartbeat;
-  private final MasterSecretHolder secret;
-  private final Handovers handovers;
-  private final DataStore store;
-  private final Optional<NodeJournal> journal;
-  private final PeerCache peers;
-  private final PeerHealthMonitor health;
-  private final DeltaPush push;
-  private final KnownIncarnations incarnations;
-  private final Supplier<ReplicationSnapshot> replication;
-  private final NodeVitals vitals;
-  private final Clock clock;
-  private volatile CertificateStatus certificates = CertificateStatus.NONE;
-  private volatile Optional<OwnProcess> process = Optional.empty();
-  private volatile Optional<JournalLoss> loss = Optional.empty();
-  private volatile Supplier<RotationStatus> rotation = () -> RotationStatus.NONE;
-  private volatile Supplier<SecretStanding> standing = () -> SecretStanding.UNKNOWN;
-
   /**
-   * An observer of the node that has these parts.
+   * This node and its process.
    *
-   * @param configuredUrl {@code NODE_INSTANCE_URL}, where it is set
-   * @param journal the journal of {@code store}; empty where none is kept
-   * @param clock stamps snapshots
+   * @param configuredUrl {@code NODE_INSTANCE_URL}, if it is set
    */
-  public NodeObserver(
-      Optional<URI> configuredUrl,
-      Tee tee,
-      Gate gate,
-      Heartbeat heartbeat,
-      MasterSecretHolder secret,
-      Handovers handovers,
+  public record Self(
+      Optional<URI> configuredUrl, Tee tee, Gate gate, Heartbeat heartbeat, OwnProcess process) {}
+
+  /** The sources of the public facts about the master secret. */
+  public record Secret(
+      Supplier<SecretStatus> status,
+      Supplier<SecretStanding> standing,
+      Supplier<RotationStatus> rotation,
+      Handovers handovers) {}
+
+  /** The data of this node; {@code journal} is empty if it keeps none. */
+  public record Data(
       DataStore store,
       Optional<NodeJournal> journal,
+      KnownIncarnations incarnations,
+      JournalLoss loss) {}
+
+  /** The other members, and the replication to them. */
+  public record Cluster(
       PeerCache peers,
       PeerHealthMonitor health,
       DeltaPush push,
-      KnownIncarnations incarnations,
-      Supplier<ReplicationSnapshot> replication,
-      NodeVitals vitals,
-      Clock clock) {
-    this.configuredUrl = configuredUrl;
-    this.tee = tee;
-    this.gate = gate;
-    this.heartbeat = heartbeat;
+      Supplier<ReplicationSnapshot> replication) {}
+
+  private final Self node;
+  private final Secret secret;
+  private final Data data;
+  private final Cluster cluster;
+  private final NodeVitals vitals;
+  private final Clock clock;
+  private volatile CertificateStatus certificates = CertificateStatus.NONE;
+
+  /** Creates an observer of these parts, whose snapshots {@code clock} stamps. */
+  public NodeObserver(
+      Self node, Secret secret, Data data, Cluster cluster, NodeVitals vitals, Clock clock) {
+    this.node = node;
     this.secret = secret;
-    this.handovers = handovers;
-    this.store = store;
-    this.journal = journal;
-    this.peers = peers;
-    this.health = health;
-    this.push = push;
-    this.incarnations = incarnations;
-    this.replication = replication;
+    this.data = data;
+    this.cluster = cluster;
     this.vitals = vitals;
     this.clock = clock;
   }
 
-  /** Includes the status of {@code rotations} and {@code continuity} in all later snapshots. */
-  public void watch(Rotations rotations, SecretContinuity continuity) {
-    standing = continuity::standing;
-    rotation = rotations::status;
-  }
-
-  /** Reports on {@code own} and {@code journalLoss} from now on. */
-  public void watch(OwnProcess own, JournalLoss journalLoss) {
-    process = Optional.of(own);
-    loss = Optional.of(journalLoss);
+  /** Returns the state of the gate, without the secret that an open gate holds. */
+  public GateSnapshot gate() {
+    return node.gate().snapshot();
   }
 
   /** See {@link OwnProcess#prove}. */
   public Optional<ObjectNode> proveProcess(String challenge) {
-    return process.flatMap(own -> own.prove(challenge));
+    return node.process().prove(challenge);
   }
 
   /** See {@link OwnProcess#urlProblem}. */
   public Optional<String> urlProblem() {
-    return process.flatMap(OwnProcess::urlProblem);
+    return node.process().urlProblem();
   }
 
   /** See {@link JournalLoss#problem}. */
   public Optional<String> dataProblem() {
-    return loss.flatMap(JournalLoss::problem);
+    return data.loss().problem();
   }
 
   /** The state now. */
   public NodeSnapshot snapshot() {
-    PeerSet members = peers.current();
+    PeerSet members = cluster.peers().current();
     return new NodeSnapshot(
         clock.instant(),
-        tee.knownIdentity(),
+        node.tee().knownIdentity(),
         url(members),
         bootEpoch(),
-        incarnations.incarnation(),
-        incarnations.others(),
-        replication.get(),
-        gate.snapshot(),
-        secret.status(),
-        standing.get(),
-        rotation.get(),
-        handovers.snapshot(),
-        heartbeat.alive(),
-        heartbeat.history(),
-        StoreSnapshot.of(store),
+        data.incarnations().incarnation(),
+        data.incarnations().others(),
+        cluster.replication().get(),
+        gate(),
+        secret.status().get(),
+        secret.standing().get(),
+        secret.rotation().get(),
+        secret.handovers().snapshot(),
+        node.heartbeat().alive(),
+        node.heartbeat().history(),
+        StoreSnapshot.of(data.store()),
         journal(),
         cluster(members));
   }
 
   /** Returns the other members as this node sees them now. */
   public ClusterSnapshot cluster() {
-    return cluster(peers.current());
+    return cluster(cluster.peers().current());
   }
 
   private ClusterSnapshot cluster(PeerSet members) {
-    return new ClusterSnapshot(members, health::of, push::status);
+    return new ClusterSnapshot(members, cluster.health()::of, cluster.push()::status);
   }
 
   /** Returns what the node's page shows first. */
@@ -163,7 +141,7 @@ public final class NodeObserver {
 
   /** The journal now. Cheap, so that probes can ask for it. */
   public JournalSnapshot journal() {
-    return journal.map(JournalSnapshot::of).orElse(JournalSnapshot.NONE);
+    return data.journal().map(JournalSnapshot::of).orElse(JournalSnapshot.NONE);
   }
 
   /**
@@ -173,8 +151,8 @@ public final class NodeObserver {
    */
   public boolean leavesWritesToOthers() {
     return !journal().takesRecords()
-        && peers.current().peers().stream()
-            .map(peer -> new PeerSnapshot(peer, health.of(peer.wallet())))
+        && cluster.peers().current().peers().stream()
+            .map(peer -> new PeerSnapshot(peer, cluster.health().of(peer.wallet())))
             .anyMatch(PeerSnapshot::takesWrites);
   }
 
@@ -183,11 +161,11 @@ public final class NodeObserver {
    * class: it is asked for while the application ends, too.
    */
   public String bootEpoch() {
-    return store.feed().epoch().toString();
+    return data.store().feed().epoch().toString();
   }
 
   private Optional<String> url(PeerSet members) {
-    return configuredUrl
+    return node.configuredUrl()
         .map(URI::toString)
         .or(() -> members.self().map(self -> self.instance().url()));
   }

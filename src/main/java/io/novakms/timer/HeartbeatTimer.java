@@ -2,6 +2,7 @@ package io.novakms.timer;
 
 import io.novakms.diagnostics.LogContext;
 import io.novakms.node.Heartbeat;
+import io.novakms.wiring.TickBean;
 import io.novakms.wiring.server.Certificates;
 import io.novakms.wiring.server.OpenPorts;
 import jakarta.annotation.PostConstruct;
@@ -39,7 +40,7 @@ import java.util.concurrent.TimeUnit;
 public class HeartbeatTimer {
   private static final System.Logger LOG = LogContext.logger("io.novakms.timer");
 
-  @Inject private Heartbeat heartbeat;
+  @Inject private TickBean tick;
   @Inject private OpenPorts ports;
   @Inject private Certificates certificates;
   @Resource private ManagedThreadFactory threads;
@@ -75,7 +76,7 @@ public class HeartbeatTimer {
    */
   private void watch() {
     try {
-      heartbeat.watch();
+      tick.watch();
     } catch (RuntimeException | Error e) {
       // An executor drops a periodic task that throws.
       LOG.log(Level.ERROR, "the watchdog failed, and continues", e);
@@ -86,7 +87,7 @@ public class HeartbeatTimer {
   @Schedule(hour = "*", minute = "*", second = "*", persistent = false, info = "heartbeat")
   void beat() {
     try {
-      heartbeat.beat();
+      tick.beat();
     } catch (RuntimeException | Error e) {
       // A timer whose method throws may be cancelled by the server, and then nothing ticks again.
       LOG.log(Level.ERROR, "a timer event failed; the next one runs as usual", e);
@@ -102,6 +103,6 @@ public class HeartbeatTimer {
     if (upkeep != null) {
       upkeep.shutdown();
     }
-    heartbeat.stop();
+    tick.stop();
   }
 }

@@ -1,38 +1,41 @@
 package io.novakms.wiring;
 
 import io.novakms.attestation.AttestationVerifier;
-import io.novakms.audit.AuditLog;
 import io.novakms.auth.AttestedCallers;
-import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;
 import io.novakms.handover.Handovers;
-import io.novakms.model.Ticker;
-import io.novakms.tee.Tee;
-import java.math.BigInteger;
-import java.time.Clock;
-import java.util.function.Supplier;
+import io.novakms.handover.OriginRecords;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 
 /** The parts of a node that verify the attestations of other nodes and of apps. */
+@NodeScoped
 final class AttestationGraph {
   final Handovers handovers;
-  final AttestedCallers callers;
+  @Produces @Singleton final OriginRecords origins;
+  @Produces @Singleton final AttestedCallers callers;
 
-  AttestationGraph(
-      KmsConfig config,
-      Tee tee,
-      Eip191 signatures,
-      AuditLog audit,
-      Clock clock,
-      Ticker ticker,
-      Supplier<BigInteger> chainId) {
+  @Inject
+  AttestationGraph(LocalGraph node, RegistryBean registry, CallerGraph access) {
     AttestationVerifier verifier =
-        config
+        node.config
             .secret()
             .attestation()
             .root()
             .map(AttestationVerifier::new)
             .orElseGet(AttestationVerifier::new);
-    this.handovers = new Handovers(config, tee, verifier, signatures, audit, clock, chainId);
-    this.callers = new AttestedCallers(verifier, signatures, ticker);
+    Eip191 signatures = new Eip191(node.crypto);
+    this.handovers =
+        new Handovers(
+            node.config,
+            node.tee,
+            verifier,
+            signatures,
+            access.audit,
+            node.clock,
+            registry.facts::chainId);
+    this.origins = handovers.origins();
+    this.callers = new AttestedCallers(verifier, signatures, node.ticker);
   }
 }

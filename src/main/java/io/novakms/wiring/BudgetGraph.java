@@ -4,34 +4,34 @@ import io.novakms.budget.LedgerClock;
 import io.novakms.budget.LedgerSweeper;
 import io.novakms.budget.Ledgers;
 import io.novakms.config.KmsConfig;
-import io.novakms.crypto.StoredValues;
-import io.novakms.peer.ClusterClock;
-import io.novakms.registry.ChainFacts;
 import io.novakms.sync.WaitingRequests;
 import io.novakms.sync.claim.LedgerRegisters;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.time.Duration;
 
-/** The parts of a {@link NodeGraph} that keep the budgets of signing keys. */
+/** The parts of a node that keep the budgets of signing keys. */
+@NodeScoped
 final class BudgetGraph {
-  final Ledgers ledgers;
+  @Produces @Singleton final Ledgers ledgers;
   final LedgerSweeper sweeper;
 
-  BudgetGraph(
-      KmsConfig config,
-      World world,
-      LedgerRegisters registers,
-      StoredValues values,
-      ClusterClock agreed,
-      ChainFacts chain) {
+  @Inject
+  BudgetGraph(LocalGraph node, StorageGraph storage, RegistryBean registry, QuorumGraph quorum) {
+    KmsConfig config = node.config;
+    Duration timeout = config.writes().timeout();
+    LedgerRegisters registers =
+        new LedgerRegisters(quorum.keptClaims, quorum.writes, node.disk.isPresent(), timeout);
     LedgerClock clock =
         new LedgerClock(
-            world.clock(),
-            agreed::majorityMillis,
-            chain::newestBlockTime,
+            node.clock,
+            storage.agreed::majorityMillis,
+            registry.facts::newestBlockTime,
             config.store().maxClockSkew(),
             config.tick().interval());
-    WaitingRequests waiting =
-        new WaitingRequests(config.writes().timeout(), world.scheduler(), world.ticker());
-    this.ledgers = new Ledgers(registers, values, clock, waiting, world.ticker());
-    this.sweeper = new LedgerSweeper(registers, values, clock, world.ticker());
+    WaitingRequests waiting = new WaitingRequests(timeout, node.scheduler, node.ticker);
+    this.ledgers = new Ledgers(registers, storage.values, clock, waiting, node.ticker);
+    this.sweeper = new LedgerSweeper(registers, storage.values, clock, node.ticker);
   }
 }

@@ -10,30 +10,37 @@ import io.novakms.auth.ResponseSigner;
 import io.novakms.config.KmsConfig;
 import io.novakms.crypto.Eip191;
 import io.novakms.model.Ticker;
-import io.novakms.tee.Tee;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.time.Clock;
 
 /** The parts of a node that authenticate, limit, answer and audit its callers. */
+@NodeScoped
 final class CallerGraph {
-  final NonceStore nonces;
-  final CallerAuthentication callers;
-  final ResponseSigner signer;
-  final RateLimits limits;
-  final ClientAddressResolver clients;
-  final AuditLog audit;
+  @Produces @Singleton final NonceStore nonces;
+  @Produces @Singleton final CallerAuthentication callers;
+  @Produces @Singleton final ResponseSigner signer;
+  @Produces @Singleton final RateLimits limits;
+  @Produces @Singleton final ClientAddressResolver clients;
+  @Produces @Singleton final AuditLog audit;
 
-  CallerGraph(KmsConfig config, World world, Tee tee, Eip191 signatures) {
-    Clock clock = world.clock();
-    Ticker ticker = world.ticker();
+  @Inject
+  CallerGraph(LocalGraph node) {
+    KmsConfig config = node.config;
+    Clock clock = node.clock;
+    Ticker ticker = node.ticker;
+    Eip191 signatures = new Eip191(node.crypto);
     KmsConfig.Auth auth = config.auth();
-    this.nonces = new NonceStore(auth.maxNonces(), auth.popTimeout(), ticker, world.random());
+    this.nonces = new NonceStore(auth.maxNonces(), auth.popTimeout(), ticker, node.world.random());
     this.callers =
         new CallerAuthentication(
-            new ProofOfPossession(tee::wallet, signatures, nonces, clock, auth.popTimeout()),
+            new ProofOfPossession(node.tee::wallet, signatures, nonces, clock, auth.popTimeout()),
             auth.devIdentity());
-    this.signer = new ResponseSigner(tee);
+    this.signer = new ResponseSigner(node.tee);
     this.limits = RateLimits.of(config, ticker);
     this.clients = new ClientAddressResolver(auth.trustedProxies(), config.inEnclave());
-    this.audit = new AuditLog(auth, world.auditOutput(), clock, ticker);
+    this.audit = new AuditLog(auth, node.world.auditOutput(), clock, ticker);
+    node.metrics.watch(nonces, limits).watchLog("audit", audit::status);
   }
 }

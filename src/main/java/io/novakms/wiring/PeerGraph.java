@@ -1,69 +1,72 @@
 package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.crypto.CryptoProviders;
 import io.novakms.crypto.Eip191;
 import io.novakms.crypto.SecretSealing;
-import io.novakms.handover.Handovers;
-import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerClient;
 import io.novakms.peer.PeerClocks;
+import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.PeerHttp;
 import io.novakms.peer.PeerProof;
 import io.novakms.peer.PeerTransport;
 import io.novakms.secret.HolderChallenge;
-import io.novakms.secret.MasterSecretHolder;
 import io.novakms.sync.HolderProofs;
 import io.novakms.sync.ProvenTransport;
-import io.novakms.tee.Envelopes;
-import io.novakms.tee.Tee;
-import java.time.Duration;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 
-/** The parts of a {@link NodeGraph} that send requests to members and check their responses. */
+/** The parts of a node that send requests to members and check their responses. */
+@NodeScoped
 final class PeerGraph {
-  /** What requests to members need of this node. */
-  record Local(
-      Tee tee,
-      CryptoProviders crypto,
-      Envelopes envelopes,
-      MasterSecretHolder secret,
-      Handovers handovers) {}
+  private static final int PROBES_AT_ONCE = 16;
 
+  final PeerHttp http;
+  final PeerClocks clocks;
   final HolderProofs proofs;
   final PeerTransport transport;
+  @Produces @Singleton final PeerHealthMonitor health;
 
+  @Inject
   PeerGraph(
-      KmsConfig config,
-      World world,
-      Local node,
-      PeerHttp http,
-      PeerCache peers,
-      PeerClocks clocks) {
-    Duration requestTime = config.peers().requestTimeout();
-    PeerClient client =
-        new PeerClient(
-            http,
-            new PeerProof(node.tee(), node.crypto(), world.clock()),
-            node.envelopes(),
-            PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
-            world.scheduler(),
-            world.ticker(),
-            clocks);
+      LocalGraph node, StorageGraph storage, HeldSecret secret, AttestationGraph attestation) {
+    KmsConfig.Peers settings = node.config.peers();
+    this.http = node.world.peers().open(settings, node.urls);
+    this.clocks = new PeerClocks(node.clock, node.ticker, storage.agreed);
+    PeerClient client = newClient(node);
     HolderChallenge challenge =
         new HolderChallenge(
             client,
-            node.secret(),
-            new SecretSealing(node.crypto()),
-            node.handovers(),
-            new Eip191(node.crypto()),
-            world.scheduler(),
-            requestTime);
-    this.proofs = new HolderProofs(challenge, node.tee()::wallet, peers::current, world.ticker());
-    this.transport =
-        world
-            .substitutes()
-            .peers(
-                new ProvenTransport(
-                    client, proofs, node.tee()::wallet, world.scheduler(), requestTime));
+            secret.holder,
+            new SecretSealing(node.crypto),
+            attestation.handovers,
+            new Eip191(node.crypto),
+            node.scheduler,
+            node.requestTime());
+    this.proofs = new HolderProofs(challenge, node.tee::wallet, node.members::current, node.ticker);
+    PeerTransport proven =
+        new ProvenTransport(client, proofs, node.tee::wallet, node.scheduler, node.requestTime());
+    this.transport = node.world.substitutes().peers(proven);
+    this.health =
+        new PeerHealthMonitor(
+            transport,
+            node.scheduler,
+            node.ticker,
+            node.clock,
+            settings.cacheTtl(),
+            PROBES_AT_ONCE);
+    node.shutdown.register(NodeShutdown.Part.PEER_CONNECTIONS, http::close);
+  }
+
+  private PeerClient newClient(LocalGraph node) {
+    KmsConfig config = node.config;
+    return new PeerClient(
+        http,
+        new PeerProof(node.tee, node.crypto, node.clock),
+        node.envelopes,
+        PeerClient.Limits.of(config.peers(), config.sync(), config.auth()),
+        node.scheduler,
+        node.ticker,
+        clocks);
   }
 }

@@ -1,6 +1,5 @@
 package io.novakms.wiring;
 
-import io.novakms.audit.AuditLog;
 import io.novakms.crypto.SecretSealing;
 import io.novakms.handover.Handovers;
 import io.novakms.message.MasterSecretRequest;
@@ -8,12 +7,11 @@ import io.novakms.message.OriginRequest;
 import io.novakms.message.RotationRefusal;
 import io.novakms.message.RotationRequest;
 import io.novakms.message.RotationResponse;
+import io.novakms.model.Scheduler;
+import io.novakms.model.Ticker;
 import io.novakms.peer.PeerHealthMonitor;
-import io.novakms.peer.PeerTransport;
 import io.novakms.peer.Probe;
-import io.novakms.registry.Web3Chain;
 import io.novakms.secret.SecretFetch;
-import io.novakms.secret.custody.Custody;
 import io.novakms.secret.rotation.Candidates;
 import io.novakms.secret.rotation.MemberPoll;
 import io.novakms.secret.rotation.RotationMember;
@@ -22,85 +20,78 @@ import io.novakms.secret.rotation.Rotations;
 import io.novakms.sync.MasterSecretHandler;
 import io.novakms.sync.SyncHandler;
 import io.novakms.sync.SyncRequest;
-import io.novakms.tee.Tee;
-import java.time.Duration;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.util.Map;
 
 /** The parts of a node that hand over and rotate the master secret. */
+@NodeScoped
 final class RotationGraph {
   final SecretFetch fetch;
   final Candidates candidates;
   final RotationTicks ticks;
   final RotationMember member;
-  final Rotations rotations;
+  @Produces @Singleton final Rotations rotations;
+  private final SecretSealing sealing;
+  private final Handovers handovers;
+  private final PeerHealthMonitor health;
 
-  /** The handlers of peers' requests, by type. */
-  final Map<String, SyncHandler> handlers;
-
-  /** The parts of the node that rotation builds on; {@code tickNow} starts a tick. */
-  record Parts(
-      Tee tee,
-      SecretSealing sealing,
-      Handovers handovers,
-      Custody custody,
-      AuditLog audit,
-      Web3Chain chain,
-      PeerTransport transport,
-      PeerHealthMonitor health,
-      Runnable tickNow) {}
-
-  RotationGraph(World world, Parts node, Duration requestTime) {
+  @Inject
+  RotationGraph(
+      LocalGraph node,
+      RegistryBean registry,
+      HeldSecret secret,
+      PeerGraph peers,
+      AttestationGraph attestation,
+      CallerGraph access) {
+    Scheduler scheduler = node.scheduler;
+    Ticker ticker = node.ticker;
+    this.sealing = new SecretSealing(node.crypto);
+    this.handovers = attestation.handovers;
+    this.health = peers.health;
     this.fetch =
-        new SecretFetch(
-            node.transport(),
-            node.sealing(),
-            node.handovers(),
-            world.scheduler(),
-            world.ticker(),
-            requestTime);
-    this.candidates = new Candidates(node.tee().sealedSecrets(), node.audit(), world.clock());
+        new SecretFetch(peers.transport, sealing, handovers, scheduler, ticker, node.requestTime());
+    this.candidates = new Candidates(node.tee.sealedSecrets(), access.audit, node.clock);
     this.ticks =
-        new RotationTicks(
-            candidates, node.tee()::wallet, node.tickNow(), world.scheduler(), world.ticker());
-    this.member = new RotationMember(candidates, ticks, fetch, node.custody()::custodiansDigest);
+        new RotationTicks(candidates, node.tee::wallet, node.ticks::tickNow, scheduler, ticker);
+    this.member = new RotationMember(candidates, ticks, fetch, secret.custody::custodiansDigest);
     MemberPoll poll =
         new MemberPoll(
-            member,
-            node.transport(),
-            node.handovers()::excludes,
-            world.scheduler(),
-            world.ticker(),
-            requestTime);
+            member, peers.transport, handovers::excludes, scheduler, ticker, node.requestTime());
     this.rotations =
         new Rotations(
             candidates,
             ticks,
             poll,
-            node.custody(),
-            node.handovers().origins(),
-            node.tee(),
-            node.chain()::whyUnpayable);
-    this.handlers =
-        Map.of(
-            MasterSecretRequest.TYPE,
-            new MasterSecretHandler(node.sealing(), node.handovers(), candidates::secretFor),
-            OriginRequest.TYPE,
-            request ->
-                OriginRequest.response(node.handovers().origins().of(request.secret().secret())),
-            RotationRequest.TYPE,
-            request -> answer(node, request).toJson());
+            secret.custody,
+            attestation.origins,
+            node.tee,
+            registry.chain::whyUnpayable);
+    node.shutdown.register(NodeShutdown.Part.ROTATION, candidates::destroy);
+  }
+
+  /** Returns the handlers of peers' requests about the master secret, by type. */
+  Map<String, SyncHandler> handlers() {
+    return Map.of(
+        MasterSecretRequest.TYPE,
+        new MasterSecretHandler(sealing, handovers, candidates::secretFor),
+        OriginRequest.TYPE,
+        request -> OriginRequest.response(handovers.origins().of(request.secret().secret())),
+        RotationRequest.TYPE,
+        request -> answer(request).toJson());
   }
 
   /** Tells a predecessor that checks the conditions that this node will not take its candidate. */
-  private RotationResponse answer(Parts node, SyncRequest request) {
+  private RotationResponse answer(SyncRequest request) {
     RotationRequest step = RotationRequest.of(request.inner());
     RotationResponse response = member.answer(request.secret(), request.caller(), step);
     boolean isExcluded =
-        node.health()
+        health
             .of(request.caller())
             .flatMap(Probe::status)
             .flatMap(status -> status.details().image())
-            .filter(node.handovers()::excludes)
+            .filter(handovers::excludes)
             .isPresent();
     return step.action() == RotationRequest.Action.STATUS && isExcluded
         ? response.refusing(RotationRefusal.HANDOVER_REFUSED)

@@ -54,17 +54,18 @@ public record ScratchParts(
    * @param secret what the store is under
    * @param directory takes the place of the registry
    */
-  public static ScratchParts of(
-      NodeGraph node, World world, VerifiedSecret secret, AppDirectory directory) {
-    KmsConfig config = node.config();
+  static ScratchParts of(
+      LocalGraph node, SyncContext context, VerifiedSecret secret, AppDirectory directory) {
+    World world = node.world;
+    KmsConfig config = node.config;
     Clock clock = world.clock();
     Ticker ticker = world.ticker();
     Duration window = config.auth().popTimeout();
     // Keys in this process count what is asked of them. The way to an enclave's is to get warm.
     Tee tee =
-        node.tee().agreements().isPresent()
+        node.tee.agreements().isPresent()
             ? new KeystoreTee(TeeKeys.generate(world.crypto()), world.crypto())
-            : node.tee();
+            : node.tee;
     Supplier<Wallet> self = tee::wallet;
     NodeMetrics metrics = new NodeMetrics(world.crypto(), ticker);
     NonceStore nonces = new NonceStore(REMEMBERED, window, ticker, world.random());
@@ -85,7 +86,7 @@ public record ScratchParts(
             directory, Duration.ofSeconds(1), config.chain().timeout(), ticker, world.scheduler()),
         store,
         new ReplicatedWrites(
-            pushToNobody(node, world, secret, store),
+            pushToNobody(node, context, secret, store),
             log,
             // A stronger concern would wait for a majority of the real members.
             new KmsConfig.Writes(
@@ -96,15 +97,15 @@ public record ScratchParts(
   }
 
   private static DeltaPush pushToNobody(
-      NodeGraph node, World world, VerifiedSecret secret, DataStore store) {
-    SyncContext context = node.replication().context;
+      LocalGraph node, SyncContext context, VerifiedSecret secret, DataStore store) {
+    World world = node.world;
     PeerHealthMonitor health =
         new PeerHealthMonitor(
             context.transport(),
             world.scheduler(),
             world.ticker(),
             world.clock(),
-            node.config().peers().cacheTtl(),
+            node.config.peers().cacheTtl(),
             1);
     DeltaPush push = new DeltaPush(context, store.feed(), health, world.clock(), world.random());
     push.push(secret, PeerSet.NONE);

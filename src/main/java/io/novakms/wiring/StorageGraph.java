@@ -1,89 +1,88 @@
 package io.novakms.wiring;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.journal.BackupTransfers;
-import io.novakms.journal.Backups;
+import io.novakms.crypto.StoredValues;
+import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Disk;
 import io.novakms.journal.DurableLog;
 import io.novakms.journal.JournalSetup;
 import io.novakms.journal.NodeJournal;
 import io.novakms.model.Scheduler;
-import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.ClusterClock;
 import io.novakms.quorum.KnownIncarnations;
 import io.novakms.store.DataStore;
 import io.novakms.store.SteadyClock;
 import io.novakms.store.StoreLimits;
-import io.novakms.tee.Tee;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.lang.System.Logger.Level;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** The parts of a node that hold its data: the store and its clocks, the journal, and backups. */
+/** The parts of a node that hold its data: the store and its clocks, and the journal. */
+@NodeScoped
 final class StorageGraph {
+  private static final System.Logger LOG = LogContext.logger("io.novakms.node");
+
   final Clock forgetting;
   final ClusterClock agreed;
   final KnownIncarnations incarnations;
   final DurableLog log;
-  final DataStore store;
-  final Optional<NodeJournal> journal;
-  final Backups backups;
-  final BackupTransfers transfers;
+  @Produces @Singleton final DataStore store;
+  @Produces @Singleton final StoredValues values;
+  @Produces @Singleton final Optional<NodeJournal> journal;
 
-  StorageGraph(
-      KmsConfig config,
-      World world,
-      Tee tee,
-      Optional<Disk> disk,
-      Predicate<Wallet> mayBePeer,
-      Runnable tickSoon) {
-    Clock clock = world.clock();
-    Ticker ticker = world.ticker();
-    Scheduler scheduler = world.scheduler();
-    this.forgetting = new SteadyClock(clock, ticker);
-    this.agreed = new ClusterClock(clock, ticker, config.store().maxClockSkew(), mayBePeer);
-    this.log = disk.isPresent() ? DurableLog.closed(scheduler) : DurableLog.none(scheduler);
+  @Inject
+  StorageGraph(LocalGraph node) {
+    KmsConfig config = node.config;
+    Predicate<Wallet> mayBePeer = wallet -> node.members.current().mayBePeer(wallet);
+    StoreLimits limits = StoreLimits.of(config.store()).except(config.apps().storageExceptions());
+    this.values = new StoredValues(node.crypto);
+    this.forgetting = new SteadyClock(node.clock, node.ticker);
+    this.agreed =
+        new ClusterClock(node.clock, node.ticker, config.store().maxClockSkew(), mayBePeer);
+    this.log =
+        node.disk.isPresent() ? DurableLog.closed(node.scheduler) : DurableLog.none(node.scheduler);
     this.store =
-        new DataStore(
-            tee::wallet,
-            StoreLimits.of(config.store()).except(config.apps().storageExceptions()),
-            agreed,
-            forgetting,
-            world.random(),
-            log);
+        new DataStore(node.tee::wallet, limits, agreed, forgetting, node.world.random(), log);
     this.incarnations =
         new KnownIncarnations(
-            tee::wallet,
+            node.tee::wallet,
             store.feed()::epoch,
             mayBePeer,
-            clock,
-            disk.map(found -> log),
+            node.clock,
+            node.disk.map(found -> log),
             config.longestAway());
-    int segmentBytes = JournalSetup.segmentBytesFor(config.store().maxValueBytes());
-    this.journal =
-        disk.map(
-            found ->
-                new NodeJournal(
-                    new JournalSetup(
-                        found, world.diskExecutor(), world.random(), clock, segmentBytes),
-                    tee::wallet,
-                    store,
-                    log,
-                    incarnations,
-                    scheduler,
-                    tickSoon));
-    this.backups =
-        new Backups(
-            disk,
-            new Backups.DiskThreads(world.diskExecutor(), scheduler),
-            world.random(),
-            clock,
-            tee::wallet,
-            store,
-            log);
-    this.transfers =
-        new BackupTransfers(
-            backups, store, log, tee::wallet, world.random(), config.store().maxValueBytes());
+    this.journal = node.disk.map(disk -> newJournal(node, disk));
+    node.shutdown.register(NodeShutdown.Part.JOURNAL, () -> closeJournal(node.scheduler));
+  }
+
+  private NodeJournal newJournal(LocalGraph node, Disk disk) {
+    int segmentBytes = JournalSetup.segmentBytesFor(node.config.store().maxValueBytes());
+    JournalSetup setup =
+        new JournalSetup(
+            disk, node.world.diskExecutor(), node.world.random(), node.clock, segmentBytes);
+    return new NodeJournal(
+        setup, node.tee::wallet, store, log, incarnations, node.scheduler, node.ticks::tickNow);
+  }
+
+  private void closeJournal(Scheduler scheduler) {
+    try {
+      if (journal.isPresent()) {
+        scheduler.await(journal.get().close(), NodeShutdown.FLUSH);
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.log(
+          Level.WARNING,
+          "the node stopped before its journal was closed; the next start reads it as"
+              + " after a crash");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -4,7 +4,7 @@ import io.novakms.config.Egress;
 import io.novakms.config.KmsConfig;
 import io.novakms.dev.capsule.CapsuleEmulator;
 import io.novakms.dev.capsule.ListenAddress;
-import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.TickBean;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.ServerWorld;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class NodeInEnclave implements AutoCloseable {
   private final ExecutorService workers = Executors.newCachedThreadPool();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final NodeGraph graph;
+  private final Beans beans;
   private final EmbeddedServer server;
 
   /** Starts listening and ticking. */
@@ -37,10 +37,9 @@ public final class NodeInEnclave implements AutoCloseable {
     World world =
         new ServerWorld(
             Egress.DIRECT, Optional.of(Path.of(all.get("KMS_CA_FILE"))), workers, workers);
-    this.graph = new NodeGraph(config, world);
-    this.server =
-        new EmbeddedServer(new Beans(graph, config, world), ListenAddress.LOOPBACK, 0, scratch);
-    timer.scheduleWithFixedDelay(graph.heartbeat()::beat, 0, 200, TimeUnit.MILLISECONDS);
+    this.beans = new Beans(config, world);
+    this.server = new EmbeddedServer(beans, ListenAddress.LOOPBACK, 0, scratch);
+    timer.scheduleWithFixedDelay(beans.get(TickBean.class)::beat, 0, 200, TimeUnit.MILLISECONDS);
   }
 
   private static Map<String, String> inEnclave(
@@ -59,7 +58,7 @@ public final class NodeInEnclave implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
-    graph.close();
+    beans.close();
     server.close();
     workers.shutdownNow();
   }

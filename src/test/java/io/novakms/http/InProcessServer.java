@@ -23,6 +23,7 @@ import io.novakms.http.guard.CallerPolicies;
 import io.novakms.http.guard.PersonGuard;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.warmup.OwnRequests;
+import io.novakms.http.warmup.ScratchEntries;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.node.Gate;
 import io.novakms.node.NodeObserver;
@@ -34,6 +35,7 @@ import io.novakms.tee.Envelopes;
 import io.novakms.testing.PersonBeans;
 import io.novakms.testing.RawHttp;
 import io.novakms.testing.TestNode;
+import io.novakms.wiring.WarmUpGraph;
 import io.novakms.wiring.server.LockWatchdog;
 import io.novakms.wiring.server.ServerSupport;
 import jakarta.servlet.Servlet;
@@ -85,9 +87,16 @@ final class InProcessServer implements BeforeAllCallback, AfterAllCallback {
     this.node = node;
     this.memory = memory;
     this.support = new ServerSupport();
-    this.locks = new LockWatchdog(node.graph, node.world);
+    this.locks = node.graph.bean(LockWatchdog.class);
     URI url = server.url().resolve("/");
-    this.own = new OwnRequests(node.graph, node.world, () -> Optional.of(url));
+    this.own =
+        new OwnRequests(
+            node.graph.warmUp(),
+            node.graph.bean(WarmUpGraph.class),
+            node.graph.bean(ScratchEntries.class),
+            node.config,
+            node.world,
+            () -> Optional.of(url));
     return new RawHttp(url, LiveAnswers.OF_THIS_BUILD);
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.novakms.admin.AdminOperation;
-import io.novakms.admin.NodeOperations;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.model.Reason;
 import io.novakms.wiring.NodeGraph;
@@ -163,8 +162,7 @@ class LostJournalTest {
 
   private static RemoteAdmin admin(Machine machine) {
     NodeGraph node = machine.node();
-    return new RemoteAdmin(
-        node.observer(), new NodeOperations(node), node.config(), node.custody());
+    return node.bean(RemoteAdmin.class);
   }
 
   private Machine withValue(int size) {

@@ -1,6 +1,5 @@
 package io.novakms.testing;
 
-import io.novakms.admin.NodeOperations;
 import io.novakms.admin.RemoteAdmin;
 import io.novakms.http.api.AppAdmins;
 import io.novakms.http.api.AppData;
@@ -39,8 +38,7 @@ public record PersonBeans(NodeGraph node) {
 
   /** Returns the operations that JMX offers, too. */
   public RemoteAdmin admin() {
-    return new RemoteAdmin(
-        node.observer(), new NodeOperations(node), node.config(), node.custody());
+    return node.bean(RemoteAdmin.class);
   }
 
   /** Returns the handlers of backups in chunks. */

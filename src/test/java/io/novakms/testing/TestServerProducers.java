@@ -11,6 +11,7 @@ import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Instance;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.time.Clock;
@@ -52,7 +53,8 @@ public class TestServerProducers {
 
   @Produces
   @Singleton
-  TestNode node(NodeGraph graph) {
+  TestNode node(Instance<Object> beans) {
+    NodeGraph graph = new NodeGraph(type -> beans.select(type).get());
     TestNode node = new TestNode(graph, world);
     node.members();
     return node;

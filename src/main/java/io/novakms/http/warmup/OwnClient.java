@@ -2,17 +2,18 @@ package io.novakms.http.warmup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.config.KmsConfig;
 import io.novakms.crypto.StrictJson;
 import io.novakms.http.guard.RequestGuard;
 import io.novakms.http.message.Json;
 import io.novakms.tee.Tee;
-import io.novakms.wiring.NodeGraph;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.time.Clock;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,8 @@ final class OwnClient {
   private static final int KEYS = 16;
   private static final int VALUE_BYTES = 64;
 
-  private final NodeGraph node;
+  private final KmsConfig config;
+  private final Clock clock;
   private final OwnCaller caller;
   private final Tee tee;
   private final URI listener;
@@ -31,12 +33,13 @@ final class OwnClient {
   private String nonce = "";
   private int answered;
 
-  OwnClient(NodeGraph node, ScratchEntry entry, URI listener) {
-    this.node = node;
+  OwnClient(KmsConfig config, Clock clock, ScratchEntry entry, URI listener) {
+    this.config = config;
+    this.clock = clock;
     this.caller = entry.caller();
     this.tee = entry.tee();
     this.listener = listener;
-    int bytes = Math.min(VALUE_BYTES, node.config().store().maxValueBytes());
+    int bytes = Math.min(VALUE_BYTES, config.store().maxValueBytes());
     this.value = Base64.getEncoder().encodeToString(new byte[bytes]);
   }
 
@@ -51,7 +54,7 @@ final class OwnClient {
     for (String read : List.of("/kms/data/", "/kms/data?key=")) {
       send("POST", "/kms/derive", Optional.of(object().put("path", key)));
       // Such a write would be decided with other members, and stay.
-      if (!node.config().writes().isCreateOnly(key)) {
+      if (!config.writes().isCreateOnly(key)) {
         send("PUT", "/kms/data", Optional.of(object().put("key", key).put("value", value)));
         send("GET", read + key, Optional.empty());
       }
@@ -87,7 +90,7 @@ final class OwnClient {
 
   private void send(String method, String route, Optional<ObjectNode> body) throws IOException {
     HttpURLConnection request = open(method, route);
-    caller.proof(nonce, tee.wallet(), node.clock()).forEach(request::setRequestProperty);
+    caller.proof(nonce, tee.wallet(), clock).forEach(request::setRequestProperty);
     if (body.isPresent()) {
       request.setDoOutput(true);
       request.setRequestProperty("Content-Type", "application/json");

@@ -1,10 +1,11 @@
 package io.novakms.http.warmup;
 
+import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.node.WarmUp;
-import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.NodeScoped;
+import io.novakms.wiring.WarmUpGraph;
 import io.novakms.wiring.World;
 import io.novakms.wiring.server.OwnListener;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -31,27 +32,40 @@ public class OwnRequests implements WarmUp.Practice {
 
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  private final NodeGraph node;
+  private final WarmUp warmUp;
+  private final WarmUpGraph node;
+  private final ScratchEntries entries;
+  private final KmsConfig config;
   private final World world;
   private final Supplier<Optional<URI>> listener;
   private volatile Optional<ScratchEntry> entry = Optional.empty();
 
   /** Requests to {@code node} through the server that it runs on. */
   @Inject
-  public OwnRequests(NodeGraph node, World world) {
-    this(node, world, OwnListener::url);
+  public OwnRequests(
+      WarmUp warmUp, WarmUpGraph node, ScratchEntries entries, KmsConfig config, World world) {
+    this(warmUp, node, entries, config, world, OwnListener::url);
   }
 
   /** As above; {@code listener} says where, or that there is no way. */
-  public OwnRequests(NodeGraph node, World world, Supplier<Optional<URI>> listener) {
+  public OwnRequests(
+      WarmUp warmUp,
+      WarmUpGraph node,
+      ScratchEntries entries,
+      KmsConfig config,
+      World world,
+      Supplier<Optional<URI>> listener) {
+    this.warmUp = warmUp;
     this.node = node;
+    this.entries = entries;
+    this.config = config;
     this.world = world;
     this.listener = listener;
   }
 
   /** Offers them to the node as soon as the application is there. */
   void offer(@Observes @Initialized(ApplicationScoped.class) Object application) {
-    node.warmUp().with(this);
+    warmUp.with(this);
   }
 
   /** Where {@code request} goes if this node itself sent it; else empty. */
@@ -81,7 +95,7 @@ public class OwnRequests implements WarmUp.Practice {
 
   private boolean isDone(IntPredicate goesOn) throws IOException {
     if (entry.isEmpty()) {
-      entry = Optional.of(ScratchEntry.of(node, world));
+      entry = Optional.of(entries.create());
     }
     if (OwnListener.isStarting()) {
       return false;
@@ -93,7 +107,7 @@ public class OwnRequests implements WarmUp.Practice {
           "the server has no plain HTTP listener, so this node opens without a warm-up");
       return true;
     }
-    OwnClient client = new OwnClient(node, entry.orElseThrow(), url.get());
+    OwnClient client = new OwnClient(config, world.clock(), entry.orElseThrow(), url.get());
     if (!client.isAnswered()) {
       return false;
     }
@@ -124,7 +138,7 @@ public class OwnRequests implements WarmUp.Practice {
   /** The node is an instance of an app like others. */
   private void findSelf() {
     try {
-      node.directory().find(node.tee().wallet());
+      node.findSelf();
     } catch (KmsException e) {
       LOG.log(Level.DEBUG, "the registry does not give this node as a caller", e);
     }

@@ -1,11 +1,14 @@
-package io.novakms.node;
+package io.novakms.wiring;
 
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.reflect.Constructor;
+import io.novakms.node.DrainSwitch;
+import io.novakms.node.Duty;
+import io.novakms.secret.TestSecrets;
+import io.novakms.testing.TestNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,10 +19,14 @@ import org.junit.jupiter.api.Test;
 class NodeDutiesDocTest {
   @Test
   void architecturePageListsEveryDutyInOrderUnderItsCondition() throws Exception {
-    // Listing the duties calls none of the node's parts.
-    Constructor<?> constructor = NodeDuties.class.getDeclaredConstructors()[0];
+    NodeGraph node = TestNode.serving(TestSecrets.verified(7)).graph;
     NodeDuties duties =
-        (NodeDuties) constructor.newInstance(new Object[constructor.getParameterCount()]);
+        new NodeDuties(
+            node.bean(SecretBean.class),
+            node.bean(SyncBean.class),
+            node.bean(GraceGraph.class),
+            new DrainSwitch(() -> "", event -> {}),
+            node::maintenance);
     Map<Duty.When, String> names =
         duties.list().all().stream()
             .collect(groupingBy(Duty::when, TreeMap::new, mapping(Duty::name, joining("; "))));

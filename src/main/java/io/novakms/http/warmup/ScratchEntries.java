@@ -1,0 +1,101 @@
+package io.novakms.http.warmup;
+
+import io.novakms.auth.AttestedCallers;
+import io.novakms.auth.ResponseSigner;
+import io.novakms.budget.Ledgers;
+import io.novakms.config.KmsConfig;
+import io.novakms.crypto.StoredValues;
+import io.novakms.http.api.AppData;
+import io.novakms.http.api.DirectRoutes;
+import io.novakms.http.api.KeyOperations;
+import io.novakms.http.guard.Bindings;
+import io.novakms.http.guard.CallerPolicies;
+import io.novakms.http.guard.RequestGuard;
+import io.novakms.node.Gate;
+import io.novakms.peer.PeerCache;
+import io.novakms.quorum.CatchUp;
+import io.novakms.registry.ChainFacts;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.claim.ConditionalWrites;
+import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.repair.Repair;
+import io.novakms.wiring.ScratchParts;
+import io.novakms.wiring.WarmUpGraph;
+import io.novakms.wiring.World;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+
+/** Builds the {@link ScratchEntry} of a warm-up beside the entry of the real node. */
+@Dependent
+public class ScratchEntries {
+  private final KmsConfig config;
+  private final World world;
+  private final WarmUpGraph scratch;
+  private final Gate gate;
+  private final PeerCache peers;
+  private final StoredValues values;
+  private final AbsentReads absent;
+  private final Repair repair;
+  private final ConditionalWrites claims;
+  private final CatchUp catchUp;
+  private final ChainFacts chainFacts;
+  private final AttestedCallers attested;
+  private final Ledgers ledgers;
+
+  @Inject
+  ScratchEntries(
+      KmsConfig config,
+      World world,
+      WarmUpGraph scratch,
+      Gate gate,
+      PeerCache peers,
+      StoredValues values,
+      AbsentReads absent,
+      Repair repair,
+      ConditionalWrites claims,
+      CatchUp catchUp,
+      ChainFacts chainFacts,
+      AttestedCallers attested,
+      Ledgers ledgers) {
+    this.config = config;
+    this.world = world;
+    this.scratch = scratch;
+    this.gate = gate;
+    this.peers = peers;
+    this.values = values;
+    this.absent = absent;
+    this.repair = repair;
+    this.claims = claims;
+    this.catchUp = catchUp;
+    this.chainFacts = chainFacts;
+    this.attested = attested;
+    this.ledgers = ledgers;
+  }
+
+  ScratchEntry create() {
+    VerifiedSecret secret = VerifiedSecret.throwawayForWarmUp(world.crypto());
+    OwnCaller caller = new OwnCaller(world.crypto());
+    ScratchParts parts = scratch.newParts(secret, caller::find);
+    RequestGuard guard =
+        new RequestGuard(
+            gate,
+            CallerPolicies.forWarmUp(secret, parts.apps(), peers, parts.limits(), config),
+            parts.callers(),
+            parts.envelopes(),
+            new Bindings(parts.envelopes(), world.clock(), config),
+            new ResponseSigner(parts.tee()),
+            parts.nonces(),
+            parts.audit(),
+            parts.metrics());
+    // Only misses and conditions reach the node's own parts, and the caller causes neither.
+    AppData data =
+        new AppData(parts.store(), values, parts.writes(), absent, repair, claims, catchUp, config);
+    KeyOperations keys =
+        new KeyOperations(chainFacts, attested, ledgers, parts.metrics(), world.clock());
+    return new ScratchEntry(
+        caller,
+        parts.tee(),
+        new DirectRoutes(guard, data, parts.nonces(), parts.limits(), keys, parts.metrics()),
+        parts.metrics());
+  }
+}

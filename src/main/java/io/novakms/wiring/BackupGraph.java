@@ -1,0 +1,53 @@
+package io.novakms.wiring;
+
+import io.novakms.model.WriteConcern;
+import io.novakms.node.BackupPreparation;
+import io.novakms.node.OutageComparison;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.claim.Claims;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+/** The parts of a node that bring its store up to date before a backup. */
+@NodeScoped
+final class BackupGraph {
+  @Produces @Singleton final BackupPreparation preparation;
+  final OutageComparison outage;
+
+  @Inject
+  BackupGraph(
+      LocalGraph node,
+      StorageGraph storage,
+      HeldSecret secret,
+      PeerGraph peers,
+      ProcessGraph processes,
+      GraceGraph grace,
+      MembershipGraph membership,
+      ReplicationGraph replication,
+      QuorumGraph quorum) {
+    SyncContext context = membership.context;
+    Claims claims = quorum.keptClaims;
+    WriteConcern concern = node.config.writes().concern();
+    this.outage =
+        new OutageComparison(
+            context,
+            processes.fence,
+            replication.intake,
+            claims,
+            node.world.random(),
+            grace::report);
+    this.preparation =
+        new BackupPreparation(
+            new BackupPreparation.Local(
+                node.gate, secret.holder, storage.store, node.disk.isPresent(), concern),
+            new BackupPreparation.Cluster(
+                context,
+                node.members::current,
+                peers.health::confirmed,
+                replication.repair,
+                claims,
+                replication.snapshots,
+                outage));
+  }
+}

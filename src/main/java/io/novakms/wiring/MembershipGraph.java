@@ -1,0 +1,62 @@
+package io.novakms.wiring;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.quorum.CatchUp;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.claim.ClaimCapableMembers;
+import io.novakms.sync.claim.MemberJournals;
+import io.novakms.sync.membership.Departures;
+import io.novakms.sync.membership.KnownMemberships;
+import io.novakms.sync.membership.MembershipGossip;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+
+/** The parts of a node that know which members count in a majority, and what each supports. */
+@NodeScoped
+final class MembershipGraph {
+  @Produces @Singleton final CatchUp catchUp;
+  final KnownMemberships known;
+  final ClaimCapableMembers capable;
+  final MemberJournals journals;
+  final MembershipGossip gossip;
+  final SyncContext context;
+  final Departures departures;
+
+  @Inject
+  MembershipGraph(LocalGraph node, StorageGraph storage, PeerGraph peers, ProcessGraph processes) {
+    KmsConfig config = node.config;
+    Duration lease = config.tick().lease();
+    this.catchUp = new CatchUp(storage.incarnations);
+    KnownMemberships.Node self =
+        new KnownMemberships.Node(
+            node.tee::wallet,
+            node.members::current,
+            peers.health::confirmed,
+            node.ticks::tickNow,
+            storage.store.clock(),
+            node.ticker);
+    this.known = new KnownMemberships(catchUp.memberships(), self, lease);
+    this.capable = new ClaimCapableMembers(peers.health::confirmed);
+    this.journals = new MemberJournals(node.members::current, peers.health::confirmed);
+    this.gossip = new MembershipGossip(processes.fence, known, capable, journals);
+    this.context =
+        new SyncContext(
+            node.tee::wallet,
+            gossip,
+            config.sync(),
+            node.requestTime(),
+            node.scheduler,
+            node.ticker,
+            catchUp);
+    this.departures =
+        new Departures(
+            processes.fence,
+            catchUp.memberships(),
+            known,
+            node.ticker,
+            node.requestTime(),
+            lease.plus(config.chain().maxAge()));
+  }
+}

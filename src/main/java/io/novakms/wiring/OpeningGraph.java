@@ -1,0 +1,69 @@
+package io.novakms.wiring;
+
+import io.novakms.node.JournalLoss;
+import io.novakms.node.OpeningConditions;
+import io.novakms.node.StaleData;
+import io.novakms.node.WarmUp;
+import io.novakms.quorum.CatchUp;
+import io.novakms.sync.CaughtUpPoll;
+import io.novakms.sync.process.ProcessWatch;
+import io.novakms.sync.snapshot.SnapshotPull;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+/** The parts of a node that decide whether its data is complete enough to open the gate. */
+@NodeScoped
+final class OpeningGraph {
+  @Produces @Singleton final JournalLoss journalLoss;
+  @Produces @Singleton final WarmUp warmUp;
+  final StaleData stale;
+  final ProcessWatch process;
+  final OpeningConditions conditions;
+
+  @Inject
+  OpeningGraph(
+      LocalGraph node,
+      StorageGraph storage,
+      SecretBean secret,
+      PeerGraph peers,
+      ProcessGraph processes,
+      MembershipGraph membership,
+      ReplicationGraph replication) {
+    CatchUp catchUp = membership.catchUp;
+    SnapshotPull pull = replication.pull;
+    this.stale = newStaleData(node, storage, peers, pull, catchUp);
+    this.journalLoss =
+        new JournalLoss(
+            new JournalLoss.Parts(
+                node.tee, storage.journal, storage.log, storage.incarnations, catchUp, pull));
+    storage.journal.ifPresent(journal -> journal.reportTo(journalLoss));
+    this.warmUp = new WarmUp(node.config.http().warmUp(), node.ticker, node.ticks::tickNow);
+    this.process =
+        new ProcessWatch(processes.own, processes.fence, processes.positions, membership.context);
+    this.conditions =
+        new OpeningConditions(
+            replication.legacy,
+            stale,
+            storage.journal,
+            secret.secondHolder,
+            pull,
+            journalLoss,
+            process,
+            warmUp);
+    node.shutdown.register(NodeShutdown.Part.JOURNAL_NOTE, journalLoss::note);
+  }
+
+  private static StaleData newStaleData(
+      LocalGraph node, StorageGraph storage, PeerGraph peers, SnapshotPull pull, CatchUp catchUp) {
+    CaughtUpPoll poll =
+        new CaughtUpPoll(peers.transport, node.tee::wallet, node.scheduler, node.requestTime());
+    return new StaleData(
+        new StaleData.Parts(
+            storage.store, storage.journal, pull, catchUp, peers.health::of, poll::confirmations),
+        node.config.writes().concern(),
+        node.config.store().tombstoneRetention(),
+        storage.forgetting,
+        node.disk);
+  }
+}

@@ -1,0 +1,76 @@
+package io.novakms.wiring;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.store.DataStore;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.claim.ClaimedWrites;
+import io.novakms.sync.claim.Claims;
+import io.novakms.sync.claim.ConditionalWrites;
+import io.novakms.sync.claim.CreateOnlyKeys;
+import io.novakms.sync.lookup.AbsentReads;
+import io.novakms.sync.membership.MembershipChange;
+import io.novakms.sync.push.DeltaPush;
+import io.novakms.sync.push.ReplicatedWrites;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+/**
+ * The parts of a node that need a majority: writes, reads of absent keys, and membership changes.
+ */
+@NodeScoped
+final class QuorumGraph {
+  @Produces @Singleton final ReplicatedWrites writes;
+  @Produces @Singleton final ConditionalWrites claims;
+  @Produces @Singleton final AbsentReads absent;
+  final Claims keptClaims;
+  final CreateOnlyKeys createOnly;
+  final MembershipChange change;
+
+  @Inject
+  QuorumGraph(
+      LocalGraph node,
+      StorageGraph storage,
+      PeerGraph peers,
+      MembershipGraph membership,
+      ReplicationGraph replication) {
+    KmsConfig.Writes settings = node.config.writes();
+    SyncContext context = membership.context;
+    DataStore store = storage.store;
+    DeltaPush push = replication.push;
+    this.writes =
+        new ReplicatedWrites(
+            push, storage.log, settings, node.metrics.writes(), node.scheduler, node.ticker);
+    Claims.Surroundings around =
+        new Claims.Surroundings(
+            node.members::current,
+            peers.health::confirmed,
+            membership.capable,
+            membership.journals,
+            store.clock(),
+            node.world.random());
+    this.keptClaims = new Claims(context, store, replication.intake, push, around, node.config);
+    ClaimedWrites claimed = new ClaimedWrites(keptClaims, writes, node.disk.isPresent(), settings);
+    this.claims = claimed;
+    this.createOnly = new CreateOnlyKeys(settings, claims);
+    this.change =
+        new MembershipChange(
+            context, membership.known, membership.departures, keptClaims, replication.repair);
+    this.absent = newAbsentReads(node, context, store, replication);
+    writes.heed(claimed);
+    absent.heed(claimed);
+    node.metrics.watch(writes).watch(absent, membership.catchUp).watch(claims);
+  }
+
+  private static AbsentReads newAbsentReads(
+      LocalGraph node, SyncContext context, DataStore store, ReplicationGraph replication) {
+    return new AbsentReads(
+        context,
+        store,
+        node.members::current,
+        replication.legacy,
+        replication.intake,
+        node.config.writes().timeout(),
+        node.metrics.lookups());
+  }
+}

@@ -1,0 +1,65 @@
+package io.novakms.wiring;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.message.DeltaRequest;
+import io.novakms.message.LookupRequest;
+import io.novakms.message.MembershipReport;
+import io.novakms.message.RepairRequest;
+import io.novakms.message.SnapshotPageRequest;
+import io.novakms.quorum.CatchUp;
+import io.novakms.store.BatchLimit;
+import io.novakms.store.ChangeFeed;
+import io.novakms.store.DataStore;
+import io.novakms.sync.DeltaHandler;
+import io.novakms.sync.Payload;
+import io.novakms.sync.SyncHandler;
+import io.novakms.sync.claim.Claims;
+import io.novakms.sync.legacy.LegacyMembers;
+import io.novakms.sync.lookup.LookupHandler;
+import io.novakms.sync.repair.RepairHandler;
+import io.novakms.sync.snapshot.SnapshotPageHandler;
+import io.novakms.sync.snapshot.SnapshotPull;
+import jakarta.inject.Inject;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The handlers of the peers' requests that are about records and members. */
+@NodeScoped
+final class RecordHandlers {
+  final Map<String, SyncHandler> byType;
+
+  @Inject
+  RecordHandlers(
+      LocalGraph node,
+      StorageGraph storage,
+      ProcessGraph processes,
+      MembershipGraph membership,
+      ReplicationGraph replication,
+      QuorumGraph quorum) {
+    KmsConfig.Sync settings = node.config.sync();
+    DataStore store = storage.store;
+    ChangeFeed feed = store.feed();
+    Claims claims = quorum.keptClaims;
+    CatchUp catchUp = membership.catchUp;
+    SnapshotPull pull = replication.pull;
+    BatchLimit batch = Payload.batch(settings.batchSize(), settings.maxPayloadBytes());
+    long onePiece = Payload.onePiece(settings.maxPayloadBytes(), node.config.inEnclave());
+    Map<String, SyncHandler> all = new HashMap<>(claims.handlers());
+    all.put(
+        DeltaRequest.TYPE,
+        claims.deltas(new DeltaHandler(replication.intake, store, storage.incarnations)));
+    all.put(LookupRequest.TYPE, claims.lookups(new LookupHandler(store, catchUp, batch)));
+    all.put(
+        SnapshotPageRequest.TYPE,
+        new SnapshotPageHandler(feed, settings, pull::isComplete, catchUp));
+    all.put(
+        RepairRequest.TYPE,
+        new RepairHandler(
+            replication.repaired, feed, settings, replication.repair::equal, catchUp));
+    all.putAll(LegacyMembers.handlers(feed, onePiece, pull::isComplete, store.clock()));
+    all.put(MembershipReport.TYPE, quorum.change::answer);
+    all.replaceAll((type, handler) -> processes.fence.around(membership.gossip.around(handler)));
+    this.byType = Collections.unmodifiableMap(all);
+  }
+}

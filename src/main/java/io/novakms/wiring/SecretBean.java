@@ -1,0 +1,154 @@
+package io.novakms.wiring;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.handover.Handovers;
+import io.novakms.journal.NodeJournal;
+import io.novakms.model.Reason;
+import io.novakms.node.GateState;
+import io.novakms.node.TickFindings;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerSet;
+import io.novakms.peer.PeerStatus;
+import io.novakms.peer.Probe;
+import io.novakms.registry.Chain;
+import io.novakms.registry.ChainSnapshot;
+import io.novakms.registry.Member;
+import io.novakms.secret.HolderSearch;
+import io.novakms.secret.MasterSecretHolder;
+import io.novakms.secret.MasterSecretReconciler;
+import io.novakms.secret.OriginExchange;
+import io.novakms.secret.PendingRotation;
+import io.novakms.secret.SecondHolder;
+import io.novakms.secret.SecretBootstrap;
+import io.novakms.secret.SecretCheck;
+import io.novakms.secret.SecretChoice;
+import io.novakms.secret.SecretContinuity;
+import io.novakms.secret.SecretHistory;
+import io.novakms.secret.SecretListener;
+import io.novakms.secret.custody.Custody;
+import io.novakms.secret.custody.CustodyCopy;
+import io.novakms.secret.rotation.InterruptedCommit;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * The secret bean, which compares this node's master secret with the hash on the chain. If they
+ * differ it fetches the right secret, and if the chain has no hash it offers one.
+ */
+@NodeScoped
+public class SecretBean {
+  private static final Duration HOLDER_SEARCH = Duration.ofSeconds(4);
+
+  @Produces @Singleton final SecretChoice choice;
+  final SecretContinuity continuity;
+  final SecondHolder secondHolder;
+  private final LocalGraph node;
+  private final PeerGraph peers;
+  private final RotationGraph rotation;
+  private final Custody custody;
+  private final Handovers handovers;
+  private final HolderSearch holders;
+  private final MasterSecretReconciler reconciler;
+  private final OriginExchange origins;
+
+  @Inject
+  SecretBean(
+      LocalGraph node,
+      RegistryBean registry,
+      HeldSecret secret,
+      StorageGraph storage,
+      PeerGraph peers,
+      AttestationGraph attestation,
+      RotationGraph rotation) {
+    this.node = node;
+    this.peers = peers;
+    this.rotation = rotation;
+    this.custody = secret.custody;
+    this.handovers = attestation.handovers;
+    KmsConfig.Secret settings = node.config.secret();
+    SecretHistory history = new SecretHistory(secret.holder, node.tee.sealedSecrets(), node.disk);
+    this.holders = new HolderSearch(peers.transport, node.scheduler, HOLDER_SEARCH);
+    this.choice = new SecretChoice(settings.generate(), settings.continuity(), node.ticker);
+    this.continuity = new SecretContinuity(secret.holder, history, choice);
+    this.secondHolder = new SecondHolder(secret.holder::status, holders);
+    this.reconciler = newReconciler(secret.holder, registry, storage.journal);
+    this.origins =
+        new OriginExchange(
+            attestation.origins,
+            peers.transport,
+            peers.health::of,
+            node.requestTime(),
+            node.scheduler,
+            node.ticker);
+    storage.journal.ifPresent(rotation.member::watch);
+  }
+
+  /** Takes the tick's third step; see {@link MasterSecretReconciler#check}. */
+  SecretCheck check(ChainSnapshot chain, Member self, PeerSet members) {
+    return reconciler.check(chain, self, members);
+  }
+
+  void completeOrigins(TickFindings tick) {
+    origins.tick(tick.secret(), tick.members());
+  }
+
+  void destroyExpiredShares() {
+    custody.expire();
+  }
+
+  void paceRotation() {
+    rotation.ticks.maxPause().ifPresent(node.ticks::tickWithin);
+  }
+
+  void learnImage() {
+    handovers.learnSoon(node.scheduler, node.ticker);
+  }
+
+  private MasterSecretReconciler newReconciler(
+      MasterSecretHolder holder, Chain chain, Optional<NodeJournal> journal) {
+    return new MasterSecretReconciler(
+        holder,
+        new SecretBootstrap(
+            holder, node.tee, chain, continuity, holders, handovers.origins(), node.ticker),
+        continuity,
+        rotation.fetch,
+        this::reportsSecret,
+        custodians(),
+        journal.map(this::pending).orElse(rotation.ticks));
+  }
+
+  /** Returns the custody, whose file is copied to the node's disk if there is one. */
+  private SecretListener custodians() {
+    return node.disk
+        .<SecretListener>map(disk -> new CustodyCopy(custody, handovers.origins(), disk))
+        .orElse(custody);
+  }
+
+  private PendingRotation pending(NodeJournal journal) {
+    InterruptedCommit.Node parts =
+        new InterruptedCommit.Node(
+            journal,
+            node.disk.orElseThrow(),
+            node.members::current,
+            holders,
+            this::journalNeedsConsent);
+    return new InterruptedCommit(rotation.ticks, rotation.candidates, parts, node.ticker);
+  }
+
+  private boolean journalNeedsConsent() {
+    return node.gate.state() instanceof GateState.Unavailable closed
+        && closed.reason() == Reason.JOURNAL_NEEDS_CONSENT;
+  }
+
+  private boolean reportsSecret(Peer peer) {
+    return peers
+        .health
+        .of(peer.wallet())
+        .flatMap(Probe::status)
+        .filter(PeerStatus::hasSecret)
+        .isPresent();
+  }
+}

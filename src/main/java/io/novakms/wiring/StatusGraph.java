@@ -1,0 +1,57 @@
+package io.novakms.wiring;
+
+import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.Backups;
+import io.novakms.node.NodeObserver;
+import io.novakms.node.NodeVitals;
+import io.novakms.node.WalletBalance;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+/** The parts of a node that show its state in health checks, its page, JMX and metrics. */
+@NodeScoped
+public final class StatusGraph {
+  @Produces @Singleton final NodeObserver observer;
+
+  @Inject
+  StatusGraph(
+      LocalGraph node,
+      StorageGraph storage,
+      BackupFileGraph files,
+      RegistryBean registry,
+      TickBean tick,
+      SecretStatusGraph secret,
+      SyncBean sync,
+      PeerGraph peers,
+      ProcessGraph processes,
+      ReplicationGraph replication,
+      OpeningGraph opening) {
+    this.observer =
+        new NodeObserver(
+            new NodeObserver.Self(
+                node.config.instanceUrl(), node.tee, node.gate, tick.heartbeat, processes.own),
+            secret.facts,
+            new NodeObserver.Data(
+                storage.store, storage.journal, storage.incarnations, opening.journalLoss),
+            new NodeObserver.Cluster(node.members, peers.health, replication.push, sync::snapshot),
+            vitals(node, registry, files.backups),
+            node.clock);
+    node.metrics
+        .watch(observer, node.gate, node.config)
+        .watchLog("general", () -> LogContext.output().status());
+    if (node.world.hasOwnJvm()) {
+      node.metrics.watchJvm();
+    }
+  }
+
+  private static NodeVitals vitals(LocalGraph node, RegistryBean registry, Backups backups) {
+    WalletBalance balance =
+        new WalletBalance(
+            () -> registry.chain.balance(node.tee.wallet()), node.scheduler, node.ticker);
+    return new NodeVitals(
+        node.world.isDevelopment() || node.config.auth().devIdentity(),
+        backups::lastCompleted,
+        balance::wei);
+  }
+}
