@@ -1,72 +1,347 @@
 package io.novakms.admin;
 
+import static io.novakms.admin.NodeFields.DELIVERY;
+import static io.novakms.admin.Parameter.APP;
+import static io.novakms.admin.Parameter.DRY_RUN;
+import static io.novakms.admin.Parameter.FILE;
+import static io.novakms.admin.Parameter.KEEP;
+import static io.novakms.admin.Parameter.MEMBERS;
+import static io.novakms.admin.Parameter.NAME;
+import static io.novakms.admin.Parameter.OLDER;
+import static io.novakms.admin.Parameter.PEER;
+import static io.novakms.admin.Parameter.PREFIX;
+import static io.novakms.admin.Parameter.PREPARED_HASH;
+import static io.novakms.admin.Parameter.SECONDS;
+import static io.novakms.admin.Parameter.SECRET_HASH;
+import static io.novakms.admin.Shown.BOOLEAN;
+import static io.novakms.admin.Shown.STRING;
+import static io.novakms.admin.Shown.WALLET;
+import static io.novakms.admin.Shown.all;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
+import io.novakms.node.DrainResult;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The operations under {@code POST /admin}, and their counterparts in JMX. */
+/**
+ * The operations of an operator. Each is declared only here: its JMX operation, its route under
+ * {@code POST /admin} and its audit event are all derived from its constant.
+ */
 public enum AdminOperation {
   /** Reads every attribute. */
-  STATUS("status", null, null),
-  /** Starts a tick. */
-  TICK("tick", "tickNow", null),
-  /** Pushes pending changes. */
-  PUSH("push", "pushNow", null),
-  /** Merges another node's data. */
-  PULL("pull_snapshot", "pullSnapshot", "wallet"),
-  /** Closes the gate for apps, and pushes pending changes. */
-  DRAIN("drain", "drain", "seconds"),
-  /** Ends a drain. */
-  RESUME("resume", "resume", null),
-  /** Stops waiting for members that will not return. */
-  LOST("declare_lost", "declareLost", "wallets"),
-  /** Writes a backup to the node's disk. */
-  BACKUP("backup", "backup", null),
-  /** Writes a backup to the node's disk, and deletes the oldest ones. */
-  BACKUP_AND_PRUNE("backup", "backupAndPrune", "keep"),
-  /** Reads a backup on the node's disk, and changes nothing. */
-  CHECK_BACKUP("check_backup", "checkBackup", "file"),
-  /** Copies an app's values from a backup on the node's disk to keys of their own. */
-  RESTORE_APP("restore_app", "restoreApp", "file"),
-  /** Merges a backup from the node's disk. */
-  RESTORE("restore", "restore", "file"),
-  /** Merges a backup from the node's disk that may be from before a rotation. */
-  RESTORE_OLDER("restore_older", "restoreOlderGeneration", "file"),
-  /** Consents to reading a journal from before a rotation. */
-  READ_OLDER_JOURNAL("read_older_journal", "readOlderJournal", null),
-  /** Says which master secret the cluster should have. */
-  USE_SECRET("use_secret", "useSecret", "hash"),
-  /** Checks the conditions of a rotation at every member. */
-  ROTATE_CHECK("rotate_check", "checkRotation", null),
-  /** Gives a new generation to every member, and returns its custody file. */
-  ROTATE_PREPARE("rotate_prepare", "prepareRotation", null),
-  /** Tells every member that the rotation is prepared. */
-  ROTATE_CONFIRM("rotate_confirm", "confirmRotation", "hash"),
-  /** Cancels a rotation. */
-  ROTATE_ABORT("rotate_abort", "abortRotation", null),
-  /** Lists what each app stores. */
-  APP_USAGE("app_usage", "appUsage", null),
-  /** Checks that an app's data may be deleted, and counts it. */
-  CHECK_APP_DELETION("check_app_deletion", "checkAppDeletion", "app"),
-  /** Deletes values of a revoked app. */
-  DELETE_APP_DATA("delete_app_data", "deleteAppData", "app"),
+  STATUS("status", Access.BACKUP_READ),
+
+  TICK(
+      "tick",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "tickNow",
+              "Starts a tick at once; returns false if one is already running",
+              List.of(),
+              (on, given) -> on.node.tickNow(),
+              BOOLEAN,
+              started -> started ? "a tick was started" : "a tick is running already")),
+
+  PUSH(
+      "push",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "pushNow",
+              "Pushes all pending changes to all other nodes at once, whatever their"
+                  + " back-off, and waits up to 30 seconds for them",
+              List.of(),
+              (on, given) -> on.node.pushNow(),
+              DELIVERY,
+              DrainResult::summary)),
+
+  PULL(
+      "pull_snapshot",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "pullSnapshot",
+              "Asks one other node for everything it has, for up to 60 seconds, and"
+                  + " merges it; if that is not enough, call it again to continue",
+              List.of(PEER),
+              (on, given) -> on.node.pullSnapshot(given.get(PEER)),
+              NodeFields.PULL,
+              pull -> pull.records() + " records; " + pull.detail())),
+
+  DRAIN(
+      "drain",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "drain",
+              "Closes the gate for apps until resume or a restart, waits until their"
+                  + " requests have ended, and pushes all pending changes",
+              List.of(SECONDS),
+              (on, given) -> on.node.drain(given.get(SECONDS)),
+              DELIVERY,
+              DrainResult::summary)),
+
+  RESUME(
+      "resume",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "resume",
+              "Undoes drain, and starts a tick; returns true if the gate is open now",
+              List.of(),
+              (on, given) -> on.node.resume(),
+              BOOLEAN,
+              open -> open ? "the gate is open" : "the gate is still closed")),
+
+  LOST(
+      "declare_lost",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "declareLost",
+              "Declares members lost, so that this node stops waiting for them before"
+                  + " it opens or counts as caught up. Values that only they held are given"
+                  + " up. Applies until the node restarts. Returns the members that it still"
+                  + " waits for",
+              List.of(MEMBERS),
+              (on, given) -> on.node.declareLost(given.get(MEMBERS)),
+              all(WALLET),
+              still -> still.isEmpty() ? "no member is waited for" : "waits for " + still.size())),
+
+  BACKUP(
+      "backup",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "backup",
+              "Writes all values to a sealed file in KMS_DATA_DIR, for up to 5 minutes,"
+                  + " and returns its name. Unless the result is complete, the file may lack"
+                  + " acknowledged writes",
+              List.of(),
+              (on, given) -> on.backups.backup(Optional.empty()),
+              BackupOperations.MADE,
+              BackupOperations.Made::summary)),
+
+  BACKUP_AND_PRUNE(
+      "backup",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "backupAndPrune",
+              "Writes a backup, and if it is complete, deletes this cluster's oldest" + " ones",
+              List.of(KEEP),
+              (on, given) -> on.backups.backup(Optional.of(given.get(KEEP))),
+              BackupOperations.MADE,
+              made -> made.summary() + "; " + made.deleted().size() + " backups deleted")),
+
+  CHECK_BACKUP(
+      "check_backup",
+      Access.READ,
+      () ->
+          new Action<>(
+              "checkBackup",
+              "The dry run of restore: reads all of a backup, and counts each app's" + " records",
+              List.of(FILE, OLDER),
+              (on, given) -> on.backups.check(given.get(FILE), given.get(OLDER)),
+              BackupOperations.REPORT,
+              report -> report.records() + " records, checked only")),
+
+  RESTORE_APP(
+      "restore_app",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "restoreApp",
+              "Copies an app's values from a backup to nova-kms/restored/NAME/, for a" + " week",
+              List.of(FILE, OLDER, APP, NAME, PREFIX, DRY_RUN),
+              (on, given) ->
+                  on.backups.restoreApp(
+                      given.get(FILE),
+                      given.get(OLDER),
+                      AppRestore.of(
+                          given.get(APP), given.get(NAME), given.get(PREFIX), given.get(DRY_RUN))),
+              AppRestore.RESULT,
+              AppRestore.Result::summary)),
+
+  RESTORE(
+      "restore",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "restore",
+              "Merges a backup and pushes it to the other members, for up to 5 minutes"
+                  + " each. Newer records are kept, and a damaged backup is refused as a whole",
+              List.of(FILE),
+              (on, given) -> on.backups.restore(given.get(FILE), false),
+              BackupOperations.RESTORATION,
+              BackupOperations.Restoration::summary)),
+
+  RESTORE_OLDER(
+      "restore_older",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "restoreOlderGeneration",
+              "Restores a backup even if it is from before a rotation. Anyone who has"
+                  + " that generation of the master secret can forge one",
+              List.of(FILE),
+              (on, given) -> on.backups.restore(given.get(FILE), true),
+              BackupOperations.RESTORATION,
+              BackupOperations.Restoration::summary)),
+
+  READ_OLDER_JOURNAL(
+      "read_older_journal",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "readOlderJournal",
+              "Consents to reading a journal from before a rotation, which anyone who"
+                  + " has that generation of the master secret can forge. Returns whether it"
+                  + " could start a tick at once",
+              List.of(),
+              (on, given) -> on.node.readOlderJournal(),
+              BOOLEAN,
+              started -> "the journal of an older generation may be read")),
+
+  USE_SECRET(
+      "use_secret",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "useSecret",
+              "For one hour, lets this node serve that master secret even if it is"
+                  + " unrelated to the former one, and offer its hash if the chain has none."
+                  + " Returns the choice",
+              List.of(SECRET_HASH),
+              (on, given) -> on.node.useSecret(given.get(SECRET_HASH)),
+              STRING,
+              chosen -> "secret " + chosen)),
+
+  ROTATE_CHECK(
+      "rotate_check",
+      Access.READ,
+      () ->
+          new Action<>(
+              "checkRotation",
+              "Asks every member, and lists the unmet conditions for preparing"
+                  + " (problems) and for resetting the hash (commitProblems). Changes nothing",
+              List.of(),
+              (on, given) -> on.rotation.check(),
+              RotationOperations.CHECK,
+              RotationOperations::summaryOfCheck)),
+
+  ROTATE_PREPARE(
+      "rotate_prepare",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "prepareRotation",
+              "Creates the next generation and gives it to every member. Save the"
+                  + " custody file in the result, and then call confirmRotation at this node",
+              List.of(),
+              (on, given) -> on.rotation.prepare(),
+              RotationOperations.PROPOSAL,
+              RotationOperations::summaryOfProposal)),
+
+  ROTATE_CONFIRM(
+      "rotate_confirm",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "confirmRotation",
+              "Tells every member that the rotation is prepared. It takes effect when"
+                  + " the registry's owner calls resetMasterSecretHash()",
+              List.of(PREPARED_HASH),
+              (on, given) -> on.rotation.confirm(given.get(PREPARED_HASH)),
+              RotationOperations.HASH,
+              candidate -> "hash " + candidate)),
+
+  ROTATE_ABORT(
+      "rotate_abort",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "abortRotation",
+              "Cancels the rotation at every member, and lists the members that were" + " not told",
+              List.of(),
+              (on, given) -> on.rotation.abort(),
+              all(STRING),
+              missed -> missed.isEmpty() ? "every member was told" : String.join("; ", missed))),
+
+  APP_USAGE(
+      "app_usage",
+      Access.READ,
+      () ->
+          new Action<>(
+              "appUsage",
+              "Lists the 1,000 apps that store most at this node and the 100 busiest,"
+                  + " with their recent requests, their limits and their status in the"
+                  + " registry",
+              List.of(),
+              (on, given) -> on.appData.usage(),
+              UsageReport.SHOWN,
+              usage -> usage.apps().size() + usage.omitted() + " apps")),
+
+  CHECK_APP_DELETION(
+      "check_app_deletion",
+      Access.READ,
+      () ->
+          new Action<>(
+              "checkAppDeletion",
+              "The dry run of deleteAppData: checks that the app is revoked, and counts"
+                  + " its values",
+              List.of(APP),
+              (on, given) -> on.appData.checkDeletion(given.get(APP)),
+              AppDataOperations.DELETION,
+              found -> "app " + found.left().app() + " has " + found.left().values() + " values")),
+
+  DELETE_APP_DATA(
+      "delete_app_data",
+      Access.CHANGE,
+      () ->
+          new Action<>(
+              "deleteAppData",
+              "Deletes up to 1,000 values and secrets of a revoked app at all members,"
+                  + " and keeps its budgets. Call it again until the result is complete",
+              List.of(APP),
+              (on, given) -> on.appData.delete(given.get(APP)),
+              AppDataOperations.DELETION,
+              done -> "app " + done.left().app() + ": " + done.deleted() + " values deleted")),
+
   /** Returns a chunk of a backup. JMX does not offer it. */
-  DOWNLOAD("download", null, null),
+  DOWNLOAD("download", Access.BACKUP_READ),
+
   /** Takes a chunk of a backup. JMX does not offer it. */
-  UPLOAD("upload", null, null);
+  UPLOAD("upload", Access.CHANGE);
+
+  private enum Access {
+    /** The operation may change the node or the cluster. */
+    CHANGE,
+    /** It changes nothing that outlasts it. */
+    READ,
+    /** It only reads, and the wallets in {@code KMS_BACKUP_OPERATORS} may run it too. */
+    BACKUP_READ
+  }
 
   private final String event;
-  private final String jmxName;
-  private final String parameter;
+  private final Access access;
 
-  AdminOperation(String event, String jmxName, String parameter) {
+  /** Built on demand, so that the command does not load the types of all results at its start. */
+  private final Optional<Supplier<Action<?>>> action;
+
+  AdminOperation(String event, Access access) {
+    this(event, access, null);
+  }
+
+  AdminOperation(String event, Access access, Supplier<Action<?>> action) {
     this.event = event;
-    this.jmxName = jmxName;
-    this.parameter = parameter;
+    this.access = access;
+    this.action = Optional.ofNullable(action);
   }
 
   /** Returns the operation whose {@link #word} is {@code word}. */
@@ -81,15 +356,12 @@ public enum AdminOperation {
 
   /** Returns whether the operation changes nothing that outlasts it. */
   public boolean isRead() {
-    return switch (this) {
-      case STATUS, ROTATE_CHECK, APP_USAGE, CHECK_APP_DELETION, CHECK_BACKUP, DOWNLOAD -> true;
-      default -> false;
-    };
+    return access != Access.CHANGE;
   }
 
   /** Returns whether the wallets in {@code KMS_BACKUP_OPERATORS} may run the operation. */
   public boolean isForBackupOperators() {
-    return this == STATUS || this == DOWNLOAD;
+    return access == Access.BACKUP_READ;
   }
 
   /** Returns the name of the audit event, which is the same for JMX and HTTP. */
@@ -99,7 +371,7 @@ public enum AdminOperation {
 
   /** Returns the name of the JMX operation, if there is one. */
   public Optional<String> jmxName() {
-    return Optional.ofNullable(jmxName);
+    return action().map(Action::jmxName);
   }
 
   /**
@@ -108,41 +380,11 @@ public enum AdminOperation {
    * @throws KmsException BAD_REQUEST if the field is missing or has the wrong type
    */
   public Object[] arguments(JsonNode request) {
-    if (parameter == null) {
-      return new Object[0];
-    }
-    return switch (this) {
-      case DRAIN, BACKUP_AND_PRUNE ->
-          new Object[] {field(request, parameter, JsonNode::isInt, "a whole number").intValue()};
-      case CHECK_BACKUP ->
-          new Object[] {text(request, parameter), flag(request, "older_generation")};
-      case RESTORE_APP ->
-          new Object[] {
-            text(request, parameter),
-            flag(request, "older_generation"),
-            text(request, "app"),
-            text(request, "name"),
-            request.has("prefix") ? text(request, "prefix") : "",
-            flag(request, "dry_run")
-          };
-      default -> new Object[] {text(request, parameter)};
-    };
+    return Arguments.ofJson(action().orElseThrow().parameters(), request).forJmx();
   }
 
-  private static String text(JsonNode request, String name) {
-    return field(request, name, JsonNode::isTextual, "a string").textValue();
-  }
-
-  private static boolean flag(JsonNode request, String name) {
-    return request.has(name)
-        && field(request, name, JsonNode::isBoolean, "true or false").booleanValue();
-  }
-
-  private static JsonNode field(
-      JsonNode request, String name, Predicate<JsonNode> isValid, String type) {
-    if (!isValid.test(request.path(name))) {
-      throw new KmsException(Kind.BAD_REQUEST, "'" + name + "' must be " + type);
-    }
-    return request.path(name);
+  /** Returns what the operation does; empty for the status and for the transfer of a backup. */
+  Optional<Action<?>> action() {
+    return action.map(Supplier::get);
   }
 }

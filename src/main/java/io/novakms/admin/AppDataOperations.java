@@ -4,19 +4,26 @@ import static io.novakms.admin.Shown.BOOLEAN;
 import static io.novakms.admin.Shown.LONG;
 import static io.novakms.admin.Shown.STRING;
 
-import io.novakms.admin.OperationRunner.UnfitArgument;
+import io.novakms.config.KmsConfig;
 import io.novakms.config.TypedText;
+import io.novakms.metrics.NodeMetrics;
 import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.WriteConcern;
+import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
 import io.novakms.registry.AppStatus;
+import io.novakms.registry.AppStatuses;
 import io.novakms.store.AppStorage;
+import io.novakms.store.DataStore;
 import io.novakms.store.RecordsUnderSecret;
+import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Write;
-import io.novakms.wiring.NodeGraph;
+import io.novakms.sync.repair.Repair;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +33,7 @@ import java.util.function.Function;
  * Shows what each app stores, and deletes the values of an app that the registry shows as revoked.
  * The ledgers of budgets are not among an app's values, so they are never deleted.
  */
+@Dependent
 final class AppDataOperations {
   static final Shown<Deletion> DELETION =
       new Fields<Deletion>()
@@ -41,8 +49,13 @@ final class AppDataOperations {
 
   private static final int BATCH = 100;
 
-  private final NodeGraph node;
-  private final OperationRunner runner;
+  private final Gate gate;
+  private final DataStore store;
+  private final ReplicatedWrites writes;
+  private final Repair repair;
+  private final AppStatuses registry;
+  private final NodeMetrics metrics;
+  private final KmsConfig config;
 
   /**
    * The result of a deletion or of its dry run.
@@ -51,42 +64,46 @@ final class AppDataOperations {
    */
   record Deletion(long deleted, AppStorage left, boolean isComplete) {}
 
-  AppDataOperations(NodeGraph node, OperationRunner runner) {
-    this.node = node;
-    this.runner = runner;
+  @Inject
+  AppDataOperations(
+      Gate gate,
+      DataStore store,
+      ReplicatedWrites writes,
+      Repair repair,
+      AppStatuses registry,
+      NodeMetrics metrics,
+      KmsConfig config) {
+    this.gate = gate;
+    this.store = store;
+    this.writes = writes;
+    this.repair = repair;
+    this.registry = registry;
+    this.metrics = metrics;
+    this.config = config;
   }
 
   UsageReport usage() {
-    return runner.run(
-        AdminOperation.APP_USAGE.event(),
-        null,
-        () -> UsageReport.of(node, withRecords(RecordsUnderSecret::storage)),
-        usage -> usage.apps().size() + usage.omitted() + " apps");
+    return UsageReport.of(
+        withRecords(RecordsUnderSecret::storage),
+        metrics.appLoads().totals(),
+        store.limits(),
+        config.apps(),
+        registry);
   }
 
   Deletion checkDeletion(String id) {
-    return runner.run(
-        AdminOperation.CHECK_APP_DELETION.event(),
-        null,
-        () -> {
-          AppId app = revoked(id);
-          return withRecords(records -> result(records, app, 0));
-        },
-        found -> "app " + found.left().app() + " has " + found.left().values() + " values");
+    AppId app = revoked(id);
+    return withRecords(records -> result(records, app, 0));
   }
 
   Deletion delete(String id) {
-    return runner.run(
-        AdminOperation.DELETE_APP_DATA.event(),
-        null,
-        () -> deleteSome(revoked(id)),
-        done -> "app " + done.left().app() + ": " + done.deleted() + " values deleted");
+    return deleteSome(revoked(id));
   }
 
   /** Returns the app with {@code id} if the registry says now that it is revoked. */
   private AppId revoked(String id) {
     AppId app = parse(id);
-    AppStatus status = node.appStatuses().statuses(Set.of(app)).get(app);
+    AppStatus status = registry.statuses(Set.of(app)).get(app);
     if (status != AppStatus.REVOKED) {
       throw new KmsException(
           Kind.CONFLICT,
@@ -99,9 +116,9 @@ final class AppDataOperations {
   }
 
   private Deletion deleteSome(AppId app) {
-    try (GatePermit permit = node.gate().enter()) {
+    try (GatePermit permit = gate.enter()) {
       permit.requireChain("to delete an app's data");
-      RecordsUnderSecret records = node.store().under(permit.secret().hash());
+      RecordsUnderSecret records = store.under(permit.secret().hash());
       List<String> keys = records.keys(app, "", Optional.empty(), MAX_DELETED);
       long deleted = 0;
       for (int from = 0; from < keys.size(); from += BATCH) {
@@ -112,10 +129,7 @@ final class AppDataOperations {
                         new Write(app, key, WriteConcern.MAJORITY, () -> records.delete(app, key)))
                 .toList();
         deleted +=
-            node.writes().writeAll(batch).stream()
-                .map(Attempt::get)
-                .filter(Optional::isPresent)
-                .count();
+            writes.writeAll(batch).stream().map(Attempt::get).filter(Optional::isPresent).count();
       }
       return result(records, app, deleted);
     }
@@ -123,20 +137,20 @@ final class AppDataOperations {
 
   private Deletion result(RecordsUnderSecret records, AppId app, long deleted) {
     // Asked before the records are counted, because those that complete the store arrive first.
-    boolean hasAll = node.repair().isComplete();
+    boolean hasAll = repair.isComplete();
     AppStorage left = records.storage(app);
     return new Deletion(deleted, left, hasAll && left.values() == 0);
   }
 
   private <T> T withRecords(Function<RecordsUnderSecret, T> reader) {
-    try (GatePermit permit = node.gate().enterAsPeer()) {
-      return reader.apply(node.store().under(permit.secret().hash()));
+    try (GatePermit permit = gate.enterAsPeer()) {
+      return reader.apply(store.under(permit.secret().hash()));
     }
   }
 
   private static AppId parse(String id) {
     try {
-      AppId app = AppId.parse(TypedText.unquoted(String.valueOf(id)));
+      AppId app = AppId.parse(TypedText.unquoted(id));
       if (app.equals(AppId.CLUSTER)) {
         throw new UnfitArgument("app 0 holds the cluster's budgets, and cannot be deleted");
       }

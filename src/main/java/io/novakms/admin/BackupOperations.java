@@ -6,23 +6,27 @@ import static io.novakms.admin.Shown.STRING;
 import static io.novakms.admin.Shown.TIME;
 import static io.novakms.admin.Shown.all;
 
-import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.crypto.MasterSecret;
 import io.novakms.journal.BackupLabel;
 import io.novakms.journal.BackupReport;
 import io.novakms.journal.BackupSource;
 import io.novakms.journal.BackupUse;
 import io.novakms.journal.Backups;
+import io.novakms.node.BackupPreparation;
 import io.novakms.node.DrainResult;
+import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
-import io.novakms.wiring.NodeGraph;
+import io.novakms.node.JournalLoss;
+import io.novakms.node.Maintenance;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Writes, checks and restores the backups on a node's disk. */
+@Dependent
 final class BackupOperations {
   static final Shown<Made> MADE =
       new Fields<Made>()
@@ -52,9 +56,12 @@ final class BackupOperations {
 
   private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
 
-  private final NodeGraph node;
   private final Backups backups;
-  private final OperationRunner runner;
+  private final BackupPreparation preparation;
+  private final Gate gate;
+  private final JournalLoss journalLoss;
+  private final Maintenance maintenance;
+  private final AppCopier copier;
 
   /**
    * A backup that was written.
@@ -62,91 +69,81 @@ final class BackupOperations {
    * @param missing why it may lack acknowledged writes; empty if it is complete
    * @param deleted the older backups that were deleted
    */
-  record Made(Backups.Written written, Optional<String> missing, List<String> deleted) {}
+  record Made(Backups.Written written, Optional<String> missing, List<String> deleted) {
+    String summary() {
+      return written.file() + ": " + written.records() + " records";
+    }
+  }
 
   /** The totals of a restored backup, and how far its records have reached the other members. */
-  record Restoration(BackupReport report, DrainResult delivery) {}
+  record Restoration(BackupReport report, DrainResult delivery) {
+    String summary() {
+      return report.records() + " records, " + report.changed() + " changed";
+    }
+  }
 
-  BackupOperations(NodeGraph node, Backups backups, OperationRunner runner) {
-    this.node = node;
+  @Inject
+  BackupOperations(
+      Backups backups,
+      BackupPreparation preparation,
+      Gate gate,
+      JournalLoss journalLoss,
+      Maintenance maintenance,
+      AppCopier copier) {
     this.backups = backups;
-    this.runner = runner;
+    this.preparation = preparation;
+    this.gate = gate;
+    this.journalLoss = journalLoss;
+    this.maintenance = maintenance;
+    this.copier = copier;
   }
 
   /** Writes a backup. If it is complete and {@code keep} is given, deletes the surplus ones. */
-  Made backup(Optional<Integer> keep) {
-    return runner.run(
-        AdminOperation.BACKUP.event(),
-        null,
-        () -> {
-          if (keep.orElse(1) < 1) {
-            throw new UnfitArgument("keep must be at least 1");
-          }
-          backups.requireDirectory();
-          BackupSource source = node.backupPreparation().prepare();
-          Backups.Written written = backups.write(source, TIME_LIMIT);
-          List<String> deleted =
-              keep.isPresent() && source.isComplete()
-                  ? backups.prune(source.secret(), written.file(), keep.get(), TIME_LIMIT)
-                  : List.of();
-          return new Made(written, source.missing(), deleted);
-        },
-        made ->
-            (made.written().file() + ": " + made.written().records() + " records")
-                + (keep.isPresent() ? "; " + made.deleted().size() + " backups deleted" : ""));
+  Made backup(Optional<Integer> keep) throws InterruptedException {
+    if (keep.orElse(1) < 1) {
+      throw new UnfitArgument("keep must be at least 1");
+    }
+    backups.requireDirectory();
+    BackupSource source = preparation.prepare();
+    Backups.Written written = backups.write(source, TIME_LIMIT);
+    List<String> deleted =
+        keep.isPresent() && source.isComplete()
+            ? backups.prune(source.secret(), written.file(), keep.get(), TIME_LIMIT)
+            : List.of();
+    return new Made(written, source.missing(), deleted);
   }
 
-  Restoration restore(String file, boolean allowsOlder) {
-    return runner.run(
-        (allowsOlder ? AdminOperation.RESTORE_OLDER : AdminOperation.RESTORE).event(),
-        null,
-        () -> {
-          BackupReport report;
-          try (GatePermit permit = node.gate().enterAsPeer()) {
-            BackupUse use = new BackupUse(true, allowsOlder);
-            report = backups.read(permit.secret().secret(), file, use, TIME_LIMIT);
-          }
-          return pushed(report);
-        },
-        done -> done.report().records() + " records, " + done.report().changed() + " changed");
+  Restoration restore(String file, boolean allowsOlder) throws InterruptedException {
+    BackupReport report;
+    try (GatePermit permit = gate.enterAsPeer()) {
+      BackupUse use = new BackupUse(true, allowsOlder);
+      report = backups.read(permit.secret().secret(), file, use, TIME_LIMIT);
+    }
+    return pushed(report);
   }
 
-  BackupReport check(String file, boolean allowsOlder) {
-    return runner.run(
-        AdminOperation.CHECK_BACKUP.event(),
-        null,
-        () -> read(file, new BackupUse(false, allowsOlder)),
-        report -> report.records() + " records, checked only" + consent(allowsOlder));
+  BackupReport check(String file, boolean allowsOlder) throws InterruptedException {
+    return read(file, new BackupUse(false, allowsOlder));
   }
 
-  AppRestore.Result restoreApp(String file, boolean allowsOlder, Supplier<AppRestore> parsed) {
-    return runner.run(
-        AdminOperation.RESTORE_APP.event(),
-        null,
-        () -> {
-          AppRestore request = parsed.get();
-          return copy(request, read(file, request.use(allowsOlder)));
-        },
-        done -> done.summary() + consent(allowsOlder));
+  AppRestore.Result restoreApp(String file, boolean allowsOlder, AppRestore request)
+      throws InterruptedException {
+    return copy(request, read(file, request.use(allowsOlder)));
   }
 
   /** Pushes restored records, so that they do not depend on this node alone. */
   Restoration pushed(BackupReport report) {
-    node.journalLoss().accept("a backup was restored");
-    return new Restoration(report, node.maintenance().pushNow(TIME_LIMIT));
+    journalLoss.accept("a backup was restored");
+    return new Restoration(report, maintenance.pushNow(TIME_LIMIT));
   }
 
   AppRestore.Result copy(AppRestore request, BackupReport report) {
-    return request.copy(node, report.selected());
+    return copier.copy(request, report.selected());
   }
 
   private BackupReport read(String file, BackupUse use) throws InterruptedException {
-    MasterSecret secret = node.backupPreparation().lastVerifiedSecret().secret();
+    MasterSecret secret = preparation.lastVerifiedSecret().secret();
     return backups.read(secret, file, use, TIME_LIMIT);
-  }
-
-  private static String consent(boolean allowsOlder) {
-    return allowsOlder ? "; older generations allowed" : "";
   }
 
   private static <S> Fields<S> fieldsOf(Function<S, BackupReport> report) {

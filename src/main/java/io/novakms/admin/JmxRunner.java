@@ -6,29 +6,38 @@ import io.novakms.audit.AuditEvent.Target;
 import io.novakms.audit.AuditLog;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Runs operations for JMX. Each is an audit event when it has ended. Failures become exceptions of
  * the JDK, because a console has none of this application's classes.
  */
-final class JmxRunner implements OperationRunner {
+@Dependent
+final class JmxRunner {
   private static final System.Logger LOG = LogContext.logger("io.novakms.admin");
 
+  private final Operations operations;
   private final AuditLog audit;
 
-  JmxRunner(AuditLog audit) {
+  @Inject
+  JmxRunner(Operations operations, AuditLog audit) {
+    this.operations = operations;
     this.audit = audit;
   }
 
-  @Override
-  public <T> T run(String action, Target target, Work<T> work, Function<T, String> words) {
+  /**
+   * Runs {@code work}, writes the audit event {@code action}, and returns a value of an open type.
+   */
+  Object run(String action, Action<?> work, Object[] arguments) {
+    Arguments given = Arguments.ofJmx(work.parameters(), arguments);
+    Optional<Target> target = given.target();
     try {
-      T done = work.run();
-      write(action, target, Outcome.OK, words.apply(done));
-      return done;
+      Action.Done done = work.run(operations, given);
+      write(action, target, Outcome.OK, done.detail());
+      return done.value();
     } catch (UnfitArgument e) {
       write(action, target, Outcome.REFUSED, e.getMessage());
       throw new IllegalArgumentException(e.getMessage());
@@ -48,20 +57,15 @@ final class JmxRunner implements OperationRunner {
   }
 
   /** An unexpected exception: its class and message go to the log only. */
-  private IllegalStateException fault(String action, Target target, RuntimeException e) {
+  private IllegalStateException fault(String action, Optional<Target> target, RuntimeException e) {
     LOG.log(Level.ERROR, action + " failed", e);
     write(action, target, Outcome.FAILED, KmsException.Kind.INTERNAL.code());
     return new IllegalStateException("internal error; see this node's log");
   }
 
-  private void write(String action, Target target, Outcome outcome, String detail) {
+  private void write(String action, Optional<Target> target, Outcome outcome, String detail) {
     audit.write(
         new AuditEvent(
-            action,
-            JmxCaller.current(),
-            Optional.ofNullable(target),
-            outcome,
-            Optional.of(detail),
-            Optional.empty()));
+            action, JmxCaller.current(), target, outcome, Optional.of(detail), Optional.empty()));
   }
 }

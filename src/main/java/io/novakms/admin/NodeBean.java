@@ -1,10 +1,8 @@
 package io.novakms.admin;
 
-import static io.novakms.admin.NodeFields.DELIVERY;
 import static io.novakms.admin.NodeFields.JOURNAL;
 import static io.novakms.admin.NodeFields.LIMITS;
 import static io.novakms.admin.NodeFields.PEER;
-import static io.novakms.admin.NodeFields.PULL;
 import static io.novakms.admin.NodeFields.REPLICATION;
 import static io.novakms.admin.NodeFields.STORE;
 import static io.novakms.admin.NodeFields.TICK;
@@ -31,12 +29,8 @@ import io.novakms.secret.custody.Custody;
 import io.novakms.tee.TeeIdentity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.management.openmbean.OpenMBeanParameterInfo;
-import javax.management.openmbean.OpenMBeanParameterInfoSupport;
-import javax.management.openmbean.SimpleType;
 
 /**
  * This node, as a JMX console sees it. Every attribute is read from memory. Every operation is
@@ -49,15 +43,27 @@ import javax.management.openmbean.SimpleType;
 final class NodeBean {
   private NodeBean() {}
 
-  /** The bean of the node that has these parts. */
+  /** Returns the bean with all attributes, and with every operation that JMX offers. */
   static OpenBean<NodeSnapshot> of(
-      NodeObserver observer, NodeOperations operations, KmsConfig config, Custody custody) {
+      NodeObserver observer, KmsConfig config, Custody custody, JmxRunner runner) {
+    OpenBean<NodeSnapshot> bean = attributes(observer, config, custody);
+    for (AdminOperation operation : AdminOperation.values()) {
+      operation
+          .action()
+          .ifPresent(
+              action ->
+                  bean.operation(
+                      action.info(), given -> runner.run(operation.event(), action, given)));
+    }
+    return bean;
+  }
+
+  /** Returns a bean that has only the attributes. */
+  static OpenBean<NodeSnapshot> attributes(
+      NodeObserver observer, KmsConfig config, Custody custody) {
     OpenBean<NodeSnapshot> bean = new OpenBean<>("A node of the Nova KMS", observer::snapshot);
     addAttributes(bean, observer, config, custody);
-    addOperations(bean, operations);
-    addBackups(bean, operations.backups());
-    addRotation(bean, operations.rotation(), custody);
-    addAppData(bean, operations.appData());
+    addRotation(bean, custody);
     return bean;
   }
 
@@ -157,127 +163,7 @@ final class NodeBean {
     bean.attribute("Limits", "The limits that are set").is(LIMITS.of(now -> config));
   }
 
-  private static void addOperations(OpenBean<?> bean, NodeOperations node) {
-    bean.operation(
-        "tickNow",
-        "Starts a tick at once; returns false if one is already running",
-        BOOLEAN,
-        none -> node.tickNow());
-    bean.operation(
-        "pushNow",
-        "Pushes all pending changes to all other nodes at once, whatever their back-off, and waits"
-            + " up to 30 seconds for them",
-        DELIVERY,
-        none -> node.pushNow());
-    bean.operation(
-        "pullSnapshot",
-        "Asks one other node for everything it has, for up to 60 seconds, and merges"
-            + " it; if that is not enough, call it again to continue",
-        PULL,
-        wallet -> node.pullSnapshot((String) wallet),
-        text("wallet", "The wallet of the other node: 0x and 40 hex digits"));
-    bean.operation(
-        "readOlderJournal",
-        "Consents to reading a journal from before a rotation, which anyone who has that generation"
-            + " of the master secret can forge. Returns whether it could start a tick at once",
-        BOOLEAN,
-        none -> node.readOlderJournal());
-    bean.operation(
-        "useSecret",
-        "For one hour, lets this node serve that master secret even if it is unrelated to the"
-            + " former one, and offer its hash if the chain has none. Returns the choice",
-        STRING,
-        hash -> node.useSecret((String) hash),
-        text("hash", "The secret's hash, or 'new' to allow generating a secret"));
-    bean.operation(
-        "declareLost",
-        "Declares members lost, so that this node stops waiting for them before it"
-            + " opens or counts as caught up. Values that only they held are given up."
-            + " Applies until the node restarts. Returns the members that it still waits"
-            + " for",
-        all(WALLET),
-        wallets -> node.declareLost((String) wallets),
-        text(
-            "wallets",
-            "The wallets of the members, separated by commas; 'awaited' for all that"
-                + " this node waits for; or 'self' to accept the loss of its own journal"));
-    bean.operation(
-        "drain",
-        "Closes the gate for apps until resume or a restart, waits until their requests have ended,"
-            + " and pushes all pending changes",
-        DELIVERY,
-        seconds -> node.drain((Integer) seconds),
-        new OpenMBeanParameterInfoSupport(
-            "seconds", "The time limit in seconds, from 0 to 300", SimpleType.INTEGER));
-    bean.operation(
-        "resume",
-        "Undoes drain, and starts a tick; returns true if the gate is open now",
-        BOOLEAN,
-        none -> node.resume());
-  }
-
-  private static void addBackups(OpenBean<?> bean, BackupOperations backups) {
-    OpenMBeanParameterInfo file = text("file", "The name of the file in KMS_DATA_DIR");
-    OpenMBeanParameterInfo older =
-        flag("olderGeneration", "Whether to accept a backup from before a rotation");
-    bean.operation(
-        "backup",
-        "Writes all values to a sealed file in KMS_DATA_DIR, for up to 5 minutes, and returns its"
-            + " name. Unless the result is complete, the file may lack acknowledged writes",
-        BackupOperations.MADE,
-        none -> backups.backup(Optional.empty()));
-    bean.operation(
-        "backupAndPrune",
-        "Writes a backup, and if it is complete, deletes this cluster's oldest ones",
-        BackupOperations.MADE,
-        keep -> backups.backup(Optional.of(keep == null ? 0 : (Integer) keep)),
-        new OpenMBeanParameterInfoSupport(
-            "keep", "How many complete backups to keep, at least 1", SimpleType.INTEGER));
-    bean.operation(
-        "restore",
-        "Merges a backup and pushes it to the other members, for up to 5 minutes each. Newer records"
-            + " are kept, and a damaged backup is refused as a whole",
-        BackupOperations.RESTORATION,
-        name -> backups.restore((String) name, false),
-        file);
-    bean.operation(
-        "restoreOlderGeneration",
-        "Restores a backup even if it is from before a rotation. Anyone who has that generation of"
-            + " the master secret can forge one",
-        BackupOperations.RESTORATION,
-        name -> backups.restore((String) name, true),
-        file);
-    bean.operation(
-        "checkBackup",
-        "The dry run of restore: reads all of a backup, and counts each app's records",
-        BackupOperations.REPORT,
-        List.of(file, older),
-        given -> backups.check((String) given[0], Boolean.TRUE.equals(given[1])));
-    bean.operation(
-        "restoreApp",
-        "Copies an app's values from a backup to nova-kms/restored/NAME/, for a week",
-        AppRestore.RESULT,
-        List.of(
-            file,
-            older,
-            text("app", "The app's id in the registry"),
-            text("name", "The NAME in the keys of the copies"),
-            text("prefix", "Only keys that start with this are copied; may be empty"),
-            flag("dryRun", "Whether to count the values without copying them")),
-        given ->
-            backups.restoreApp(
-                (String) given[0],
-                Boolean.TRUE.equals(given[1]),
-                () ->
-                    AppRestore.of(
-                        Objects.toString(given[2], ""),
-                        Objects.toString(given[3], ""),
-                        Objects.toString(given[4], ""),
-                        Boolean.TRUE.equals(given[5]))));
-  }
-
-  private static void addRotation(
-      OpenBean<NodeSnapshot> bean, RotationOperations rotation, Custody custody) {
+  private static void addRotation(OpenBean<NodeSnapshot> bean, Custody custody) {
     bean.attribute("Generation", "The newest generation of the master secret; null without one")
         .is(INTEGER.maybe(NodeSnapshot::generation));
     bean.attribute("SecretHash", "The hash of the master secret that this node last verified")
@@ -285,60 +171,6 @@ final class NodeBean {
     bean.attribute("Rotation", "The rotation that is held, prepared or cancelled here; else null")
         .is(RotationOperations.CANDIDATE.maybe(now -> now.rotation().candidate()));
     bean.attribute("Custodians", "The number of custodians", INTEGER, custody::custodians);
-    bean.operation(
-        "checkRotation",
-        "Asks every member, and lists the unmet conditions for preparing (problems) and for"
-            + " resetting the hash (commitProblems). Changes nothing",
-        RotationOperations.CHECK,
-        none -> rotation.check());
-    bean.operation(
-        "prepareRotation",
-        "Creates the next generation and gives it to every member. Save the custody file in the"
-            + " result, and then call confirmRotation at this node",
-        RotationOperations.PROPOSAL,
-        none -> rotation.prepare());
-    bean.operation(
-        "confirmRotation",
-        "Tells every member that the rotation is prepared. It takes effect when the registry's owner"
-            + " calls resetMasterSecretHash()",
-        RotationOperations.HASH,
-        hash -> rotation.confirm((String) hash),
-        text("hash", "The hash that prepareRotation returned"));
-    bean.operation(
-        "abortRotation",
-        "Cancels the rotation at every member, and lists the members that were not told",
-        all(STRING),
-        none -> rotation.abort());
-  }
-
-  private static void addAppData(OpenBean<?> bean, AppDataOperations apps) {
-    bean.operation(
-        "appUsage",
-        "Lists the 1,000 apps that store most at this node and the 100 busiest, with their"
-            + " recent requests, their limits and their status in the registry",
-        UsageReport.SHOWN,
-        none -> apps.usage());
-    bean.operation(
-        "checkAppDeletion",
-        "The dry run of deleteAppData: checks that the app is revoked, and counts its values",
-        AppDataOperations.DELETION,
-        app -> apps.checkDeletion((String) app),
-        text("app", "The app's id in the registry"));
-    bean.operation(
-        "deleteAppData",
-        "Deletes up to 1,000 values and secrets of a revoked app at all members, and keeps its"
-            + " budgets. Call it again until the result is complete",
-        AppDataOperations.DELETION,
-        app -> apps.delete((String) app),
-        text("app", "The app's id in the registry"));
-  }
-
-  private static OpenMBeanParameterInfoSupport text(String name, String description) {
-    return new OpenMBeanParameterInfoSupport(name, description, SimpleType.STRING);
-  }
-
-  private static OpenMBeanParameterInfo flag(String name, String description) {
-    return new OpenMBeanParameterInfoSupport(name, description, SimpleType.BOOLEAN);
   }
 
   private static List<String> rejected(PeerSet members) {

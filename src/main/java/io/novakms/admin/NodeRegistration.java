@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 public class NodeRegistration {
   @Inject private NodeObserver observer;
   @Inject private KmsConfig config;
-  @Inject private NodeOperations operations;
+  @Inject private JmxRunner runner;
   @Inject private Custody custody;
   @Resource private ManagedThreadFactory threads;
 
@@ -43,7 +43,7 @@ public class NodeRegistration {
     registration =
         Registration.of(
             ManagementFactory.getPlatformMBeanServer(),
-            NodeBean.of(observer, operations, config, custody));
+            NodeBean.of(observer, config, custody, runner));
     keeper = Executors.newSingleThreadScheduledExecutor(threads);
     keeper.scheduleWithFixedDelay(registration::keep, 1, 1, TimeUnit.SECONDS);
   }

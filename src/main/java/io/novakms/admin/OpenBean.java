@@ -1,7 +1,6 @@
 package io.novakms.admin;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -11,13 +10,11 @@ import javax.management.AttributeList;
 import javax.management.AttributeNotFoundException;
 import javax.management.DynamicMBean;
 import javax.management.MBeanInfo;
-import javax.management.MBeanOperationInfo;
 import javax.management.ReflectionException;
 import javax.management.openmbean.OpenMBeanAttributeInfo;
 import javax.management.openmbean.OpenMBeanAttributeInfoSupport;
 import javax.management.openmbean.OpenMBeanInfoSupport;
 import javax.management.openmbean.OpenMBeanOperationInfo;
-import javax.management.openmbean.OpenMBeanOperationInfoSupport;
 import javax.management.openmbean.OpenMBeanParameterInfo;
 
 /**
@@ -72,45 +69,9 @@ final class OpenBean<S> implements DynamicMBean {
             () -> value.value().apply(source.get())));
   }
 
-  /**
-   * Adds an operation.
-   *
-   * @param work gets the argument, which fits {@code parameter} or is null
-   * @param parameter one at most
-   */
-  <T> void operation(
-      String name,
-      String words,
-      Shown<T> result,
-      Function<Object, T> work,
-      OpenMBeanParameterInfo... parameter) {
-    operation(
-        name,
-        words,
-        result,
-        List.of(parameter),
-        given -> work.apply(given.length == 0 ? null : given[0]));
-  }
-
-  /**
-   * Adds an operation with any number of parameters. Each argument fits its parameter or is null.
-   */
-  <T> void operation(
-      String name,
-      String words,
-      Shown<T> result,
-      List<OpenMBeanParameterInfo> parameters,
-      Function<Object[], T> work) {
-    operations.put(
-        name,
-        new Callable(
-            new OpenMBeanOperationInfoSupport(
-                name,
-                words,
-                parameters.toArray(OpenMBeanParameterInfo[]::new),
-                result.type(),
-                MBeanOperationInfo.ACTION),
-            work.andThen(result.value())));
+  /** Adds an operation. Each argument of {@code work} fits its parameter or is null. */
+  void operation(OpenMBeanOperationInfo info, Function<Object[], ?> work) {
+    operations.put(info.getName(), new Callable(info, work));
   }
 
   @Override

@@ -61,7 +61,7 @@ public final class OpenJson {
     return value == null ? JSON.nullNode() : JSON.textNode(value.toString());
   }
 
-  private static String snakeCase(String name) {
+  static String snakeCase(String name) {
     return name.replaceAll("(?<=.)(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
   }
 }

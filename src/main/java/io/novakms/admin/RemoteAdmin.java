@@ -13,8 +13,6 @@ import io.novakms.secret.custody.Custody;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import javax.management.ReflectionException;
 
 /**
  * Offers the attributes and operations of the JMX bean as JSON, for operators who cannot reach JMX.
@@ -22,24 +20,17 @@ import javax.management.ReflectionException;
  */
 @Dependent
 public class RemoteAdmin {
-  private final NodeObserver observer;
-  private final NodeOperations operations;
-  private final KmsConfig config;
-  private final Custody custody;
+  private final OpenBean<NodeSnapshot> bean;
+  private final Operations operations;
 
-  /** Offers the bean of the node with these parts. */
   @Inject
-  public RemoteAdmin(
-      NodeObserver observer, NodeOperations operations, KmsConfig config, Custody custody) {
-    this.observer = observer;
+  RemoteAdmin(NodeObserver observer, Operations operations, KmsConfig config, Custody custody) {
+    this.bean = NodeBean.attributes(observer, config, custody);
     this.operations = operations;
-    this.config = config;
-    this.custody = custody;
   }
 
   /** Returns every attribute. */
   public ObjectNode status() {
-    OpenBean<NodeSnapshot> bean = NodeBean.of(observer, operations, config, custody);
     return OpenJson.ofAttributes(bean.getAttributes(OpenJson.attributeNames(bean.getMBeanInfo())));
   }
 
@@ -52,19 +43,24 @@ public class RemoteAdmin {
    */
   public ObjectNode run(
       AdminOperation operation, JsonNode request, Consumer<Target> about, Consumer<String> done) {
-    NodeOperations reporting = operations.runBy(new RequestRunner(about, done));
+    Action<?> action = operation.action().orElseThrow();
+    Arguments given = Arguments.ofJson(action.parameters(), request);
+    given.target().ifPresent(about);
     try {
-      return OpenJson.ofResult(
-          NodeBean.of(observer, reporting, config, custody)
-              .invoke(operation.jmxName().orElseThrow(), operation.arguments(request), null));
-    } catch (ReflectionException e) {
-      throw new IllegalStateException("the bean lacks the operation " + operation, e);
+      Action.Done result = action.run(operations, given);
+      done.accept(result.detail());
+      return OpenJson.ofResult(result.value());
+    } catch (UnfitArgument e) {
+      throw new KmsException(Kind.BAD_REQUEST, e.getMessage(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new KmsException(Kind.UNAVAILABLE, "the operation was interrupted", e);
     }
   }
 
   /** Pushes the records of an uploaded backup, and returns the same result as a restore. */
   public ObjectNode pushRestored(BackupReport report) {
-    return json(BackupOperations.RESTORATION, operations.backups().pushed(report));
+    return json(BackupOperations.RESTORATION, operations.backups.pushed(report));
   }
 
   /** Returns the same result for an uploaded backup as the check of one on the disk. */
@@ -78,32 +74,12 @@ public class RemoteAdmin {
    * @param done receives a summary of the result
    */
   public ObjectNode copy(AppRestore request, BackupReport report, Consumer<String> done) {
-    AppRestore.Result result = operations.backups().copy(request, report);
+    AppRestore.Result result = operations.backups.copy(request, report);
     done.accept(result.summary());
     return json(AppRestore.RESULT, result);
   }
 
   private static <T> ObjectNode json(Shown<T> shown, T result) {
     return OpenJson.ofResult(shown.value().apply(result));
-  }
-
-  private record RequestRunner(Consumer<Target> about, Consumer<String> done)
-      implements OperationRunner {
-    @Override
-    public <T> T run(String action, Target target, Work<T> work, Function<T, String> words) {
-      if (target != null) {
-        about.accept(target);
-      }
-      try {
-        T result = work.run();
-        done.accept(words.apply(result));
-        return result;
-      } catch (UnfitArgument e) {
-        throw new KmsException(Kind.BAD_REQUEST, e.getMessage(), e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new KmsException(Kind.UNAVAILABLE, "the operation was interrupted", e);
-      }
-    }
   }
 }

@@ -7,7 +7,6 @@ import static io.novakms.admin.Shown.WALLET;
 import static io.novakms.admin.Shown.WORD;
 import static io.novakms.admin.Shown.all;
 
-import io.novakms.admin.OperationRunner.UnfitArgument;
 import io.novakms.config.TypedText;
 import io.novakms.model.SecretHash;
 import io.novakms.node.Gate;
@@ -17,11 +16,14 @@ import io.novakms.secret.rotation.Candidate;
 import io.novakms.secret.rotation.Proposal;
 import io.novakms.secret.rotation.RotationCheck;
 import io.novakms.secret.rotation.Rotations;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 
 /** The operations of the {@link NodeBean} that rotate the master secret, and their results. */
-record RotationOperations(Rotations rotations, Gate gate, OperationRunner runner) {
+@Dependent
+final class RotationOperations {
   static final Shown<SecretHash> HASH = STRING.of(SecretHash::toString);
 
   static final Shown<Candidate> CANDIDATE =
@@ -58,50 +60,45 @@ record RotationOperations(Rotations rotations, Gate gate, OperationRunner runner
           .with("preparedHash", HASH.maybe(RotationCheck::prepared))
           .as("RotationCheckData");
 
+  private final Rotations rotations;
+  private final Gate gate;
+
+  @Inject
+  RotationOperations(Rotations rotations, Gate gate) {
+    this.rotations = rotations;
+    this.gate = gate;
+  }
+
+  static String summaryOfCheck(RotationCheck check) {
+    return check.commitProblems().isEmpty()
+        ? "ready to commit"
+        : check.problems().isEmpty() ? "ready to prepare" : String.join("; ", check.problems());
+  }
+
+  static String summaryOfProposal(Proposal proposal) {
+    return "generation "
+        + proposal.candidate().generation()
+        + ", hash "
+        + proposal.candidate().hash()
+        + proposal.custodyFile().map(file -> ", custody file " + file.digest()).orElse("");
+  }
+
   RotationCheck check() {
-    return runner.run(
-        AdminOperation.ROTATE_CHECK.event(),
-        null,
-        () -> withChain().check(),
-        check ->
-            check.commitProblems().isEmpty()
-                ? "ready to commit"
-                : check.problems().isEmpty()
-                    ? "ready to prepare"
-                    : String.join("; ", check.problems()));
+    return withChain().check();
   }
 
   Proposal prepare() {
-    return runner.run(
-        AdminOperation.ROTATE_PREPARE.event(),
-        null,
-        () -> withChain().prepare(),
-        proposal ->
-            "generation "
-                + proposal.candidate().generation()
-                + ", hash "
-                + proposal.candidate().hash()
-                + proposal.custodyFile().map(file -> ", custody file " + file.digest()).orElse(""));
+    return withChain().prepare();
   }
 
   SecretHash confirm(String hash) {
-    return runner.run(
-        AdminOperation.ROTATE_CONFIRM.event(),
-        null,
-        () -> {
-          SecretHash candidate = parse(hash);
-          withChain().confirm(candidate);
-          return candidate;
-        },
-        candidate -> "hash " + candidate);
+    SecretHash candidate = parse(hash);
+    withChain().confirm(candidate);
+    return candidate;
   }
 
   Collection<String> abort() {
-    return runner.run(
-        AdminOperation.ROTATE_ABORT.event(),
-        null,
-        () -> withChain().abort(),
-        missed -> missed.isEmpty() ? "every member was told" : String.join("; ", missed));
+    return withChain().abort();
   }
 
   /** Refuses at once in the grace period, instead of waiting for a tick that will fail. */
@@ -114,7 +111,7 @@ record RotationOperations(Rotations rotations, Gate gate, OperationRunner runner
 
   private static SecretHash parse(String hash) {
     try {
-      return new SecretHash(TypedText.unquoted(String.valueOf(hash)));
+      return new SecretHash(TypedText.unquoted(hash));
     } catch (IllegalArgumentException e) {
       throw new UnfitArgument("hash must be the new secret's hash: 0x and 64 hex digits");
     }

@@ -5,14 +5,15 @@ import static io.novakms.admin.Shown.LONG;
 import static io.novakms.admin.Shown.STRING;
 import static io.novakms.admin.Shown.all;
 
+import io.novakms.config.AppLimits;
 import io.novakms.metrics.RecentRequests;
 import io.novakms.metrics.RecentRequests.Totals;
 import io.novakms.model.AppId;
 import io.novakms.registry.AppStatus;
+import io.novakms.registry.AppStatuses;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.store.AppStorage;
 import io.novakms.store.StoreLimits;
-import io.novakms.wiring.NodeGraph;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -69,16 +70,19 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
   }
 
   /** Combines {@code stored}, which is what each app stores, with the node's recent requests. */
-  static UsageReport of(NodeGraph node, List<AppStorage> stored) {
-    Map<AppId, Totals> loads = node.metrics().appLoads().totals();
+  static UsageReport of(
+      List<AppStorage> stored,
+      Map<AppId, Totals> loads,
+      StoreLimits limits,
+      AppLimits settings,
+      AppStatuses registry) {
     Map<AppId, AppStorage> storage = new HashMap<>();
     stored.forEach(one -> storage.put(one.app(), one));
     Set<AppId> listed = new LinkedHashSet<>(top(storage, AppStorage::bytes, MAX_LARGEST));
     listed.addAll(top(loads, Totals::answered, MAX_BUSIEST));
     loads.keySet().forEach(app -> storage.putIfAbsent(app, new AppStorage(app, 0, 0)));
 
-    Map<AppId, AppStatus> statuses = statusesIfReadable(node, listed);
-    StoreLimits limits = node.store().limits();
+    Map<AppId, AppStatus> statuses = statusesIfReadable(registry, listed);
     List<Row> rows =
         listed.stream()
             .map(
@@ -87,7 +91,7 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
                         storage.get(app),
                         limits.quotaOf(app),
                         loads.getOrDefault(app, IDLE),
-                        node.config().apps().rateOf(app),
+                        settings.rateOf(app),
                         Optional.ofNullable(statuses.get(app))))
             .toList();
     return new UsageReport(rows, storage.size() - rows.size(), limits.maxAppBytes());
@@ -103,9 +107,9 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
         .toList();
   }
 
-  private static Map<AppId, AppStatus> statusesIfReadable(NodeGraph node, Set<AppId> apps) {
+  private static Map<AppId, AppStatus> statusesIfReadable(AppStatuses registry, Set<AppId> apps) {
     try {
-      return apps.isEmpty() ? Map.of() : node.appStatuses().statuses(apps);
+      return apps.isEmpty() ? Map.of() : registry.statuses(apps);
     } catch (ChainException e) {
       return Map.of();
     }

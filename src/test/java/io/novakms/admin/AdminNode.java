@@ -2,6 +2,7 @@ package io.novakms.admin;
 
 import io.novakms.journal.Backups;
 import io.novakms.testing.TestNode;
+import io.novakms.wiring.NodeGraph;
 import javax.management.MBeanServer;
 
 /** The MBean of a test node. */
@@ -15,8 +16,22 @@ final class AdminNode {
 
   /** As above, with other {@code backups} than the node's own. */
   static Registration register(MBeanServer server, TestNode node, Backups backups) {
-    NodeOperations operations = new NodeOperations(node.graph, backups, new JmxRunner(node.audit));
+    NodeGraph graph = node.graph;
+    Operations operations =
+        new Operations(
+            graph.bean(NodeOperations.class),
+            new BackupOperations(
+                backups,
+                graph.backupPreparation(),
+                graph.gate(),
+                graph.journalLoss(),
+                node.maintenance,
+                graph.bean(AppCopier.class)),
+            graph.bean(RotationOperations.class),
+            graph.bean(AppDataOperations.class));
     return Registration.of(
-        server, NodeBean.of(node.observer, operations, node.config, node.custody));
+        server,
+        NodeBean.of(
+            node.observer, node.config, node.custody, new JmxRunner(operations, node.audit)));
   }
 }

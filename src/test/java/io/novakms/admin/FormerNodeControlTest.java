@@ -16,8 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import javax.management.MBeanOperationInfo;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerFactory;
+import javax.management.openmbean.OpenMBeanOperationInfoSupport;
+import javax.management.openmbean.OpenMBeanParameterInfo;
 import javax.management.openmbean.OpenMBeanParameterInfoSupport;
 import javax.management.openmbean.SimpleType;
 import javax.management.remote.JMXConnectorServer;
@@ -139,9 +142,9 @@ class FormerNodeControlTest {
     shows.accept("LastTick", TICK);
     shows.accept("Peers", one(PEER));
     shows.accept("RejectedInstances", Shown.all(STRING).of(any -> List.of()));
-    node.operation("pushNow", "pushes", DELIVERY, any -> "");
+    addDelivery(node, "pushNow");
     var seconds = new OpenMBeanParameterInfoSupport("seconds", "at most", SimpleType.INTEGER);
-    node.operation("drain", "drains", DELIVERY, any -> "", seconds);
+    addDelivery(node, "drain", seconds);
     return node;
   }
 
@@ -155,5 +158,13 @@ class FormerNodeControlTest {
 
   private static Shown<Object> one(Shown<Object> element) {
     return Shown.all(element).of(any -> List.of(any));
+  }
+
+  private static void addDelivery(
+      OpenBean<?> node, String name, OpenMBeanParameterInfo... parameters) {
+    node.operation(
+        new OpenMBeanOperationInfoSupport(
+            name, name, parameters, DELIVERY.type(), MBeanOperationInfo.ACTION),
+        any -> DELIVERY.value().apply(""));
   }
 }

@@ -1,0 +1,25 @@
+package io.novakms.admin;
+
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+
+/** The classes that do the work of each {@link AdminOperation}, by subject. */
+@Dependent
+final class Operations {
+  final NodeOperations node;
+  final BackupOperations backups;
+  final RotationOperations rotation;
+  final AppDataOperations appData;
+
+  @Inject
+  Operations(
+      NodeOperations node,
+      BackupOperations backups,
+      RotationOperations rotation,
+      AppDataOperations appData) {
+    this.node = node;
+    this.backups = backups;
+    this.rotation = rotation;
+    this.appData = appData;
+  }
+}
