@@ -1,7 +1,6 @@
 package io.novakms.dev;
 
 import io.novakms.config.KmsConfig;
-import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.NodeShutdown;
 import io.novakms.wiring.RegistryProducers;
 import io.novakms.wiring.StatusGraph;
@@ -36,7 +35,6 @@ public final class Beans implements AutoCloseable {
    */
   public Beans(KmsConfig config, World world) {
     built.putAll(Map.of(KmsConfig.class, config, World.class, world, NodeShutdown.class, shutdown));
-    built.put(NodeGraph.class, new NodeGraph(this::get));
     try {
       // Every bean with a producer is one of these two, or among their dependencies.
       get(StatusGraph.class);

@@ -3,10 +3,12 @@ package io.novakms.health;
 import io.novakms.node.ClusterSnapshot;
 import io.novakms.node.DrainResult;
 import io.novakms.node.GateSnapshot;
+import io.novakms.node.Heartbeat;
+import io.novakms.node.Maintenance;
+import io.novakms.node.NodeObserver;
 import io.novakms.node.PeerSnapshot;
 import io.novakms.node.TickReport;
 import io.novakms.node.TickReport.Outcome;
-import io.novakms.wiring.NodeGraph;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.temporal.ChronoUnit;
@@ -24,22 +26,26 @@ import org.eclipse.microprofile.health.Readiness;
 @Readiness
 @ApplicationScoped
 public class GateCheck implements HealthCheck {
-  private final NodeGraph node;
+  private final NodeObserver observer;
+  private final Heartbeat heartbeat;
+  private final Maintenance maintenance;
 
   /** For the container's proxy, which calls no method of it. */
   public GateCheck() {
-    this(null);
+    this(null, null, null);
   }
 
-  /** Creates a check of {@code node}. */
+  /** Creates a check of the node with these parts. */
   @Inject
-  public GateCheck(NodeGraph node) {
-    this.node = node;
+  public GateCheck(NodeObserver observer, Heartbeat heartbeat, Maintenance maintenance) {
+    this.observer = observer;
+    this.heartbeat = heartbeat;
+    this.maintenance = maintenance;
   }
 
   @Override
   public HealthCheckResponse call() {
-    GateSnapshot gate = node.gate().snapshot();
+    GateSnapshot gate = observer.gate();
     HealthCheckResponseBuilder response = HealthCheckResponse.named("gate").status(gate.isOpen());
     gate.closed()
         .ifPresent(
@@ -47,12 +53,11 @@ public class GateCheck implements HealthCheck {
                 response.withData("reason", why.reason().code()).withData("detail", why.detail()));
     if (gate.isDrained()) {
       response.withData(
-          "drain",
-          node.maintenance().drainProgress().map(GateCheck::drain).orElse("not known yet"));
+          "drain", maintenance.drainProgress().map(GateCheck::drain).orElse("not known yet"));
     }
     return response
-        .withData("tick", node.heartbeat().last().map(GateCheck::tick).orElse("none has ended yet"))
-        .withData("peers", peers(node.observer().cluster()))
+        .withData("tick", heartbeat.last().map(GateCheck::tick).orElse("none has ended yet"))
+        .withData("peers", peers(observer.cluster()))
         .build();
   }
 

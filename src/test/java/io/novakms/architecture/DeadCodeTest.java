@@ -34,8 +34,6 @@ class DeadCodeTest {
           "transport.PeerHttpClient.open(Peers, UrlPolicy, Scheduler)",
           "transport.RpcHttp.<init>(URI, Duration, long)",
           "sync.SyncRequest.<init>(VerifiedSecret, Wallet, JsonNode, JsonNode, Optional, LongConsumer)",
-          "wiring.NodeGraph.config()",
-          "wiring.NodeGraph.secret()",
           "wiring.server.ExecutorScheduler.<init>(Executor)",
           // That memory is bounded and given back.
           "auth.RateLimiter.clients()",

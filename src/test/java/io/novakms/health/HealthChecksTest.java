@@ -35,7 +35,7 @@ class HealthChecksTest {
 
   private final TestNode gated =
       new TestNode(TestSettings.with(Map.of()), time, time, Runnable::run);
-  private final GateCheck gate = new GateCheck(gated.graph);
+  private final GateCheck gate = gated.graph.bean(GateCheck.class);
   private final FirstTickCheck firstTick = new FirstTickCheck(heart.heartbeat());
   private final HeartbeatCheck heartbeat = new HeartbeatCheck(heart.heartbeat());
 

@@ -40,6 +40,7 @@ import io.novakms.testing.TestServerProducers;
 import io.novakms.testing.TestSettings;
 import io.novakms.testing.TestWorld;
 import io.novakms.testing.UtcClock;
+import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.server.ServerProducers;
 import java.io.File;
 import java.net.URI;
@@ -85,6 +86,7 @@ class PayaraMicroIT
         .addClass("io.novakms.node.ReportedTicks")
         .addClasses(
             TestServerProducers.class,
+            NodeGraph.class,
             TestWorld.class,
             OfflineWorld.class,
             ScriptedProvider.class,

@@ -3,12 +3,8 @@ package io.novakms.wiring.server;
 import io.novakms.audit.QuickFormatter;
 import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
-import io.novakms.wiring.NodeGraph;
-import jakarta.enterprise.context.spi.Context;
-import jakarta.enterprise.inject.spi.Bean;
-import jakarta.enterprise.inject.spi.BeanManager;
+import io.novakms.wiring.NodeShutdown;
 import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import jakarta.servlet.ServletContextEvent;
 import jakarta.servlet.ServletContextListener;
 import jakarta.servlet.annotation.WebListener;
@@ -28,7 +24,7 @@ import java.util.stream.Stream;
 public class DeploymentListener implements ServletContextListener {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
 
-  @Inject private BeanManager beans;
+  @Inject private NodeShutdown node;
   @Inject private KmsConfig config;
   @Inject private OpenPorts ports;
   @Inject private Certificates certificates;
@@ -72,10 +68,6 @@ public class DeploymentListener implements ServletContextListener {
   private void stopNode() {
     log.putBack();
     certificates.monitor(List::of);
-    Bean<?> bean = beans.resolve(beans.getBeans(NodeGraph.class));
-    Context built = beans.getContext(Singleton.class);
-    if (built.get(bean) instanceof NodeGraph node) {
-      node.close();
-    }
+    node.close();
   }
 }

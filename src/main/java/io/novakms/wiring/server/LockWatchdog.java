@@ -4,10 +4,13 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.peer.PeerCache;
+import io.novakms.peer.PeerHealthMonitor;
 import io.novakms.peer.Probe;
+import io.novakms.sync.push.DeltaPush;
 import io.novakms.sync.push.PeerProgress;
-import io.novakms.wiring.NodeGraph;
 import io.novakms.wiring.NodeScoped;
+import io.novakms.wiring.NodeShutdown;
 import io.novakms.wiring.World;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
@@ -39,13 +42,14 @@ public class LockWatchdog {
 
   /** Watches over the process of {@code node}. */
   @Inject
-  public LockWatchdog(NodeGraph node, World world) {
+  public LockWatchdog(
+      NodeShutdown node, PeerCache peers, PeerHealthMonitor health, DeltaPush push, World world) {
     this(
         world.scheduler(),
         world.ticker(),
         () ->
             RestartTurn.isNow(
-                node.peers().current(), peer -> standsIn(node, peer), world.clock().instant()),
+                peers.current(), peer -> standsIn(health, push, peer), world.clock().instant()),
         ProcessEnd.of(node));
   }
 
@@ -114,14 +118,14 @@ public class LockWatchdog {
     return false;
   }
 
-  private static boolean standsIn(NodeGraph node, Wallet peer) {
-    return node.health()
+  private static boolean standsIn(PeerHealthMonitor health, DeltaPush push, Wallet peer) {
+    return health
             .of(peer)
             .filter(Probe::reachable)
             .flatMap(Probe::status)
             .filter(reported -> reported.serviceAvailable() && reported.hasSecret())
             .isPresent()
-        && node.push().status().stream().map(PeerProgress::peer).anyMatch(peer::equals)
-        && node.push().lacking().stream().map(PeerProgress::peer).noneMatch(peer::equals);
+        && push.status().stream().map(PeerProgress::peer).anyMatch(peer::equals)
+        && push.lacking().stream().map(PeerProgress::peer).noneMatch(peer::equals);
   }
 }

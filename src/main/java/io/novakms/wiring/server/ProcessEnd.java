@@ -1,6 +1,6 @@
 package io.novakms.wiring.server;
 
-import io.novakms.wiring.NodeGraph;
+import io.novakms.wiring.NodeShutdown;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,9 +29,9 @@ final class ProcessEnd implements Runnable {
   /** {@code EX_CONFIG} of {@code sysexits.h}. */
   private static final int INVALID_SETTINGS = 78;
 
-  private final NodeGraph node;
+  private final NodeShutdown node;
 
-  private ProcessEnd(NodeGraph node) {
+  private ProcessEnd(NodeShutdown node) {
     this.node = node;
   }
 
@@ -39,7 +39,7 @@ final class ProcessEnd implements Runnable {
    * Ends the process of {@code node}, which first pushes to other members what they lack. Empty on
    * a server that was not set up for it.
    */
-  static Optional<Runnable> of(NodeGraph node) {
+  static Optional<Runnable> of(NodeShutdown node) {
     boolean isAllowed = ManagementFactory.getRuntimeMXBean().getInputArguments().contains(ALLOWED);
     return isAllowed ? Optional.of(new ProcessEnd(node)) : Optional.empty();
   }

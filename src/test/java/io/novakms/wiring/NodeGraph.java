@@ -48,19 +48,13 @@ import java.time.Clock;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Gives access to all parts of one node, for classes that do not inject their own yet. */
-@NodeScoped
+/** Gives tests, the simulation and the benchmarks access to all parts of one node. */
 public final class NodeGraph implements AutoCloseable {
   private final Function<Class<?>, Object> beans;
 
   /** Builds a node without a container, as {@code nova-kms dev} does. It does not tick yet. */
   public NodeGraph(KmsConfig config, World world) {
     this(new Beans(config, world)::get);
-  }
-
-  @jakarta.inject.Inject
-  NodeGraph(jakarta.enterprise.inject.Instance<Object> container) {
-    this(type -> container.select(type).get());
   }
 
   /** Looks into the node whose beans {@code beans} returns. */
@@ -251,10 +245,6 @@ public final class NodeGraph implements AutoCloseable {
 
   public Maintenance maintenance() {
     return bean(Maintenance.class);
-  }
-
-  public io.novakms.registry.AppStatuses appStatuses() {
-    return bean(RegistryBean.class).chain;
   }
 
   @Override
