@@ -2556,12 +2556,16 @@ components:
           format: int64
         tombstones: {description: Deletions that are remembered, type: integer, format: int64}
         bytes: {description: Bytes that all records take in memory, type: integer, format: int64}
+        history_bytes:
+          description: The part of them that is history beyond the apps' quotas
+          type: integer
+          format: int64
         max_bytes:
-          description: How many all may take, with those that are set aside
+          description: How many the rest may take, with those that are set aside
           type: integer
           format: int64
         max_app_bytes:
-          description: How many those of one app may take
+          description: How many the live values of one app may take
           type: integer
           format: int64
         set_aside_secrets:

@@ -39,6 +39,9 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
           .with("values", LONG.of(row -> row.storage().values()))
           .with("bytes", LONG.of(row -> row.storage().bytes()))
           .with("quotaBytes", LONG.of(Row::quotaBytes))
+          .with("liveBytes", LONG.of(row -> row.storage().liveBytes()))
+          .with("historyBytes", LONG.of(row -> row.storage().historyBytes()))
+          .with("maxHistoryBytes", LONG.maybe(Row::maxHistoryBytes))
           .with("requests", LONG.of(row -> row.load().answered()))
           .with("errors", LONG.of(row -> row.load().failed()))
           .with("refusals", LONG.of(row -> row.load().refused()))
@@ -64,6 +67,11 @@ record UsageReport(List<Row> apps, long omitted, long quotaBytes) {
       Totals load,
       Optional<Integer> rateLimit,
       Optional<AppStatus> status) {
+    /** Returns the present limit of the history; empty if the app stores nothing. */
+    Optional<Long> maxHistoryBytes() {
+      return storage.bytes() > 0 ? Optional.of(storage.maxHistoryBytes()) : Optional.empty();
+    }
+
     String statusWord() {
       return status.map(known -> known.name().toLowerCase(Locale.ROOT)).orElse("unknown");
     }

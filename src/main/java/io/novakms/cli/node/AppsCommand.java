@@ -19,6 +19,9 @@ import picocli.CommandLine.Option;
     name = "apps",
     description = {
       "List each app's status, storage, recent requests and limits at this node.",
+      "BYTES is LIVE plus HISTORY. Only LIVE counts against QUOTA. HISTORY is mostly deleted and"
+          + " expired keys, and may grow to MAX_HISTORY, which depends on KMS_MAX_HISTORY_BYTES and"
+          + " on the other apps.",
       "REQUESTS counts a batch as the rate limits do. ERRORS are responses with a status of 500 or"
           + " above, including batches with such an operation. REFUSALS are those from 400 to 499,"
           + " except 404. A wallet that the registry refuses counts for no app."
@@ -67,7 +70,10 @@ final class AppsCommand extends NodeSubcommand {
             "REQUESTS",
             "ERRORS",
             "REFUSALS",
-            "LIMIT/MIN"));
+            "LIMIT/MIN",
+            "LIVE",
+            "HISTORY",
+            "MAX_HISTORY"));
     for (JsonNode app : usage.path("apps")) {
       rows.add(
           Stream.of(
@@ -79,7 +85,10 @@ final class AppsCommand extends NodeSubcommand {
                   "requests",
                   "errors",
                   "refusals",
-                  "rate_limit_per_minute")
+                  "rate_limit_per_minute",
+                  "live_bytes",
+                  "history_bytes",
+                  "max_history_bytes")
               .map(field -> app.hasNonNull(field) ? app.get(field).asText() : "-")
               .toList());
     }
@@ -92,6 +101,9 @@ final class AppsCommand extends NodeSubcommand {
             "Each app may store "
                 + usage.path("quota_bytes")
                 + " bytes, unless it has an exception.");
+    if (usage.findValue("live_bytes") != null) {
+      output().line("BYTES is LIVE plus HISTORY (deleted and expired keys). QUOTA limits LIVE.");
+    }
     long minutes = Duration.ofSeconds(usage.path("window_seconds").asLong()).toMinutes();
     output()
         .line(

@@ -102,6 +102,7 @@ final class ConsoleResponse {
         .with("keys", store.values())
         .with("tombstones", store.tombstones())
         .with("bytes", store.bytes())
+        .with("history_bytes", store.historyBytes())
         .with("max_bytes", store.mostBytes())
         .with("max_app_bytes", maxAppBytes)
         .with("set_aside_secrets", store.formerSecrets())

@@ -92,6 +92,9 @@ class AppDataCommandsTest {
     await().atMost(PATIENCE).untilAsserted(() -> run(node, "delete-app-data", APP, "--yes").ok());
 
     assertThat(usage(other)).containsExactlyInAnyOrder("2 revoked 0", "3 active 1");
+    assertThat(run(other, "apps").ok().out().replaceAll(" +", " "))
+        .as("no live bytes, and all bytes as history")
+        .containsPattern("2 revoked 0 (\\d{6}) .* 0 \\1 \\d{8}");
     chain.setAppStatus(APP, AppStatus.ACTIVE);
     assertThat(Payments.used(call("/kms/public-key", payments.usage()))).isEqualTo(7);
   }
