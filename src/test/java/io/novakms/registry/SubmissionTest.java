@@ -17,11 +17,13 @@ import io.novakms.tee.KeystoreTee;
 import io.novakms.tee.Tee;
 import io.novakms.tee.TeeKeys;
 import io.novakms.testing.ManualTicker;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -359,5 +361,93 @@ class SubmissionTest {
     assertPending();
 
     assertThat(sentNonces()).containsExactly(7L, 8L);
+  }
+
+  @Test
+  void droppedConnectionsRaiseNoFee() {
+    dropTransactionsWhile(() -> true);
+    assertThatExceptionOfType(ChainException.class).isThrownBy(() -> chain.submit(HASH));
+    resubmit(3);
+    node.behave();
+    resubmit(1);
+
+    assertThat(chain.submit(HASH).detail()).contains("waiting to be mined for 0 s");
+    assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsOnly(gwei(23));
+  }
+
+  @Test
+  void connectionThatWasClosedAfterTheProbeDoesNotLoseTheTransaction() {
+    dropTransactionsWhile(() -> sent().size() == 1);
+
+    assertThat(chain.submit(HASH).detail()).contains("is sent");
+  }
+
+  @Test
+  void unconfirmedTransactionIsReplacedOnlyIfTheBaseFeeOutgrowsIt() {
+    answers.put("eth_sendRawTransaction", ScriptedProvider.nullResult());
+    resubmit(3);
+    baseFee(50);
+    resubmit(3);
+
+    assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsOnly(gwei(23), gwei(103));
+  }
+
+  @Test
+  void transactionWithTheMaximumFeeIsSentAgain() {
+    baseFee(5_000);
+
+    resubmit(3);
+
+    assertThat(sent()).hasSize(3).map(Transaction1559::getMaxFeePerGas).containsOnly(gwei(2_000));
+  }
+
+  @Test
+  void anotherHashIsOfferedAfterTheMaximumFee() {
+    baseFee(5_000);
+    assertPending();
+    baseFee(10);
+
+    chain.submit(new SecretHash("cd".repeat(32)));
+
+    assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsExactly(gwei(2_000), gwei(23));
+    assertThat(sent().get(1).getData()).endsWith("cd".repeat(32));
+    assertThat(sentNonces()).containsOnly(7L);
+  }
+
+  @Test
+  void transactionIsSentAgainIfTheWalletCannotPayForAReplacement() {
+    answers.put(
+        "eth_getBalance", ScriptedProvider.result(Numeric.encodeQuantity(gwei(24 * 62_500))));
+    assertPending();
+    ticker.advance(RESUBMIT_AFTER);
+
+    Submission again = chain.submit(HASH);
+
+    assertThat(again.state()).isEqualTo(State.PENDING);
+    assertThat(again.detail()).contains("needs more ether");
+    assertThat(sent()).map(Transaction1559::getMaxFeePerGas).containsExactly(gwei(23), gwei(23));
+  }
+
+  private void resubmit(int times) {
+    for (int i = 0; i < times; i++) {
+      ticker.advance(RESUBMIT_AFTER);
+      assertPending();
+    }
+  }
+
+  private void baseFee(long inGwei) {
+    ObjectNode block = ScriptedProvider.JSON.createObjectNode();
+    block.put("baseFeePerGas", Numeric.encodeQuantity(gwei(inGwei)));
+    answers.put("eth_getBlockByNumber", ScriptedProvider.result(block));
+  }
+
+  private void dropTransactionsWhile(BooleanSupplier condition) {
+    node.follow(
+        request -> {
+          if (request.toString().contains("eth_sendRawTransaction") && condition.getAsBoolean()) {
+            throw new IOException("connection dropped");
+          }
+          return node.proper(request);
+        });
   }
 }

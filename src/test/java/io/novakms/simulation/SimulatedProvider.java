@@ -16,7 +16,9 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -34,6 +36,7 @@ final class SimulatedProvider {
   private final Faults faults;
   private final Chance chance;
   private final ProviderLimits limits;
+  private final Map<String, ObjectNode> fixedAnswers = new HashMap<>();
 
   /** What the provider sees of the chain during the current request. */
   private SimulatedChain.View view;
@@ -60,8 +63,7 @@ final class SimulatedProvider {
 
   /** A connection of the threads of {@code scheduler}. */
   RpcTransport connect(Scheduler scheduler, Duration timeout) {
-    Script meter =
-        limits.script(timeline::now, () -> view.head(), call -> chain.answer(call, view));
+    Script meter = limits.script(timeline::now, () -> view.head(), this::answerTo);
     return new RpcTransport() {
       @Override
       public InputStream post(String json) throws IOException {
@@ -115,6 +117,23 @@ final class SimulatedProvider {
   /** Stays {@code blocks} behind the chain from now on. */
   void lag(int blocks) {
     blocksBehind = blocks;
+  }
+
+  /** Gives {@code answer} to each call of {@code method}, which then does not reach the chain. */
+  void answerAlways(String method, ObjectNode answer) {
+    fixedAnswers.put(method, answer);
+  }
+
+  /** Ends a silence, a stall and all fixed answers. */
+  void recover() {
+    silence(0);
+    stick(0);
+    fixedAnswers.clear();
+  }
+
+  private ObjectNode answerTo(JsonNode call) {
+    ObjectNode fixed = fixedAnswers.get(call.path("method").asText());
+    return fixed == null ? chain.answer(call, view) : fixed.deepCopy();
   }
 
   private Duration latency() {

@@ -97,6 +97,16 @@ record Fees(BigInteger priority, BigInteger max) {
     return new Fees(newPriority, newMax);
   }
 
+  /** Returns whether these fees are at least those of {@code market}. */
+  boolean covers(Fees market) {
+    return priority.compareTo(market.priority) >= 0 && max.compareTo(market.max) >= 0;
+  }
+
+  /** Returns whether these fees are below the base fee that {@code market} was computed from. */
+  boolean isBelowBaseFeeOf(Fees market) {
+    return max.multiply(BigInteger.TWO).compareTo(market.max.subtract(market.priority)) < 0;
+  }
+
   /** What {@code gas} units cost at most, in wei. */
   BigInteger cost(BigInteger gas) {
     return max.multiply(gas);

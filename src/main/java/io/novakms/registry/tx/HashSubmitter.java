@@ -54,8 +54,10 @@ public final class HashSubmitter {
   /** The pending transaction; null where there is none. */
   private PendingTransaction pending;
 
-  /** Whether the last transaction met only rate limits, so that higher fees would not help it. */
-  private boolean isLimited;
+  /**
+   * Whether no provider accepted or refused the last transaction, so higher fees would not help.
+   */
+  private boolean isUnanswered;
 
   /** The priority fee that the last refusal for low fees demanded, or zero. */
   private BigInteger minimumTip = BigInteger.ZERO;
@@ -289,7 +291,11 @@ public final class HashSubmitter {
     Duration age = age();
     Optional<SentTransaction> newest = pending.newest();
     boolean setsAnother = newest.isPresent() && !newest.get().secretHash().equals(hash);
-    if (isLimited && newest.isPresent() && !setsAnother && !pending.urgent()) {
+    if (isUnanswered
+        && newest.isPresent()
+        && !setsAnother
+        && !pending.urgent()
+        && !newest.get().fees().isBelowBaseFeeOf(probe.market())) {
       PendingTransaction again = pending.waitingSince(ticker.nanos());
       return deliver(newest.get(), again, again);
     }
@@ -311,14 +317,46 @@ public final class HashSubmitter {
     Fees market = probe.market().withTip(minimumTip);
     Fees fees = pending.outbid().map(market::orAbove).orElse(market);
     if (pending.outbid().isPresent() && !fees.replaces(pending.outbid().get())) {
-      return waiting(
-          "the transaction waits to be mined, and already offers this node's maximum fee");
+      return offerAgain(probe, hash);
     }
     LOG.log(
         Level.INFO,
         "replacing the transaction with nonce {0}: it was not mined",
         pending.nonce().toString());
-    return send(probe, hash, pending, fees);
+    Submission replacement = send(probe, hash, pending, fees);
+    if (replacement.state() == State.UNPAYABLE && pending.outbid().isPresent()) {
+      Submission cheaper = offerAgain(probe, hash);
+      // UNPAYABLE withdraws the secret, which must not happen while its hash is about to be mined.
+      if (cheaper.state() == State.PENDING && !pending.urgent()) {
+        return waiting(
+            "the transaction waits to be mined; for higher fees, " + replacement.detail());
+      }
+    }
+    return replacement;
+  }
+
+  /**
+   * Sends a transaction although the fees can't rise, because the providers may have lost all
+   * earlier ones. It repeats the newest one if that is still suitable, and otherwise starts again
+   * from the current fees.
+   */
+  private Submission offerAgain(TransactionProbe probe, SecretHash hash) {
+    Fees market = probe.market();
+    Optional<SentTransaction> suitable =
+        pending
+            .newest()
+            .filter(sent -> sent.secretHash().equals(hash) && sent.fees().covers(market));
+    if (suitable.isPresent()) {
+      PendingTransaction again = pending.replacedBy(suitable.get(), pending.since());
+      Submission repeated = deliver(suitable.get(), again, again);
+      if (repeated.state() != State.UNPAYABLE) {
+        return pending.delivered()
+            ? waiting(
+                "the transaction waits to be mined, and already offers this node's maximum fee")
+            : repeated;
+      }
+    }
+    return send(probe, hash, pending, market);
   }
 
   /** Signs a transaction in place of {@code before}, and sends it. */
@@ -346,8 +384,8 @@ public final class HashSubmitter {
     PendingTransaction refused = pending;
     pending = attempt;
     TransactionBroadcast sent = TransactionBroadcast.send(transaction.signed(), providers);
-    isLimited = sent.isLimited();
-    if (isLimited) {
+    isUnanswered = sent.isUnanswered();
+    if (sent.isLimited() || isUnanswered && sent.failure() != null && !before.sent().isEmpty()) {
       return waiting(sent.failure().getMessage() + "; the next tick sends the transaction again");
     }
     if (sent.outcome() == SubmitOutcome.ACCEPTED) {

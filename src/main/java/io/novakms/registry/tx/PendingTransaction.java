@@ -26,6 +26,9 @@ record PendingTransaction(
     boolean delivered,
     boolean urgent) {
 
+  /** Limits the receipts of a probe. The fees rise from their minimum to the cap in fewer steps. */
+  private static final int MAX_SENT = 64;
+
   /** Takes a copy that can't change. */
   PendingTransaction {
     sent = List.copyOf(sent);
@@ -39,7 +42,11 @@ record PendingTransaction(
   /** {@code transaction}, in place of what was there. */
   PendingTransaction replacedBy(SentTransaction transaction, long now) {
     List<SentTransaction> all = new ArrayList<>(sent);
+    all.removeIf(earlier -> earlier.hash().equals(transaction.hash()));
     all.add(transaction);
+    if (all.size() > MAX_SENT) {
+      all.remove(0);
+    }
     return new PendingTransaction(nonce, all, Optional.of(transaction.fees()), now, false, false);
   }
 

@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What came of sending a transaction to all providers.
@@ -20,13 +21,15 @@ import java.util.List;
  * @param failure the last failure of a provider, or null
  * @param minimumTip the highest priority fee that a provider demanded, or zero
  * @param isLimited whether every provider answered with a rate limit or an exhausted quota
+ * @param isUnanswered whether no provider accepted or refused it
  */
 record TransactionBroadcast(
     SubmitOutcome outcome,
     boolean mayBeThere,
     ChainException failure,
     BigInteger minimumTip,
-    boolean isLimited) {
+    boolean isLimited,
+    boolean isUnanswered) {
   /** The probe before it may have spent this second's calls, and would do so at every tick. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -38,15 +41,19 @@ record TransactionBroadcast(
     ChainException failure = null;
     BigInteger minimumTip = BigInteger.ZERO;
     int limited = 0;
+    boolean isUnanswered = true;
     for (JsonRpc provider : providers) {
       try {
         Duration patience = best == SubmitOutcome.ACCEPTED ? Duration.ZERO : PATIENCE;
-        RpcResponse answer = RateLimitRetry.ask(provider, call, patience);
+        Optional<RpcResponse> first = firstAttempt(provider, call, patience);
+        mayBeThere |= first.isEmpty();
+        RpcResponse answer = first.orElseGet(() -> RateLimitRetry.ask(provider, call, patience));
         SubmitOutcome outcome = SubmitOutcome.of(answer);
         if (outcome == SubmitOutcome.REFUSED) {
           failure = refusal(provider, (RpcResponse.Failure) answer);
         }
         mayBeThere |= outcome == SubmitOutcome.UNKNOWN;
+        isUnanswered &= outcome == SubmitOutcome.UNKNOWN;
         minimumTip = minimumTip.max(SubmitOutcome.minimumTip(answer));
         best = Collections.min(List.of(best, outcome));
       } catch (ChainException e) {
@@ -56,7 +63,25 @@ record TransactionBroadcast(
       }
     }
     return new TransactionBroadcast(
-        best, mayBeThere, failure, minimumTip, limited == providers.size());
+        best, mayBeThere, failure, minimumTip, limited == providers.size(), isUnanswered);
+  }
+
+  /**
+   * Returns empty after a quick failure, as when the provider has closed the probe's connection.
+   */
+  private static Optional<RpcResponse> firstAttempt(
+      JsonRpc provider, RpcCall call, Duration patience) {
+    long start = provider.ticker().nanos();
+    try {
+      return Optional.of(RateLimitRetry.ask(provider, call, patience));
+    } catch (ChainException e) {
+      if (e instanceof ProviderLimitException
+          || provider.ticker().nanos() - start >= patience.toNanos()
+          || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   private static ChainException refusal(JsonRpc provider, RpcResponse.Failure answer) {
