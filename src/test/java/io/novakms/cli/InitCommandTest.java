@@ -21,6 +21,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +30,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The directories that {@code nova-kms init} writes. {@code CommandIT} runs a node from one. */
 class InitCommandTest {
-  private static final String PROVIDERS = "https://127.0.0.1:1/?key=1&x=2,https://127.0.0.1:2";
+  @AutoClose
+  private final ScriptedProvider provider = ScriptedProvider.answering(new MemoryRegistry());
 
+  private final String providers = provider.url().resolve("/?key=1&x=2") + ",https://127.0.0.1:2";
   private final TestShell shell = new TestShell();
   @TempDir private Path directory;
   private Path node;
@@ -41,7 +44,7 @@ class InitCommandTest {
     node = directory.resolve("node");
     ca = directory.resolve("ca");
     shell
-        .with("NODE_URL", PROVIDERS)
+        .with("NODE_URL", providers)
         .with("NOVA_APP_REGISTRY_ADDRESS", "0x" + "11".repeat(20))
         .with("KMS_REGISTRY_ADDRESS", "0x" + "22".repeat(20))
         .with("KMS_APP_ID", 49);
@@ -55,8 +58,8 @@ class InitCommandTest {
 
     Map<String, String> settings = SettingsFile.read(second.resolve("node.env"));
     assertThat(settings)
-        .containsEntry("NODE_URL", PROVIDERS)
-        .containsEntry("CHAIN_MAX_AGE_SECONDS", "120")
+        .containsEntry("NODE_URL", providers)
+        .containsEntry("CHAIN_MAX_AGE_SECONDS", "60")
         .containsEntry("HTTPS_PORT", "9442")
         .containsEntry("HEALTH_PORT", "8082");
     KeystoreFile keys =

@@ -7,6 +7,7 @@ import io.novakms.devnet.FreePorts;
 import io.novakms.registry.MemoryRegistry;
 import io.novakms.registry.ScriptedProvider;
 import io.novakms.tool.SettingsFile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -101,6 +102,33 @@ class InitOnChainsTest {
         .contains("could not be measured", "assume a block every 12 seconds")
         .doesNotContain("s3cret");
     assertThat(written()).containsEntry(TICK, "24").containsEntry(CONFIRMATIONS, "2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, makes a block every 2 s", "true, makes blocks only on demand"})
+  void chainIsMeasuredAlthoughEveryReusedConnectionIsClosed(boolean onDemand, String finding) {
+    chain.minesOnDemand = onDemand;
+    provider.follow(
+        request -> {
+          if (provider.requests() % 2 == 0) {
+            throw new IOException("connection closed");
+          }
+          return provider.proper(request);
+        });
+
+    assertThat(init("--json").ok().err()).contains(finding);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8453, 6", "42161, 48", "987654, 2"})
+  void publicChainWhoseBlocksCannotBeReadStillGetsConfirmations(long id, String confirmations) {
+    chain.chainId = id;
+    chain.methods.put("eth_getBlockByNumber", ScriptedProvider.error(-32601, "not found", ""));
+
+    assertThat(init("--json").ok().err())
+        .contains("could not be measured")
+        .doesNotContain("development chain");
+    assertThat(written()).containsEntry(TICK, "24").containsEntry(CONFIRMATIONS, confirmations);
   }
 
   private TestShell.Result init(String option) {

@@ -6,9 +6,12 @@ import io.novakms.config.KmsConfig;
 import io.novakms.registry.rpc.ChainException;
 import io.novakms.registry.rpc.ChainPace;
 import io.novakms.registry.rpc.JsonRpc;
+import io.novakms.registry.rpc.RpcCall;
+import io.novakms.registry.tx.PatientRpc;
 import io.novakms.tool.Machine;
 import io.novakms.wiring.World;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,18 +34,25 @@ final class ChainSurvey {
     this.failure = failure;
   }
 
-  /** Asks the providers in turn until one answers. It is not an error if none does. */
+  /**
+   * Asks the providers in turn until one answers. It is not an error if none does. A chain's id
+   * counts even if its blocks can't be read.
+   */
   static ChainSurvey of(List<URI> providers, Optional<Path> authorities) {
     World world = Machine.world(authorities);
     String failure = "";
+    Optional<ChainPace> unmeasured = Optional.empty();
     for (URI provider : providers) {
       try (JsonRpc rpc = Machine.provider(world, provider)) {
-        return new ChainSurvey(providers, Optional.of(ChainPace.measure(rpc)), "");
+        PatientRpc chain = new PatientRpc(rpc);
+        BigInteger id = chain.quantity(RpcCall.of("eth_chainId"));
+        unmeasured = Optional.of(new ChainPace(id, false, Optional.empty()));
+        return new ChainSurvey(providers, Optional.of(ChainPace.measure(rpc, id, chain::read)), "");
       } catch (ChainException e) {
         failure = e.getMessage();
       }
     }
-    return new ChainSurvey(providers, Optional.empty(), failure);
+    return new ChainSurvey(providers, unmeasured, failure);
   }
 
   /**
@@ -59,9 +69,7 @@ final class ChainSurvey {
       return ChainTiming.forDevelopmentChain();
     }
     Map<String, String> settings =
-        new LinkedHashMap<>(
-            ChainTiming.forPublicChain(
-                interval().orElse(ChainTiming.ASSUMED_INTERVAL), providers.size()));
+        new LinkedHashMap<>(ChainTiming.forPublicChain(effectiveInterval(), providers.size()));
     if (hasOwnTick) {
       settings.remove(ChainTiming.TICK);
       settings.put(ChainTiming.CACHE_TTL, ChainTiming.cacheTtl(chosen.tick().interval()));
@@ -77,6 +85,10 @@ final class ChainSurvey {
 
   private Optional<Duration> interval() {
     return pace.flatMap(ChainPace::interval);
+  }
+
+  private Duration effectiveInterval() {
+    return pace.map(ChainTiming::intervalOf).orElse(ChainTiming.ASSUMED_INTERVAL);
   }
 
   /** Returns the findings and their consequences for a node with {@code config}, as JSON. */
@@ -107,8 +119,7 @@ final class ChainSurvey {
             chain.maxAge().toSeconds(),
             ChainTiming.CACHE_TTL,
             chain.registryCacheTtl().toSeconds()));
-    Duration confirmation =
-        interval().orElse(ChainTiming.ASSUMED_INTERVAL).multipliedBy(chain.confirmations());
+    Duration confirmation = effectiveInterval().multipliedBy(chain.confirmations());
     lines.add(
         String.format(
             Locale.ROOT,
@@ -120,11 +131,13 @@ final class ChainSurvey {
   }
 
   private String finding() {
-    if (pace.isEmpty()) {
+    if (!failure.isEmpty()) {
       return "Warning: the time between blocks could not be measured: "
           + failure
           + ". The settings assume "
-          + (isDevelopmentChain() ? "a development chain" : "a block every 12 seconds")
+          + (isDevelopmentChain()
+              ? "a development chain, without confirmations"
+              : "a block every " + seconds(effectiveInterval()) + " seconds")
           + "; docs/design/chain.md#settings-for-a-public-chain has those of other chains.";
     }
     String chain = (isDevelopmentChain() ? "The development chain " : "Chain ") + pace.get().id();
@@ -132,9 +145,13 @@ final class ChainSurvey {
       return chain + " makes blocks only on demand.";
     }
     return interval()
-        .map(mean -> BigDecimal.valueOf(Math.round(mean.toMillis() / 10.0), 2))
-        .map(mean -> " makes a block every " + mean.stripTrailingZeros().toPlainString() + " s.")
-        .map(chain::concat)
+        .map(mean -> chain + " makes a block every " + seconds(mean) + " s.")
         .orElse(chain + " has too few blocks to measure the time between them.");
+  }
+
+  private static String seconds(Duration time) {
+    return BigDecimal.valueOf(Math.round(time.toMillis() / 10.0), 2)
+        .stripTrailingZeros()
+        .toPlainString();
   }
 }

@@ -24,6 +24,14 @@ public final class ChainTiming {
   /** Ethereum's interval, which stands in for one that could not be measured. */
   static final Duration ASSUMED_INTERVAL = Duration.ofSeconds(12);
 
+  /** The intervals of OP Mainnet, Base, Base Sepolia and Arbitrum One, by chain id. */
+  private static final Map<BigInteger, Duration> USUAL_INTERVALS =
+      Map.of(
+          BigInteger.valueOf(10), Duration.ofSeconds(2),
+          BigInteger.valueOf(8_453), Duration.ofSeconds(2),
+          BigInteger.valueOf(84_532), Duration.ofSeconds(2),
+          BigInteger.valueOf(42_161), Duration.ofMillis(250));
+
   /** The ids of anvil and Hardhat, and of geth's development mode. */
   private static final Set<BigInteger> DEVELOPMENT_IDS =
       Set.of(BigInteger.valueOf(31_337), BigInteger.valueOf(1_337));
@@ -64,6 +72,11 @@ public final class ChainTiming {
   /** Returns whether the chain has an id that development chains use by default. */
   static boolean hasDevelopmentId(ChainPace pace) {
     return DEVELOPMENT_IDS.contains(pace.id());
+  }
+
+  /** Returns the measured time between blocks, or else the one to assume for the chain's id. */
+  static Duration intervalOf(ChainPace pace) {
+    return pace.interval().orElse(USUAL_INTERVALS.getOrDefault(pace.id(), ASSUMED_INTERVAL));
   }
 
   /** Returns the settings for a development chain that makes blocks at intervals. */

@@ -23,6 +23,10 @@ import java.util.function.Predicate;
  * know blocks by their height only; then that check is all.
  */
 public final class Provider implements ChainSource {
+  /** The calls that ask a development chain whether it mines on demand. */
+  static final List<RpcCall> AUTOMINE =
+      List.of(RpcCall.of("anvil_getAutomine"), RpcCall.of("hardhat_getAutomine"));
+
   private static final System.Logger LOG = LogContext.logger("io.novakms.registry");
   private static final String NEWEST = "latest";
   private static final RpcCall CHAIN_ID = RpcCall.of("eth_chainId");
@@ -168,11 +172,11 @@ public final class Provider implements ChainSource {
 
   @Override
   public boolean minesOnDemand() {
-    return rpc
-        .call(List.of(RpcCall.of("anvil_getAutomine"), RpcCall.of("hardhat_getAutomine")))
-        .answers()
-        .stream()
-        .anyMatch(answer -> answer instanceof Result reported && reported.value().asBoolean());
+    return rpc.call(AUTOMINE).answers().stream().anyMatch(Provider::isTrue);
+  }
+
+  static boolean isTrue(RpcResponse answer) {
+    return answer instanceof Result reported && reported.value().asBoolean();
   }
 
   @Override
