@@ -2,11 +2,15 @@
 # symbolic link to this file, and a copy of it in the release archive.
 
 # Refuses an env file with line ends of Windows: a shell that loads it for the server would take them for a
-# part of each value.
+# part of each value. Warns about each malformed line, without its text, which may be a secret.
 check_env_file() {
   [ -f "$env_file" ] && [ -r "$env_file" ] || fail "there is no file '$env_file' that can be read"
   ! grep -q "$(printf '\r')\$" "$env_file" ||
     fail "$env_file has Windows line endings; remove them with: sed -i 's/\\r\$//' $env_file"
+  LC_ALL=C sed -n '1s/^[^[:print:][:space:]]*//; /^[[:space:]]*$/d; /^[[:blank:]]*[#;]/d
+    /^[[:blank:]]*[A-Za-z_][A-Za-z0-9_]*=/!=' "$env_file" | while read -r number; do
+    echo "$(basename "$0"): line $number of $env_file is ignored; write NAME=value, with the whole value on one line" >&2
+  done
 }
 
 # The value of one name, as a shell and systemd read it. A missing one is the second argument, where there is

@@ -42,6 +42,7 @@ public final class KmsConfigLoader {
     smallerBodies(loaded).ifPresent((areChosen ? warnings : effective)::add);
     loopbackInEnclave(loaded, values)
         .ifPresent((isChosen(values, Settings.METRICS_ALLOW) ? warnings : effective)::add);
+    warnings.addAll(SmallSizes.warnings(values));
     warnings.addAll(profiles.warnings());
     warnings.addAll(new UnusedSettings(config).warnings());
     if (!loaded.inEnclave() && isChosen(values, Settings.CAPSULE_API_URL)) {

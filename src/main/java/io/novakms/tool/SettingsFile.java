@@ -5,36 +5,65 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A file of {@code NAME=value} lines, as shells, systemd and editors write it. */
 public final class SettingsFile {
   private static final long MAX_BYTES = 1 << 20;
+  private static final Pattern NAME = Pattern.compile("[A-Za-z_%][\\w.-]*");
+
+  /** Distinguishes a setting from a list's entry such as {@code alice=KEY}. */
+  private static final Pattern USUAL_NAME = Pattern.compile("[A-Z0-9]+_[A-Z0-9_]+|[a-z]+_proxy");
 
   private SettingsFile() {}
 
   /**
-   * Returns the settings in {@code path}, in their order, without quotes and comments.
+   * Returns the settings in {@code path}, in their order, without quotes and comments. Warns on
+   * standard error about each malformed line, without its text, which may be a secret.
    *
    * @throws ToolException if the file can't be read
    */
   public static Map<String, String> read(Path path) {
+    return read(path, System.err::println);
+  }
+
+  /** Like {@link #read(Path)}, with another destination for the warnings. */
+  static Map<String, String> read(Path path, Consumer<String> warnings) {
     if (Files.notExists(path)) {
       throw new ToolException(path + " does not exist; registry deploy creates the settings file");
     }
     Map<String, String> values = new LinkedHashMap<>();
     String text = TypedText.of(ToolFiles.read(path, MAX_BYTES, "a settings file"));
-    for (String line : text.lines().toList()) {
-      String setting = line.strip().replaceFirst("^export ", "");
-      int equals = setting.indexOf('=');
-      if (equals > 0 && !setting.startsWith("#")) {
-        values.put(
-            setting.substring(0, equals).strip(),
-            TypedText.unquoted(setting.substring(equals + 1)));
+    List<String> lines = text.lines().map(TypedText::stripped).toList();
+    for (int i = 0; i < lines.size(); i++) {
+      String line = lines.get(i);
+      String[] parts = line.replaceFirst("^export\\s", "").split("=", 2);
+      String name = TypedText.stripped(parts[0]);
+      if (parts.length == 2 && NAME.matcher(name).matches()) {
+        values.put(name, TypedText.unquoted(parts[1]));
+        if (i > 0
+            && lines.get(i - 1).matches("[^#;].*[,\\\\]")
+            && !USUAL_NAME.matcher(name).matches()) {
+          warnings.accept(warning(path, i + 1, "is not read as part of the list before it"));
+        }
+      } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith(";")) {
+        warnings.accept(warning(path, i + 1, "is ignored"));
       }
     }
     return values;
+  }
+
+  private static String warning(Path path, int line, String effect) {
+    String place = "line " + line + " of " + Terminal.shown(path.toString());
+    return "Warning: "
+        + place
+        + " "
+        + effect
+        + ". Write NAME=value, with the whole value on one line.";
   }
 
   /**

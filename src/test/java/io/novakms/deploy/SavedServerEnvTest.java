@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AfterContainer;
@@ -85,6 +86,20 @@ class SavedServerEnvTest {
     } else {
       assertThat(outcome.printed()).contains("refused: ").contains("server.env");
     }
+  }
+
+  @Example
+  void malformedLinesAreReportedByNumberWithoutTheirText() throws Exception {
+    Path file = directory.resolve("malformed.env");
+    Files.writeString(file, "# note\n\nHTTPS_PORT: s3cret\nLIST=1,\n  9=s3cret");
+
+    Tool.Outcome outcome = Tool.run("sh", "-c", READ, "sh", file.toString());
+
+    assertThat(outcome.status()).isZero();
+    assertThat(outcome.printed())
+        .hasLineCount(2)
+        .contains("line 3 of", "line 5 of")
+        .doesNotContain("s3cret");
   }
 
   private static Map<String, String> sample() {
