@@ -77,11 +77,12 @@ abstract contract AppRegistryBase is INovaAppRegistry, Owned {
     error ZeroAddress();
 
     /// @notice Registers an ACTIVE app.
-    /// @param appOwner whose it is; that gives no rights here
+    /// @param appOwner whose it is; that gives no rights here, but nodes let it set the app's secrets
     /// @param dappContract who hears of its instances (IOperatorList), or zero
     /// @param appWallet a wallet of the app as a whole, or zero
     function registerApp(address appOwner, address dappContract, string calldata metadataUri, address appWallet)
-        external
+        public
+        virtual
         onlyOwner
         returns (uint256 appId)
     {

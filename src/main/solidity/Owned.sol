@@ -36,7 +36,7 @@ abstract contract Owned {
     }
 
     /// @notice Takes over the ownership that was offered to the caller.
-    function acceptOwnership() external {
+    function acceptOwnership() public virtual {
         if (msg.sender != pendingOwner) revert NotPendingOwner();
         emit OwnershipTransferred(owner, msg.sender);
         owner = msg.sender;
