@@ -23,11 +23,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description =
-        "Store every NAME=value of a .env file as a secret. If any line is invalid, nothing is"
-            + " stored.",
-    footer = "  nova-kms secret import .env --app 2 --key owner.json")
+        "Store every entry of a .env file, or of a flat JSON object, as a secret. If any entry is"
+            + " invalid, nothing is stored.",
+    footer = {
+      "  nova-kms secret import .env --app 2 --key owner.json",
+      "  nova-kms secret import secrets.json --app 2 --key owner.json"
+    })
 final class ImportCommand extends SecretSubcommand {
-  @Parameters(paramLabel = "FILE", description = "The .env file, or - for standard input.")
+  @Parameters(paramLabel = "FILE", description = "The .env or JSON file, or - for standard input.")
   private Path file;
 
   @Option(
@@ -41,8 +44,9 @@ final class ImportCommand extends SecretSubcommand {
   protected ExitCode run() {
     Optional<Policy> policy = policyOption.read(input(), output());
     List<String> ambiguities = new ArrayList<>();
+    byte[] content = input().bytes(file, SetCommand.MAX_VALUE_BYTES);
     Map<SecretName, String> values =
-        DotEnv.parse(input().bytes(file, SetCommand.MAX_VALUE_BYTES), ambiguities::add);
+        JsonSecrets.parse(content).orElseGet(() -> DotEnv.parse(content, ambiguities::add));
     if (isStrict && !ambiguities.isEmpty()) {
       throw new ToolException(String.join("\n", ambiguities) + "\nNothing was stored");
     }

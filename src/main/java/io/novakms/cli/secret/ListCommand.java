@@ -11,7 +11,9 @@ import picocli.CommandLine.Command;
 /** {@code nova-kms secret list}. */
 @Command(
     name = "list",
-    description = "List an app's secrets. No command shows their values.",
+    description =
+        "List the names of an app's secrets. Admins can't read the values, but anyone with an"
+            + " instance's keys can, for example with 'kv get'.",
     footer = "  nova-kms secret list --app 2 --key owner.json")
 final class ListCommand extends SecretSubcommand {
   @Override

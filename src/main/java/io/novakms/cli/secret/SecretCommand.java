@@ -1,5 +1,6 @@
 package io.novakms.cli.secret;
 
+import io.novakms.cli.app.AdminsCommand;
 import picocli.CommandLine.Command;
 
 /** The group {@code nova-kms secret}. */
@@ -7,6 +8,12 @@ import picocli.CommandLine.Command;
     name = "secret",
     description = "Give an app secrets, such as API keys, without passing them through its host.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {SetCommand.class, ImportCommand.class, ListCommand.class, DeleteCommand.class},
+    subcommands = {
+      SetCommand.class,
+      ImportCommand.class,
+      ListCommand.class,
+      DeleteCommand.class,
+      AdminsCommand.class
+    },
     footer = "  nova-kms secret set openai.key --app 2 --key owner.json")
 public final class SecretCommand {}

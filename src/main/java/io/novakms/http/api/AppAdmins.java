@@ -1,10 +1,7 @@
 package io.novakms.http.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.novakms.config.TypedAddress;
-import io.novakms.config.TypedText;
+import io.novakms.auth.AdminList;
 import io.novakms.crypto.StoredValues;
-import io.novakms.crypto.StrictJson;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -15,22 +12,18 @@ import io.novakms.store.DataRecord;
 import io.novakms.sync.claim.ConditionalWrites;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides which people may act for an app: the wallets that the app stored under {@value #KEY}, or
- * its owner if a majority confirms that there is no such list.
+ * Decides which people may act for an app: the wallets that the app stored under {@value
+ * AdminList#KEY}, or its owner if a majority confirms that there is no such list.
  */
 @Dependent
 public class AppAdmins {
-  /** The key under which an app stores its admins, as a JSON array of addresses. */
-  static final String KEY = "nova-kms/admins";
-
   private static final String MALFORMED =
       "the value under the key "
-          + KEY
+          + AdminList.KEY
           + " is not a JSON array of addresses, so nobody is an admin until the app replaces or"
           + " deletes it";
 
@@ -54,7 +47,7 @@ public class AppAdmins {
    */
   void require(VerifiedSecret secret, AppId app, Wallet wallet) {
     Wallet owner = owners.of(app);
-    Optional<DataRecord> list = reads.read(secret, app, KEY);
+    Optional<DataRecord> list = reads.read(secret, app, AdminList.KEY);
     if (list.isEmpty() && !owner.equals(wallet)) {
       throw refusal(wallet, app, "its only admin is its owner, " + owner);
     }
@@ -62,29 +55,15 @@ public class AppAdmins {
       return;
     }
     Set<Wallet> admins =
-        parse(open(secret, app, list.get())).orElseThrow(() -> refusal(wallet, app, MALFORMED));
+        AdminList.parse(open(secret, app, list.get()))
+            .orElseThrow(() -> refusal(wallet, app, MALFORMED));
     if (!admins.contains(wallet)) {
-      throw refusal(wallet, app, "the app names its admins under the key " + KEY);
+      throw refusal(wallet, app, "the app names its admins under the key " + AdminList.KEY);
     }
   }
 
   private byte[] open(VerifiedSecret secret, AppId app, DataRecord record) {
     return values.open(secret.keys().dataKey(app), record.ciphertext());
-  }
-
-  /** A malformed list admits nobody: falling back to the owner would undo the app's choice. */
-  private static Optional<Set<Wallet>> parse(byte[] stored) {
-    Set<Wallet> admins = new HashSet<>();
-    try {
-      JsonNode list = StrictJson.value(TypedText.of(stored));
-      if (!list.isArray()) {
-        return Optional.empty();
-      }
-      list.forEach(entry -> admins.add(TypedAddress.parse(entry.asText())));
-      return Optional.of(admins);
-    } catch (KmsException | IllegalArgumentException e) {
-      return Optional.empty();
-    }
   }
 
   private static KmsException refusal(Wallet wallet, AppId app, String why) {

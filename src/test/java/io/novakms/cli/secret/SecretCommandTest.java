@@ -35,7 +35,7 @@ class SecretCommandTest {
 
   @BeforeAll
   static void start() {
-    cluster = DevCluster.start(DevOptions.defaults().withApps(17).withGenerations(2));
+    cluster = DevCluster.start(DevOptions.defaults().withApps(20).withGenerations(2));
   }
 
   @AfterAll
@@ -197,6 +197,49 @@ class SecretCommandTest {
           assertThat(result.err()).contains(cause);
         });
     assertThat(app.keys()).isEmpty();
+  }
+
+  @Test
+  void importsAllOfAJsonObjectOrNothing() {
+    assertThat(run(owner().piping("{\"A\": \"1\", \"B\": null}"), "import", "-").status())
+        .isEqualTo(2);
+    assertThat(app.keys()).isEmpty();
+
+    run(owner().piping("{\"A\": \"${x}\\r\\n\", \"B\": 5432}"), "import", "-").ok();
+
+    assertThat(secret("A")).contains("${x}\r\n");
+    assertThat(secret("B")).contains("5432");
+  }
+
+  @Test
+  void namedAdminsReplaceTheOwnerUntilTheListIsReset() {
+    String first = "0x" + "12".repeat(20);
+    String second = "0x" + "34".repeat(20);
+
+    run(instance(index), "admins", first + ",", second, first).ok();
+
+    assertThat(run(instance(index), "admins").ok().out().lines()).containsExactly(first, second);
+    assertThat(run(owner(), "list").err()).contains("not an admin");
+    assertThat(run(instance(index), "admins", "--reset").ok().out()).contains("named no admins");
+    run(instance(index), "admins", "--reset").ok();
+    run(owner(), "list").ok();
+  }
+
+  @Test
+  void adminsStayUnchangedAfterAnotherAppsKeysOrAnInvalidAddress() {
+    String admin = "0x" + "12".repeat(20);
+    app.put("nova-kms/admins", "malformed".getBytes(UTF_8), 0);
+
+    assertThat(run(instance(index == 0 ? 1 : 0), "admins", admin).err())
+        .contains("The keys belong to app");
+    for (String wrong : new String[] {"0x12", "", "--reset"}) {
+      assertThat(run(instance(index), "admins", admin, wrong).status()).as(wrong).isEqualTo(2);
+    }
+    assertThat(run(instance(index), "admins").err()).contains("not a JSON array", "No wallet");
+  }
+
+  private TestShell instance(int of) {
+    return owner().with("NOVA_KMS_APP_KEYS", cluster.apps().get(of).files().directory());
   }
 
   private Path policy(String callers) throws IOException {

@@ -1,0 +1,48 @@
+package io.novakms.auth;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.novakms.config.TypedAddress;
+import io.novakms.config.TypedText;
+import io.novakms.crypto.StrictJson;
+import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The value in which an app names its admins: a JSON array of addresses. */
+public final class AdminList {
+  /** The key under which the app stores it. */
+  public static final String KEY = "nova-kms/admins";
+
+  private AdminList() {}
+
+  /** Returns the value that names {@code admins}. */
+  public static byte[] encode(List<Wallet> admins) {
+    ArrayNode list = JsonNodeFactory.instance.arrayNode();
+    admins.stream().distinct().map(Wallet::address).forEach(list::add);
+    return list.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Returns the admins in their order, or nothing if the value is malformed. A malformed list
+   * admits nobody, because falling back to the owner would undo the app's choice.
+   */
+  public static Optional<Set<Wallet>> parse(byte[] stored) {
+    Set<Wallet> admins = new LinkedHashSet<>();
+    try {
+      JsonNode list = StrictJson.value(TypedText.of(stored));
+      if (!list.isArray()) {
+        return Optional.empty();
+      }
+      list.forEach(entry -> admins.add(TypedAddress.parse(entry.asText())));
+      return Optional.of(admins);
+    } catch (KmsException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}
