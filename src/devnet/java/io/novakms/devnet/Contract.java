@@ -41,13 +41,18 @@ public record Contract(RpcClient rpc, Wallet address) {
         Path.of(System.getProperty("kms.solidity", "target/solidity")).resolve(name + ".json");
     try {
       String code = JSON.readTree(Files.readString(artifact)).path("bytecode").asText();
-      String input = code + FunctionEncoder.encodeConstructor(List.of(arguments));
-      JsonNode receipt = receipt(rpc, post(rpc, Map.of("from", sender.address(), "data", input)));
-      return new Contract(rpc, Wallet.parse(receipt.path("contractAddress").asText()));
+      return create(rpc, sender, code, arguments);
     } catch (IOException e) {
       throw new UncheckedIOException(
           name + " is not compiled; 'mvn generate-test-resources' does that", e);
     }
+  }
+
+  /** Deploys the creation code {@code code}, in hex, from {@code sender}. */
+  public static Contract create(RpcClient rpc, Wallet sender, String code, Type<?>... arguments) {
+    String input = code + FunctionEncoder.encodeConstructor(List.of(arguments));
+    JsonNode receipt = receipt(rpc, post(rpc, Map.of("from", sender.address(), "data", input)));
+    return new Contract(rpc, Wallet.parse(receipt.path("contractAddress").asText()));
   }
 
   /**

@@ -63,11 +63,10 @@ public final class DevChain {
   private final Contract kmsRegistry;
   private final AppId kmsAppId;
 
-  private DevChain(RpcClient rpc, String appRegistryName) {
-    this.rpc = rpc;
-    this.appRegistry = Contract.deploy(rpc, OWNER, appRegistryName);
-    this.kmsRegistry =
-        Contract.deploy(rpc, OWNER, "KMSRegistry", new Address(appRegistry.address().address()));
+  private DevChain(Contract appRegistry, Contract kmsRegistry) {
+    this.rpc = appRegistry.rpc();
+    this.appRegistry = appRegistry;
+    this.kmsRegistry = kmsRegistry;
     this.kmsAppId = registerApp("nova-kms", Optional.of(kmsRegistry.address()), Optional.empty());
     kmsRegistry.send(OWNER, "setKmsAppId", number(kmsAppId.value()));
   }
@@ -99,12 +98,24 @@ public final class DevChain {
 
   /** Deploys to the anvil at {@code url}. */
   public static DevChain deploy(URI url) {
-    return new DevChain(new RpcClient(url), "NovaAppRegistry");
+    return deployCompiled(new RpcClient(url), "NovaAppRegistry");
   }
 
   /** As {@link #deploy}, with an older registry: no getActiveInstances, no appWallet. */
   public static DevChain deployLegacy(URI url) {
-    return new DevChain(new RpcClient(url), "LegacyNovaAppRegistry");
+    return deployCompiled(new RpcClient(url), "LegacyNovaAppRegistry");
+  }
+
+  /** As {@link #deploy}, with the given creation code, such as that of an earlier release. */
+  public static DevChain deployCode(URI url, String appRegistry, String kmsRegistry) {
+    Contract apps = Contract.create(new RpcClient(url), OWNER, appRegistry);
+    return new DevChain(
+        apps, Contract.create(apps.rpc(), OWNER, kmsRegistry, address(apps.address())));
+  }
+
+  private static DevChain deployCompiled(RpcClient rpc, String appRegistry) {
+    Contract apps = Contract.deploy(rpc, OWNER, appRegistry);
+    return new DevChain(apps, Contract.deploy(rpc, OWNER, "KMSRegistry", address(apps.address())));
   }
 
   /** The chain's JSON-RPC, for whatever this class has no method for. */

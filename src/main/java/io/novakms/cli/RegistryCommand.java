@@ -39,7 +39,9 @@ import picocli.CommandLine.Parameters;
       RegistryStatusCommands.Reinstate.class,
       RegistryCommand.Listing.class,
       RegistryCommand.Apps.class,
-      RegistryCommand.Fund.class
+      RegistryCommand.Fund.class,
+      HandoverCommands.Transfer.class,
+      HandoverCommands.Accept.class
     },
     footer = "  nova-kms registry list --settings cluster.env")
 final class RegistryCommand {
@@ -64,8 +66,9 @@ final class RegistryCommand {
       complete(more);
       Terminal terminal = terminal(WalletOptions.PASSWORD_VARIABLE, "Send this?");
       RegistryCommands commands = new RegistryCommands(terminal, shell().environment());
-      output().result(run(commands, arguments(more)).orElseThrow(), () -> {});
-      return ExitCode.OK;
+      ObjectNode result = run(commands, arguments(more)).orElseThrow();
+      output().result(result, () -> {});
+      return RegistryCommands.isUnfinished(result) ? ExitCode.REFUSED : ExitCode.OK;
     }
   }
 

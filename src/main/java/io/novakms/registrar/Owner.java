@@ -3,6 +3,7 @@ package io.novakms.registrar;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.crypto.WalletKey;
 import io.novakms.model.Wallet;
 import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.rpc.RpcCall;
@@ -38,6 +39,7 @@ final class Owner implements AutoCloseable {
   private final Arguments arguments;
   private final PatientRpc rpc;
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
+  private final Optional<WalletKey> key;
   private final Optional<Account> account;
 
   /**
@@ -50,11 +52,11 @@ final class Owner implements AutoCloseable {
     this.arguments = arguments;
     World world = Machine.world(arguments.path("--ca"));
     this.rpc = new PatientRpc(Machine.provider(world, provider));
-    this.account =
+    this.key =
         arguments
             .path("--key")
-            .map(file -> new OwnerKeyFile(file, crypto).read(terminal::password))
-            .map(key -> new Account(rpc, key));
+            .map(file -> new OwnerKeyFile(file, crypto).read(terminal::password));
+    this.account = key.map(known -> new Account(rpc, known));
   }
 
   /** The contracts at these addresses. */
@@ -111,6 +113,11 @@ final class Owner implements AutoCloseable {
     // Throws if the provider gave no result.
     rpc.provider().result(answer);
     return Optional.empty();
+  }
+
+  /** Returns the key in the key file, if one is named. */
+  Optional<WalletKey> key() {
+    return key;
   }
 
   /** Whether there is a key file; without one nothing is sent. */
@@ -215,6 +222,24 @@ final class Owner implements AutoCloseable {
     ProcessOutput.printProduct(terminal.out(), unsigned.toString());
     result.withArray("unsigned").add(unsigned);
     return Optional.empty();
+  }
+
+  /**
+   * As {@link #change}, for any number of changes, with one confirmation.
+   *
+   * @return false if they were only printed
+   */
+  boolean changeAll(List<Change> changes) {
+    if (changes.isEmpty()) {
+      return true;
+    }
+    if (!hasKey()) {
+      changes.forEach(this::change);
+      return false;
+    }
+    agree(changes.stream().map(Change::what).toList());
+    changes.forEach(this::send);
+    return true;
   }
 
   /** Shows one fact. */

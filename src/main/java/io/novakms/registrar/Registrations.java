@@ -199,12 +199,9 @@ final class Registrations {
         wallets.stream()
             .map(to -> Change.pay("send " + Ether.of(wei) + " to " + to, to, wei))
             .toList();
-    if (!owner.hasKey()) {
-      payments.forEach(owner::change);
+    if (!owner.changeAll(payments)) {
       return;
     }
-    owner.agree(payments.stream().map(Change::what).toList());
-    payments.forEach(owner::send);
     for (Wallet to : wallets) {
       BigInteger balance = owner.balance(to);
       owner.line("has", to + " " + Ether.of(balance));

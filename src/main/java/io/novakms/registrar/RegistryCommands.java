@@ -50,7 +50,7 @@ public final class RegistryCommands {
     arguments.requireAtMost(
         switch (command) {
           case "fund" -> 3;
-          case "new-key", "enroll", "remove", "set-app" -> 2;
+          case "new-key", "enroll", "remove", "set-app", "transfer" -> 2;
           default -> 1;
         });
     return Optional.ofNullable(
@@ -73,6 +73,7 @@ public final class RegistryCommands {
               "reinstate",
               "apps" ->
               onCluster(command, arguments, settings.get());
+          case "transfer", "accept" -> handOver(arguments, settings.get(), (key, apps) -> Map.of());
           default -> null;
         });
   }
@@ -90,6 +91,26 @@ public final class RegistryCommands {
         arguments,
         cluster.rpc(),
         owner -> new Registrations(owner, arguments, cluster, crypto).register(instances));
+  }
+
+  /**
+   * Runs {@code transfer} or {@code accept}, and asks {@code nodes} about the former owner's key.
+   *
+   * @return the result for programs
+   * @throws ToolException if the command was not carried out
+   */
+  public ObjectNode handOver(Arguments arguments, ClusterSettings cluster, AdminCheck nodes) {
+    Consumer<Handover> step =
+        arguments.word(0, "COMMAND").equals("accept") ? Handover::accept : Handover::transfer;
+    return as(
+        arguments,
+        cluster.rpc(),
+        owner -> step.accept(new Handover(owner, arguments, cluster, nodes)));
+  }
+
+  /** Returns whether {@code result} is that of a handover that leaves rights to a former owner. */
+  public static boolean isUnfinished(ObjectNode result) {
+    return result.path("outcome").asText().equals(HandoverReport.UNFINISHED);
   }
 
   private ObjectNode onCluster(String command, Arguments arguments, ClusterSettings cluster) {

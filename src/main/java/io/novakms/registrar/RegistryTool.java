@@ -1,5 +1,6 @@
 package io.novakms.registrar;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.model.KmsException;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.ProcessTerminal;
@@ -7,6 +8,7 @@ import io.novakms.tool.StandardOptions;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.logging.LogManager;
 
@@ -55,6 +57,9 @@ public final class RegistryTool {
         apps [--app ID] [--json]     show every app with its versions and instances
         list [--app ID] [--json]     show the contracts and all instances
         fund WALLET AMOUNT           send ether, such as 0.05; WALLET may be all: every instance
+        transfer ADDRESS [--app ID]  offer both contracts to a new owner, or give it one app
+        transfer --cancel            withdraw the offers
+        accept                       take over the contracts, as their new owner
       All but new-key and deploy find the cluster by --settings FILE, or in the environment. What
       changes something takes --key KEYFILE, and --yes not to be asked; without a key it prints
       the transaction for another wallet. The password of KEYFILE is read from
@@ -75,7 +80,7 @@ public final class RegistryTool {
           "--measurement",
           "--version");
   private static final Set<String> WITHOUT_VALUE =
-      Set.of("--yes", "--json", "--new-app", "--unlinked", "--force");
+      Set.of("--yes", "--json", "--new-app", "--unlinked", "--force", "--cancel");
 
   private static final int DONE = 0;
   private static final int NOT_DONE = 2;
@@ -105,13 +110,14 @@ public final class RegistryTool {
     }
     try {
       Arguments arguments = Arguments.parse(WITH_VALUE, WITHOUT_VALUE, args);
-      if (commands.run(arguments).isEmpty()) {
+      Optional<ObjectNode> result = commands.run(arguments);
+      if (result.isEmpty()) {
         throw new ToolException(
             arguments.word(0).map("there is no command "::concat).orElse("a command is needed")
                 + System.lineSeparator()
                 + USAGE);
       }
-      return DONE;
+      return RegistryCommands.isUnfinished(result.get()) ? NOT_DONE : DONE;
     } catch (ToolException | KmsException e) {
       terminal.err().println(e.getMessage());
       return NOT_DONE;

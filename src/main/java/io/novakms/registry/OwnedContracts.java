@@ -60,6 +60,29 @@ public final class OwnedContracts {
     return ask(ContractRead.of(contract, "owner"), hex -> AbiReader.of(hex).wallet(0));
   }
 
+  /**
+   * Returns the wallet to which {@code contract} is offered, or the zero address if there is no
+   * offer. The result is empty if the contract has no handover in two steps.
+   */
+  public Optional<Wallet> pendingOwner(Wallet contract) {
+    return askUnlessRefused(
+        ContractRead.of(contract, "pendingOwner"), hex -> AbiReader.of(hex).wallet(0));
+  }
+
+  /** Returns whether apps follow a handover of the registry, and can be moved one by one. */
+  public boolean canMoveApps() {
+    ContractRead read = ContractRead.of(apps.address(), "handoverCount");
+    return askUnlessRefused(read, hex -> AbiReader.of(hex).number(0)).isPresent();
+  }
+
+  /** Returns whether {@code address} is a contract, and not a wallet that has a key. */
+  public boolean isContract(Wallet address) {
+    RpcResponse answer = rpc.read(RpcCall.of("eth_getCode", address.address(), "latest"));
+    String code = rpc.provider().result(answer).asText();
+    // A wallet that delegates to a contract keeps its key (EIP-7702).
+    return !code.equals("0x") && !code.startsWith("0xef0100");
+  }
+
   /** The master secret's hash; empty where none is set. */
   public Optional<SecretHash> masterSecretHash() {
     byte[] hash = ask(kms.masterSecretHash(), hex -> AbiReader.of(hex).word(0));

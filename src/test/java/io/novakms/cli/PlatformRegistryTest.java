@@ -123,6 +123,25 @@ class PlatformRegistryTest extends OnAnvil {
             "somebody else's", "our KMS", OTHER, "3 ACTIVE, 'shop'", "1 REVOKED", instance);
   }
 
+  @Test
+  void handoverMovesOnlyKmsRegistryAndListsTheAppsOfTheFormerOwner() {
+    Contract kms = createKmsApp(DevChain.OWNER);
+    Wallet next = Wallet.parse(chain.call("eth_accounts").get(2).asText());
+
+    assertThat(change("transfer", next, "--json").json().path("transactions")).hasSize(1);
+    kms.send(next, "acceptOwnership");
+
+    Result check = change("transfer", next);
+    assertThat(check.status()).isEqualTo(1);
+    assertThat(check.out())
+        .contains("our KMS", "ask the platform", "secret admins")
+        .doesNotContain("somebody else's");
+    assertThat(change("transfer", next, "--app=2").err())
+        .contains("Nothing was sent", "ask the platform");
+    shell.with("NOVA_KMS_KEY_FILE", "");
+    assertThat(change("accept").status()).isEqualTo(1);
+  }
+
   private Contract createKmsApp(Wallet owner) {
     String kms = deployBeside("--json").json().path("kms_registry").asText();
     registry.send(owner, "createApp", Bytes32.DEFAULT, new Address(kms), new Utf8String("our KMS"));

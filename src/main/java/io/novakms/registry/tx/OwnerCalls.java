@@ -103,6 +103,21 @@ public final class OwnerCalls {
     return callData("deprecateVersion", new Uint256(app.value()), new Uint256(version));
   }
 
+  /** Offers either contract to {@code candidate}. The zero address withdraws an offer. */
+  public static String transferOwnership(Wallet candidate) {
+    return callData("transferOwnership", address(candidate));
+  }
+
+  /** Takes over a contract that was offered to the sender. */
+  public static String acceptOwnership() {
+    return callData("acceptOwnership");
+  }
+
+  /** Gives one app to {@code owner}. Registries of release 1.4.0 and earlier lack this function. */
+  public static String transferApp(AppId app, Wallet owner) {
+    return callData("transferApp", new Uint256(app.value()), address(owner));
+  }
+
   private static Address address(Wallet wallet) {
     return new Address(wallet.address());
   }

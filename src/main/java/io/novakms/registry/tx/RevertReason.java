@@ -27,6 +27,7 @@ public final class RevertReason {
                   + " ENROLLED version, or KMSRegistry's kmsAppId or novaAppRegistry is not set",
               "ZeroMasterSecretHash(): the hash must not be zero",
               "NotOwner(): only the contract's owner may do this",
+              "NotPendingOwner(): the contract is not offered to this account",
               "AppNotFound(): the registry has no app of this id",
               "VersionNotFound(): the app has no such version",
               "InstanceNotFound(): the registry has no such instance",

@@ -1,0 +1,171 @@
+package io.novakms.registrar;
+
+import io.novakms.crypto.WalletKey;
+import io.novakms.model.AppId;
+import io.novakms.model.KmsException;
+import io.novakms.model.Wallet;
+import io.novakms.registry.AppListing;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.registry.tx.OwnerCalls;
+import io.novakms.tool.Arguments;
+import io.novakms.tool.ClusterSettings;
+import io.novakms.tool.ToolException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * {@code transfer} and {@code accept}: hands the contracts, or one app, to another wallet. Both
+ * send only what is still missing, so they are safe to repeat.
+ */
+final class Handover {
+  private final Owner owner;
+  private final Arguments arguments;
+  private final ClusterSettings cluster;
+  private final OwnedContracts contracts;
+  private final HandoverReport report;
+
+  Handover(Owner owner, Arguments arguments, ClusterSettings cluster, AdminCheck nodes) {
+    this.owner = owner;
+    this.arguments = arguments;
+    this.cluster = cluster;
+    this.contracts = owner.contracts(cluster.appRegistry(), cluster.kmsRegistry());
+    this.report = new HandoverReport(owner, cluster, contracts, nodes);
+  }
+
+  void transfer() {
+    Optional<AppId> app = arguments.value("--app", AppId::parse);
+    if (arguments.has("--cancel")) {
+      if (app.isPresent() || arguments.word(1).isPresent()) {
+        throw new ToolException(
+            "--cancel withdraws all offers, and takes neither ADDRESS nor --app");
+      }
+      cancel();
+      return;
+    }
+    Wallet receiver = ClusterSettings.typed(arguments.word(1, "ADDRESS"));
+    if (List.of(Wallet.NOBODY, cluster.appRegistry(), cluster.kmsRegistry()).contains(receiver)) {
+      throw new ToolException(
+          "ADDRESS must be the new owner's wallet or multisig, and not zero or one of the"
+              + " contracts. To withdraw an offer, use --cancel");
+    }
+    if (contracts.isContract(receiver)) {
+      owner.warn(
+          receiver
+              + " is a contract, such as a multisig, and can't sign requests to nodes. To set the"
+              + " secrets of an app that it owns, name admins with `nova-kms secret admins`");
+    }
+    app.ifPresentOrElse(id -> move(id, receiver), () -> offer(receiver));
+  }
+
+  void accept() {
+    if (arguments.has("--cancel") || arguments.value("--app").isPresent()) {
+      throw new ToolException("accept takes neither --app nor --cancel. Nothing was sent");
+    }
+    List<Ownership> all = Ownership.read(contracts, cluster);
+    Wallet receiver =
+        signer()
+            .or(() -> all.stream().flatMap(one -> one.offeredTo().stream()).findFirst())
+            .orElse(all.get(0).owner());
+    List<Ownership> offered = only(all, one -> one.isOfferedTo(receiver));
+    if (offered.isEmpty()
+        && all.stream().noneMatch(one -> one.belongsTo(receiver) && one.offeredTo().isEmpty())) {
+      throw refusal(
+          "Nothing is offered to "
+              + receiver
+              + ". Use the new owner's key after `registry transfer`",
+          all);
+    }
+    boolean isSent = send(offered, Ownership::acceptance);
+    report.show(firstOwner(offered), receiver, !isSent);
+  }
+
+  private void offer(Wallet receiver) {
+    List<Ownership> all = Ownership.read(contracts, cluster);
+    List<Ownership> remaining = only(all, one -> !one.belongsTo(receiver));
+    Optional<Wallet> former =
+        signer().or(() -> firstOwner(remaining)).filter(wallet -> !wallet.equals(receiver));
+    List<Ownership> own = only(remaining, one -> former.filter(one::belongsTo).isPresent());
+    if (own.isEmpty() && remaining.size() == all.size()) {
+      throw notTheOwner(all);
+    }
+    send(only(own, one -> !one.isOfferedTo(receiver)), one -> one.offer(receiver));
+    report.show(former, receiver, !own.isEmpty());
+  }
+
+  private void cancel() {
+    List<Ownership> all = Ownership.read(contracts, cluster);
+    List<Ownership> offered = only(all, one -> one.offeredTo().isPresent());
+    Optional<Wallet> sender = signer().or(() -> firstOwner(offered));
+    List<Ownership> own = only(offered, one -> sender.filter(one::belongsTo).isPresent());
+    if (own.isEmpty() && !offered.isEmpty()) {
+      throw notTheOwner(all);
+    }
+    if (send(own, Ownership::withdrawal)) {
+      report.showContracts();
+    }
+  }
+
+  private void move(AppId app, Wallet receiver) {
+    AppListing listing = contracts.listing(app);
+    String subject = AppBinding.describe(app, listing);
+    owner.result().put("app_id", app.value()).put("owner", listing.owner().address());
+    if (listing.owner().equals(receiver)) {
+      owner.explain("done", "app " + app + " belongs to " + receiver + " already");
+      return;
+    }
+    if (!contracts.canMoveApps()) {
+      throw new ToolException(
+          "The owner of "
+              + subject
+              + " can't be changed here. Nothing was sent\n"
+              + String.join("\n", report.remedy()));
+    }
+    Wallet registry = cluster.appRegistry();
+    owner.requireIs(contracts.owner(registry), registry);
+    String data = OwnerCalls.transferApp(app, receiver);
+    if (owner
+        .change(Change.call("give " + subject + " to " + receiver, registry, data))
+        .isPresent()) {
+      owner.result().put("owner", receiver.address());
+      owner.line("done", "app " + app + " belongs to " + receiver + ". " + HandoverReport.DELAY);
+      owner.line(
+          "note", "if the app has named its admins, they stay. See `nova-kms secret admins`");
+    }
+  }
+
+  private boolean send(List<Ownership> some, Function<Ownership, Change> change) {
+    try {
+      return owner.changeAll(some.stream().map(change).toList());
+    } catch (KmsException e) {
+      throw new KmsException(
+          e.kind(), e.getMessage() + ". Run the same command again to continue", e);
+    }
+  }
+
+  private Optional<Wallet> signer() {
+    return owner.key().map(WalletKey::wallet);
+  }
+
+  private ToolException notTheOwner(List<Ownership> all) {
+    return refusal(
+        "The key file is for " + owner.account().wallet() + ". Use the owner's key", all);
+  }
+
+  private static ToolException refusal(String reason, List<Ownership> all) {
+    return new ToolException(
+        reason
+            + ". Nothing was sent\n"
+            + all.stream().map(Ownership::describe).collect(Collectors.joining("\n")));
+  }
+
+  private static Optional<Wallet> firstOwner(List<Ownership> some) {
+    return some.stream().map(Ownership::owner).findFirst();
+  }
+
+  private static List<Ownership> only(List<Ownership> all, Predicate<Ownership> condition) {
+    return all.stream().filter(condition).toList();
+  }
+}
