@@ -72,6 +72,7 @@
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian.jakarta.version>10.0.0.Final</arquillian.jakarta.version>
     <arquillian.payara.version>3.1</arquillian.payara.version>
+    <arquillian.wildfly.version>5.1.0.Final</arquillian.wildfly.version>
     <json.schema.version>1.5.9</json.schema.version>
     <smallrye.config.version>3.14.1</smallrye.config.version>
     <smallrye.health.version>4.2.0</smallrye.health.version>
@@ -1050,6 +1051,63 @@
                     <kms.browser>${kms.browser}</kms.browser>
                     <kms.faketime>${kms.faketime}</kms.faketime>
                     <kms.faketime.library>${kms.faketime.library}</kms.faketime.library>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Arquillian allows only one server's adapter on the class path. -->
+                <id>arquillian-on-wildfly</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <skip>${kms.wildfly.skip}</skip>
+                  <groups>also-on-wildfly</groups>
+                  <excludedGroups>${kms.excluded}</excludedGroups>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                  <reportNameSuffix>wildfly</reportNameSuffix>
+                  <summaryFile>${project.build.directory}/failsafe-reports/failsafe-summary-wildfly.xml</summaryFile>
+                  <argLine>${short.jvm} --enable-native-access=ALL-UNNAMED ${argLine}</argLine>
+                  <classpathDependencyExcludes>
+                    <classpathDependencyExclude>fish.payara.arquillian:*</classpathDependencyExclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <additionalClasspathDependency>
+                      <groupId>org.wildfly.arquillian</groupId>
+                      <artifactId>wildfly-arquillian-container-managed</artifactId>
+                      <version>${arquillian.wildfly.version}</version>
+                      <!-- The tests already have newer versions of these. -->
+                      <exclusions>
+                        <exclusion>
+                          <groupId>org.jboss.arquillian.config</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                        <exclusion>
+                          <groupId>org.jboss.arquillian.container</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                        <exclusion>
+                          <groupId>org.jboss.arquillian.core</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                        <exclusion>
+                          <groupId>org.jboss.arquillian.test</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                        <exclusion>
+                          <groupId>org.slf4j</groupId>
+                          <artifactId>*</artifactId>
+                        </exclusion>
+                      </exclusions>
+                    </additionalClasspathDependency>
+                  </additionalClasspathDependencies>
+                  <systemPropertyVariables>
+                    <arquillian.launch>wildfly</arquillian.launch>
+                    <kms.npm>${npm.directory}</kms.npm>
+                    <kms.solidity>${solidity.directory}</kms.solidity>
+                    <kms.war>${project.build.directory}/${project.build.finalName}.war</kms.war>
+                    <wildfly.home>${wildfly.home}</wildfly.home>
                   </systemPropertyVariables>
                 </configuration>
               </execution>

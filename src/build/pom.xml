@@ -29,6 +29,7 @@
     <kms.tries>250</kms.tries>
     <!-- Whether to build the Java client without running its tests. -->
     <kms.client.skipTests>true</kms.client.skipTests>
+    <kms.wildfly.skip>true</kms.wildfly.skip>
     <!-- The seed of every property, or "random". -->
     <kms.seed>1</kms.seed>
     <!-- How many JVMs run classes of tests side by side. -->
@@ -108,6 +109,7 @@
       <properties>
         <kms.excluded>long | soak</kms.excluded>
         <kms.client.skipTests>false</kms.client.skipTests>
+        <kms.wildfly.skip>false</kms.wildfly.skip>
         <kms.werror>true</kms.werror>
         <kms.format.phase>validate</kms.format.phase>
       </properties>
@@ -118,6 +120,7 @@
       <properties>
         <kms.excluded>subset | soak</kms.excluded>
         <kms.client.skipTests>false</kms.client.skipTests>
+        <kms.wildfly.skip>false</kms.wildfly.skip>
         <kms.tries>1000</kms.tries>
         <kms.werror>true</kms.werror>
         <kms.format.phase>validate</kms.format.phase>
@@ -133,6 +136,7 @@
         <kms.fuzz.hooks>true</kms.fuzz.hooks>
         <kms.excluded>subset</kms.excluded>
         <kms.client.skipTests>false</kms.client.skipTests>
+        <kms.wildfly.skip>false</kms.wildfly.skip>
         <kms.server.forks>3</kms.server.forks>
         <kms.server.order>reversealphabetical</kms.server.order>
         <kms.unit.jvm />
