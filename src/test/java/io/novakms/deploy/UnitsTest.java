@@ -30,8 +30,17 @@ class UnitsTest {
   @MethodSource("nodes")
   void unitLetsTheNodeEndAndTheJitCompile(String server) {
     assertThat(unit(server).lines())
-        .contains("TimeoutStopSec=60", "Restart=on-failure", "NoNewPrivileges=yes", "User=nova-kms")
+        .contains("TimeoutStopSec=60", "NoNewPrivileges=yes", "User=nova-kms")
         .noneMatch(line -> line.startsWith("MemoryDenyWriteExecute"));
+  }
+
+  /** WildFly's start script reports success after its JVM was killed. */
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void unitRestartsAKilledNode(String server) {
+    boolean hidesTheStatus = unit(server).contains("bin/standalone.sh");
+    assertThat(unit(server).lines())
+        .contains(hidesTheStatus ? "Restart=always" : "Restart=on-failure");
   }
 
   @ParameterizedTest
