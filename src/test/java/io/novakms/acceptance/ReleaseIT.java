@@ -155,7 +155,7 @@ class ReleaseIT {
             .run(BUILD);
 
     assertThat(block.group(1).lines()).hasSize(2);
-    assertThat(printed).containsPattern("0x\\p{XDigit}{40} 20000000");
+    assertThat(printed).contains("32 b'hello'");
   }
 
   @Test
