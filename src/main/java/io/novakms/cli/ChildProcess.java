@@ -38,6 +38,10 @@ public final class ChildProcess {
     JarLauncher.ignoreSignal("HUP");
   }
 
+  ProcessHandle handle() {
+    return process.toHandle();
+  }
+
   /** Returns the exit status, which is 128 + N after signal N. An interrupt stops the program. */
   public int await() {
     try {

@@ -2,6 +2,7 @@ package io.novakms.cli;
 
 import io.novakms.cli.app.DeriveCommand;
 import io.novakms.cli.app.KvCommand;
+import io.novakms.cli.app.RunCommand;
 import io.novakms.cli.app.SignCommand;
 import io.novakms.cli.enclave.CompareEnclavesCommand;
 import io.novakms.cli.keys.KeyCommand;
@@ -34,6 +35,7 @@ final class CommandTree {
           PolicyCommand.class,
           KeyCommand.class,
           SecretCommand.class,
+          RunCommand.class,
           NodeCommand.class,
           ClusterCommand.class,
           RotateCommand.class,

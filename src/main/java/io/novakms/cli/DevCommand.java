@@ -21,10 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code nova-kms dev}. */
 @Command(
@@ -44,9 +42,6 @@ import picocli.CommandLine.Spec;
 final class DevCommand extends Subcommand implements IExitCodeGenerator {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final String MODE = "NOVA_KMS_CLIENT_VIA";
-
-  /** The status with which shells report a program that they can't start. */
-  private static final int NOT_STARTED = 127;
 
   @Option(
       names = "--port",
@@ -107,15 +102,17 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
   @Option(names = "--verbose", description = "Show the node's log and audit events.")
   private boolean isVerbose;
 
-  @Parameters(paramLabel = "COMMAND", description = "After --: a program and its arguments.")
-  private List<String> command = new ArrayList<>();
+  @Mixin private UserProgram program;
 
-  @Spec private CommandSpec spec;
   private int commandStatus;
 
   @Override
   protected ExitCode run() {
-    checkCommand();
+    Optional<String> command = program.name();
+    if (command.isPresent() && exitsWithInput) {
+      throw new ToolException(
+          "A command gets the standard streams, so leave out --exit-with-stdin");
+    }
     DevOptions options =
         new DevOptions(
             port,
@@ -139,7 +136,7 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
       if (command.isEmpty()) {
         serve(cluster);
       } else {
-        commandStatus = runCommand(cluster);
+        commandStatus = runCommand(command.get(), cluster);
       }
     } finally {
       log.close();
@@ -165,21 +162,6 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
     }
   }
 
-  private void checkCommand() {
-    List<String> words = spec.commandLine().getParseResult().originalArgs();
-    int separator = words.indexOf("--");
-    if (command.size() != (separator < 0 ? 0 : words.size() - separator - 1)) {
-      throw new ToolException("Put -- before the command: nova-kms dev [OPTIONS] -- COMMAND...");
-    }
-    if (separator >= 0 && command.isEmpty()) {
-      throw new ToolException("A command must follow --");
-    }
-    if (separator >= 0 && (exitsWithInput || output().isJson())) {
-      throw new ToolException(
-          "A command gets the standard streams, so leave out --json and --exit-with-stdin");
-    }
-  }
-
   private void serve(DevCluster cluster) {
     Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
     JsonNode description = cluster.description();
@@ -192,27 +174,15 @@ final class DevCommand extends Subcommand implements IExitCodeGenerator {
     awaitEnd();
   }
 
-  private int runCommand(DevCluster cluster) {
-    ProcessBuilder program = new ProcessBuilder(command);
-    Map<String, String> environment = program.environment();
-    Utf8Locale.restore(environment);
+  private int runCommand(String name, DevCluster cluster) {
+    Map<String, String> environment = new LinkedHashMap<>();
     for (Map.Entry<String, JsonNode> variable : cluster.description().path("env").properties()) {
       environment.put(variable.getKey(), variable.getValue().asText());
     }
     // The cluster serves clients in both modes, so the user's choice stays.
     shell().variable(MODE).ifPresent(mode -> environment.put(MODE, mode));
-    output().progress("Serving at " + cluster.url() + " until " + command.get(0) + " ends.");
-    try {
-      ChildProcess child = ChildProcess.start(program, STOP_TIMEOUT, cluster::close);
-      if (shell().prompt().isPresent()) {
-        // The terminal sends Ctrl-C to the command too, and a debugger or a REPL survives it.
-        JarLauncher.ignoreSignal("INT");
-      }
-      return child.await();
-    } catch (IOException e) {
-      output().progress(command.get(0) + " can't be started. Check its name and permissions");
-      return NOT_STARTED;
-    }
+    output().progress("Serving at " + cluster.url() + " until " + name + " ends.");
+    return program.run(environment, Optional.of(STOP_TIMEOUT), cluster::close);
   }
 
   /** Prints a summary that is also a shell script, in one write so that no reader sees half. */

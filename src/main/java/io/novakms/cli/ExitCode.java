@@ -1,6 +1,10 @@
 package io.novakms.cli;
 
+import io.novakms.caller.CallException;
+import io.novakms.custodian.UnknownOutcomeException;
+import io.novakms.model.KmsException;
 import io.novakms.tool.StandardStreams;
+import io.novakms.tool.ToolException;
 
 /** The exit codes of {@code nova-kms}. Scripts rely on their numbers. */
 public enum ExitCode {
@@ -18,6 +22,32 @@ public enum ExitCode {
   ExitCode(int number, String meaning) {
     this.number = number;
     this.meaning = meaning;
+  }
+
+  /** Returns the code with which a command ends if it throws {@code e}. */
+  public static ExitCode of(Exception e) {
+    if (e instanceof CommandException known) {
+      return known.code();
+    }
+    if (e instanceof CallException call) {
+      return ofCall(call);
+    }
+    if (e instanceof UnknownOutcomeException
+        || e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
+      return UNAVAILABLE;
+    }
+    return e instanceof ToolException || e instanceof KmsException ? FAILED : INTERNAL;
+  }
+
+  private static ExitCode ofCall(CallException call) {
+    if (!call.isRefusal()) {
+      return UNAVAILABLE;
+    }
+    if (call.status() != 404) {
+      return REFUSED;
+    }
+    // Any server can send a 404. Only the node's seal proves that there is no value.
+    return call.sealed().isMissingNode() ? UNAVAILABLE : NOT_FOUND;
   }
 
   /** Returns the exit status of the process. */

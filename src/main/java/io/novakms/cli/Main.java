@@ -1,12 +1,9 @@
 package io.novakms.cli;
 
-import io.novakms.caller.CallException;
 import io.novakms.config.TypedAddress;
 import io.novakms.config.TypedPath;
 import io.novakms.config.TypedUrl;
-import io.novakms.custodian.UnknownOutcomeException;
 import io.novakms.model.AppId;
-import io.novakms.model.KmsException;
 import io.novakms.model.Wallet;
 import io.novakms.tool.ProcessText;
 import io.novakms.tool.StandardStreams;
@@ -141,7 +138,7 @@ public final class Main {
   }
 
   private static int failed(Exception e, PrintWriter err) {
-    ExitCode code = codeOf(e);
+    ExitCode code = ExitCode.of(e);
     if (code == ExitCode.INTERNAL) {
       // The message of a library's exception may quote a secret.
       err.println("Unexpected " + e.getClass().getName() + ". Please report it with these lines:");
@@ -150,32 +147,5 @@ public final class Main {
       e.getMessage().lines().map(Terminal::shown).forEach(err::println);
     }
     return code.number();
-  }
-
-  private static ExitCode codeOf(CallException call) {
-    if (!call.isRefusal()) {
-      return ExitCode.UNAVAILABLE;
-    }
-    if (call.status() != 404) {
-      return ExitCode.REFUSED;
-    }
-    // Any server can send a 404. Only the node's seal proves that there is no value.
-    return call.sealed().isMissingNode() ? ExitCode.UNAVAILABLE : ExitCode.NOT_FOUND;
-  }
-
-  private static ExitCode codeOf(Exception e) {
-    if (e instanceof CommandException known) {
-      return known.code();
-    }
-    if (e instanceof CallException call) {
-      return codeOf(call);
-    }
-    if (e instanceof UnknownOutcomeException
-        || e instanceof KmsException failure && failure.kind() == KmsException.Kind.UNAVAILABLE) {
-      return ExitCode.UNAVAILABLE;
-    }
-    return e instanceof ToolException || e instanceof KmsException
-        ? ExitCode.FAILED
-        : ExitCode.INTERNAL;
   }
 }

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -56,6 +58,11 @@ final class Utf8Locale {
     try {
       if (args[0].equals("server")) {
         ChildProcess.ignoreHangUps();
+      }
+      if (Set.of("run", "dev").contains(args[0])) {
+        RunnableJar.removeLibraries();
+        SignalRelay relay = new SignalRelay(Shell.ofProcess(), Optional.empty());
+        return OptionalInt.of(relay.run(again(), () -> {}));
       }
       ChildProcess child = ChildProcess.start(again(), STOP_TIMEOUT, () -> {});
       RunnableJar.removeLibraries();

@@ -5,17 +5,20 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalInt;
+import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts in the format that the clients' {@code decrypt} reads (docs/reference/clients.md, "The
- * ciphertext format"). A node never decrypts this format. Safe for use by many threads.
+ * ciphertext format"). Only the command decrypts it, never a node. Safe for use by many threads.
  */
 public final class ClientCiphertexts {
   /** The derivation path of the root key, and the HKDF info of each message's key. */
-  static final String PATH = "nova-kms/encrypt/v1";
+  public static final String PATH = "nova-kms/encrypt/v1";
 
   private static final byte[] MAGIC_AND_VERSION = {'N', 'K', 'E', 1};
   private static final String SALT_INFO = "nova-kms/encrypt/v1/salt";
@@ -27,7 +30,8 @@ public final class ClientCiphertexts {
   private final CryptoProviders providers;
   private final Hkdf hkdf;
 
-  ClientCiphertexts(CryptoProviders providers) {
+  /** Creates an instance that uses the ciphers of {@code providers}. */
+  public ClientCiphertexts(CryptoProviders providers) {
     this.providers = providers;
     this.hkdf = new Hkdf(providers);
   }
@@ -51,23 +55,58 @@ public final class ClientCiphertexts {
       byte[] rootKey, int generation, byte[] salt, byte[] plaintext, byte[] associatedData) {
     byte[] output = new byte[plaintext.length + OVERHEAD_BYTES];
     ByteBuffer.wrap(output).put(MAGIC_AND_VERSION).put((byte) generation).put(salt);
+    try {
+      cipher(Cipher.ENCRYPT_MODE, rootKey, output, associatedData)
+          .doFinal(plaintext, 0, plaintext.length, output, HEADER_BYTES);
+      return output;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("AES-256-GCM could not encrypt", e);
+    }
+  }
+
+  /** Returns the generation of a ciphertext's root key; empty if the bytes have another format. */
+  public static OptionalInt generationOf(byte[] bytes) {
+    int length = MAGIC_AND_VERSION.length;
+    return bytes.length >= OVERHEAD_BYTES
+            && Arrays.equals(bytes, 0, length, MAGIC_AND_VERSION, 0, length)
+        ? OptionalInt.of(Byte.toUnsignedInt(bytes[length]))
+        : OptionalInt.empty();
+  }
+
+  /** Returns the plaintext; empty unless the ciphertext was made with this key and this data. */
+  public Optional<byte[]> decrypt(byte[] rootKey, byte[] ciphertext, byte[] associatedData) {
+    if (generationOf(ciphertext).isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          cipher(Cipher.DECRYPT_MODE, rootKey, ciphertext, associatedData)
+              .doFinal(ciphertext, HEADER_BYTES, ciphertext.length - HEADER_BYTES));
+    } catch (AEADBadTagException e) {
+      return Optional.empty();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("AES-256-GCM could not decrypt", e);
+    }
+  }
+
+  /** Returns the cipher for the header with which {@code message} begins. */
+  private Cipher cipher(int mode, byte[] rootKey, byte[] message, byte[] associatedData)
+      throws GeneralSecurityException {
+    byte[] salt = Arrays.copyOfRange(message, HEADER_BYTES - HmacSha256.BYTES, HEADER_BYTES);
     byte[] material = expand(rootKey, salt, PATH, Aes256Gcm.KEY_BYTES + Aes256Gcm.NONCE_BYTES);
     try {
       Cipher cipher = providers.aesGcm();
       cipher.init(
-          Cipher.ENCRYPT_MODE,
+          mode,
           new SecretKeySpec(material, 0, Aes256Gcm.KEY_BYTES, "AES"),
           new GCMParameterSpec(
               Byte.SIZE * Aes256Gcm.TAG_BYTES,
               material,
               Aes256Gcm.KEY_BYTES,
               Aes256Gcm.NONCE_BYTES));
-      cipher.updateAAD(output, 0, HEADER_BYTES);
+      cipher.updateAAD(message, 0, HEADER_BYTES);
       cipher.updateAAD(associatedData);
-      cipher.doFinal(plaintext, 0, plaintext.length, output, HEADER_BYTES);
-      return output;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("AES-256-GCM could not encrypt", e);
+      return cipher;
     } finally {
       Arrays.fill(material, (byte) 0);
     }

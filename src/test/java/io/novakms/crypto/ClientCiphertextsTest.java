@@ -8,6 +8,7 @@ import io.novakms.model.Hex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,29 @@ class ClientCiphertextsTest {
                             bytes(vector, "plaintext"),
                             bytes(vector, "associated_data")))
                     .isEqualTo(bytes(vector, "ciphertext")));
+  }
+
+  @Test
+  void decryptsTheVectorsButNoChangedOrShortenedOne() throws IOException {
+    Path file = Path.of("src", "test", "resources", "vectors", "encryption.json");
+
+    assertThat(StrictJson.object(Files.readString(file)).path("valid"))
+        .isNotEmpty()
+        .allSatisfy(this::assertDecryptsOnlyUnchanged);
+  }
+
+  private void assertDecryptsOnlyUnchanged(JsonNode vector) {
+    byte[] key = bytes(vector, "root_key");
+    byte[] data = bytes(vector, "associated_data");
+    byte[] whole = bytes(vector, "ciphertext");
+    assertThat(ClientCiphertexts.generationOf(whole)).hasValue(vector.path("generation").asInt());
+    assertThat(ciphertexts.decrypt(key, whole, data)).contains(bytes(vector, "plaintext"));
+    for (int i = 0; i < whole.length; i++) {
+      byte[] changed = whole.clone();
+      changed[i] ^= 1;
+      assertThat(ciphertexts.decrypt(key, changed, data)).isEmpty();
+      assertThat(ciphertexts.decrypt(key, Arrays.copyOf(whole, i), data)).isEmpty();
+    }
   }
 
   @Test

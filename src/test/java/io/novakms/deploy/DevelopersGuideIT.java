@@ -10,12 +10,17 @@ import org.junit.jupiter.api.Test;
 class DevelopersGuideIT {
   @Test
   void commandsRunAsTheyStand() throws Exception {
-    String pages = GuideCommands.pages("develop", "secrets", "signing", "app-in-enclave");
+    String pages = GuideCommands.pages("develop", "secrets", "run", "signing", "app-in-enclave");
 
     String printed = GuideCommands.run("develop", pages, "nova-kms", "dev", "--port", "0", "--");
 
     assertThat(printed)
         .contains(
-            "hello", "DB_PASSWORD", "\"success\":true", "\"found\":true", "\"value\":\"aGVsbG8=\"");
+            "hello",
+            "postgres://db.example/shop\nsk-example",
+            "DB_PASSWORD",
+            "\"success\":true",
+            "\"found\":true",
+            "\"value\":\"aGVsbG8=\"");
   }
 }

@@ -48,7 +48,13 @@ abstract class AppCommand extends Subcommand {
   abstract void run(ClusterCaller nodes);
 
   @Override
-  protected final ExitCode run() {
+  protected ExitCode run() {
+    callCluster();
+    return ExitCode.OK;
+  }
+
+  /** Finds the nodes, does the work once, and closes the connections. */
+  final void callCluster() {
     Path directory =
         Optional.ofNullable(keys)
             .or(() -> ClusterOptions.pathIn(shell(), "NOVA_KMS_APP_KEYS"))
@@ -66,7 +72,6 @@ abstract class AppCommand extends Subcommand {
               .attesting(
                   () -> new RuntimeAttestation(capsule(), caller, nodes.transport()).fetch()));
     }
-    return ExitCode.OK;
   }
 
   private URI capsule() {

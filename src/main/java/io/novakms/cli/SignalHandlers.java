@@ -1,0 +1,61 @@
+package io.novakms.cli;
+
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Replaces Java's reaction to signals for a while. The JDK's only API for that is not standard, so
+ * this class uses reflection. It skips a signal that the platform lacks or Java does not give up.
+ */
+final class SignalHandlers {
+  private static final String HANDLER = "sun.misc.SignalHandler";
+
+  private final Map<String, Object> former = new HashMap<>();
+
+  /** Calls {@code handler} with a signal's name, such as {@code TERM}, on a new thread. */
+  SignalHandlers(Collection<String> names, Consumer<String> handler) {
+    for (String name : names) {
+      asHandler(() -> handler.accept(name))
+          .flatMap(ours -> replace(name, ours))
+          .ifPresent(replaced -> former.put(name, replaced));
+    }
+  }
+
+  /** Puts the former handlers back. */
+  void restore() {
+    former.forEach(SignalHandlers::replace);
+  }
+
+  private static Optional<Object> asHandler(Runnable action) {
+    try {
+      MethodHandle run =
+          MethodHandles.publicLookup()
+              .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+              .bindTo(action);
+      return Optional.of(
+          MethodHandleProxies.asInterfaceInstance(
+              Class.forName(HANDLER), MethodHandles.dropArguments(run, 0, Object.class)));
+    } catch (ReflectiveOperationException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Object> replace(String name, Object handler) {
+    try {
+      Class<?> signal = Class.forName("sun.misc.Signal");
+      return Optional.ofNullable(
+          signal
+              .getMethod("handle", signal, Class.forName(HANDLER))
+              .invoke(null, signal.getConstructor(String.class).newInstance(name), handler));
+    } catch (ReflectiveOperationException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.novakms.cli;
+
+import io.novakms.tool.ToolException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The program that a user names after {@code --}. A subcommand includes it as a picocli mixin. */
+public final class UserProgram {
+  /** The status with which shells report a program that they can't start. */
+  private static final int NOT_STARTED = 127;
+
+  /** Java reports E2BIG only in the text of its exception. */
+  private static final Pattern TOO_LARGE = Pattern.compile("error[=:] ?7\\b");
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Parameters(paramLabel = "COMMAND", description = "After --: a program and its arguments.")
+  private List<String> words = new ArrayList<>();
+
+  /**
+   * Returns the program's name; empty if the user named none.
+   *
+   * @throws ToolException if the program is not exactly what follows {@code --}
+   */
+  public Optional<String> name() {
+    List<String> typed = spec.commandLine().getParseResult().originalArgs();
+    int separator = typed.indexOf("--");
+    if (words.size() != (separator < 0 ? 0 : typed.size() - separator - 1)) {
+      throw new ToolException(
+          "Put -- before the command: " + spec.qualifiedName() + " [OPTIONS] -- COMMAND...");
+    }
+    if (separator >= 0 && words.isEmpty()) {
+      throw new ToolException("A command must follow --");
+    }
+    if (separator >= 0 && NovaKmsCommand.of(spec).output().isJson()) {
+      throw new ToolException("A command gets the standard streams, so leave out --json");
+    }
+    return words.stream().findFirst();
+  }
+
+  /**
+   * Runs the program with the user's environment, streams and signals, and returns its exit status.
+   *
+   * @param variables are added to the environment, and replace those of the same name
+   * @param killAfter how long the program may outlive a request to stop; empty for no limit
+   * @param afterStop runs after the program has stopped, if this process exits meanwhile
+   */
+  public int run(Map<String, String> variables, Optional<Duration> killAfter, Runnable afterStop) {
+    NovaKmsCommand root = NovaKmsCommand.of(spec);
+    ProcessBuilder program = new ProcessBuilder(words);
+    Utf8Locale.restore(program.environment());
+    program.environment().putAll(variables);
+    try {
+      return new SignalRelay(root.shell(), killAfter).run(program, afterStop);
+    } catch (IOException e) {
+      String failure = words.get(0) + " can't be started. ";
+      if (TOO_LARGE.matcher(String.valueOf(e.getMessage())).find()) {
+        throw new ToolException(
+            failure + "Its variables and arguments together exceed the system's limit. Pass fewer");
+      }
+      root.output().progress(failure + "Check its name and permissions");
+      return NOT_STARTED;
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package io.novakms.cli.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.caller.CallException;
+import io.novakms.caller.ClusterCaller;
+import io.novakms.cli.CommandException;
+import io.novakms.cli.ExitCode;
+import io.novakms.cli.Output;
+import io.novakms.crypto.Aes256Gcm;
+import io.novakms.crypto.ClientCiphertexts;
+import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.Reason;
+import io.novakms.model.SecretName;
+import io.novakms.policy.Policy;
+import io.novakms.tool.ToolException;
+import java.net.URLEncoder;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Reads an app's secrets as one of its instances. Not thread-safe. */
+final class SecretReader {
+  private final ClusterCaller nodes;
+  private final Optional<Policy> policy;
+  private final Output output;
+  private boolean isInGrace;
+
+  /** Creates a reader of the secrets that were set with {@code policy}, or without any. */
+  SecretReader(ClusterCaller nodes, Optional<Policy> policy, Output output) {
+    this.nodes = nodes;
+    this.policy = policy;
+    this.output = output;
+  }
+
+  /**
+   * Returns a secret's plaintext; empty if a node has proved that it is not set.
+   *
+   * @throws CallException if the value is unknown, or this instance may not read it
+   * @throws ToolException if the secret was not set with this reader's policy
+   */
+  Optional<byte[]> read(SecretName name) {
+    JsonNode found;
+    try {
+      found = current(name);
+    } catch (CallException e) {
+      if (ExitCode.of(e) == ExitCode.NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+    byte[] stored = Base64.getDecoder().decode(found.required("value").asText());
+    return Optional.of(plaintext(name, stored));
+  }
+
+  /** A program keeps its variables for life, so one node's copy, which may lag, is not enough. */
+  private JsonNode current(SecretName name) {
+    String route = "/kms/data?key=" + URLEncoder.encode(name.key(), UTF_8);
+    if (!isInGrace) {
+      try {
+        return nodes.call("GET", route + "&consistent=true", Optional.empty());
+      } catch (CallException e) {
+        // Only the node's seal counts, or a front could choose which copy is read.
+        if (!e.sealed().path("reason").asText().equals(Reason.CHAIN_UNREACHABLE.code())) {
+          throw e;
+        }
+        isInGrace = true;
+        output.progress("Warning: the nodes can't read the chain. Using one node's stored values.");
+      }
+    }
+    return nodes.call("GET", route, Optional.empty());
+  }
+
+  private byte[] plaintext(SecretName name, byte[] stored) {
+    OptionalInt generation = ClientCiphertexts.generationOf(stored);
+    if (policy.isEmpty()) {
+      if (generation.isPresent()) {
+        throw new ToolException(
+            "The secret " + name + " was set with a policy. Name that policy with --policy FILE");
+      }
+      return stored;
+    }
+    byte[] rootKey = rootKey(generation.orElseThrow(() -> otherPolicy(name)));
+    try {
+      return new ClientCiphertexts(CryptoProviders.available())
+          .decrypt(rootKey, stored, name.key().getBytes(UTF_8))
+          .orElseThrow(() -> otherPolicy(name));
+    } finally {
+      Arrays.fill(rootKey, (byte) 0);
+    }
+  }
+
+  private byte[] rootKey(int generation) {
+    Policy readers = policy.orElseThrow();
+    ObjectNode body = Output.object().put("path", ClientCiphertexts.PATH);
+    body.put("length", Aes256Gcm.KEY_BYTES).put("generation", generation);
+    body.set("policy", readers.json());
+    JsonNode derived = nodes.call("POST", "/kms/derive", Optional.of(body));
+    if (!derived.path("policy_hash").asText().equals(readers.hash().toString())) {
+      throw new CommandException(
+          ExitCode.REFUSED, "A node ignored the policy and used another key. Upgrade the nodes");
+    }
+    return Base64.getDecoder().decode(derived.required("key").asText());
+  }
+
+  private static ToolException otherPolicy(SecretName name) {
+    return new ToolException(
+        "The secret "
+            + name
+            + " was not set with this policy, or was changed since. Set it with 'nova-kms secret"
+            + " set --policy'");
+  }
+}
