@@ -2182,6 +2182,10 @@ components:
         - vitals
       properties:
         now: {description: When this was said, type: string, format: date-time}
+        findings:
+          description: What needs attention at this node and in its cluster, critical findings first
+          type: array
+          items: {$ref: "#/components/schemas/Finding"}
         problems:
           description: "`url_problem` and `data_problem` of `/status`, if there are any"
           type: array
@@ -4679,6 +4683,19 @@ components:
           description: Members that take no part in conditional writes
         bound: {$ref: "#/components/schemas/BoundAnswer", description: What the message belongs to.}
         holder: {$ref: "#/components/schemas/Holder", description: The responder's proof.}
+    Finding:
+      description: Something that needs an operator's attention. Its texts are for people.
+      type: object
+      required: [code, severity, summary, consequence, next_step]
+      properties:
+        code: {description: The kind of finding. Later releases may add kinds, type: string}
+        severity:
+          description: Whether requests fail or data is missing now, or that may happen later
+          type: string
+          enum: [critical, warning]
+        summary: {description: What is wrong, type: string}
+        consequence: {description: What fails or will fail, type: string}
+        next_step: {description: What the operator should do, type: string}
     StatusResponse:
       description: >-
         `GET /status` (protocol, section 6). What is not known is null. Times are ISO 8601 in UTC.
@@ -4915,6 +4932,10 @@ components:
         url_problem:
           description: Why the registered URL does not lead to this process, if that is known
           type: [string, "null"]
+        findings:
+          description: What needs attention at this node, critical findings first
+          type: array
+          items: {$ref: "#/components/schemas/Finding"}
         data_problem:
           description: What to do, while the data of a lost journal is missing
           type: [string, "null"]

@@ -4,6 +4,7 @@ import { $, attr, text } from './dom.js';
 import { ago, span } from './format.js';
 import { renderCluster, renderClusterClock } from './cluster.js';
 import { renderFacts, renderFactsClock } from './facts.js';
+import { renderFindings } from './findings.js';
 import { renderGate, renderGateClock } from './gate.js';
 import { renderPicture } from './picture.js';
 import { Poller } from './poller.js';
@@ -25,6 +26,7 @@ function take(answer) {
   state = { ...answer, saidAt: Date.parse(answer.now), seenAt: Date.now(), gotAt: now };
   lost = null;
   renderGate(state, false);
+  renderFindings(state);
   renderVitals(state);
   renderFacts(state);
   renderTicks(state);

@@ -4,22 +4,22 @@ import { $, attr, show, text } from './dom.js';
 import { ago, count, some, span } from './format.js';
 
 const DAY = 24 * 60 * 60 * 1000;
-const RENEW_WITHIN = 7 * DAY;
 const WEI_PER_ETHER = 1e18;
 const HIDDEN = 'an enclave shows this only to addresses that may read its metrics';
 
 /**
  * Shows the first row of cards, and marks a development node.
  *
- * @param {{now: string, vitals: object, problems?: string[]}} state the node's latest answer
+ * @param {{now: string, vitals: object, findings?: {code: string}[]}} state the node's latest answer
  */
-export function renderVitals({ now, vitals, problems = [] }) {
-  text($('problems'), problems.map((problem) => `${problem[0].toUpperCase()}${problem.slice(1)}.`).join(' '));
-  show($('problems'), problems.length > 0);
+export function renderVitals({ now, vitals, findings = [] }) {
   show($('development'), vitals.development);
   card('requests', requests(vitals.requests));
   card('backup', backup(vitals.backup, Date.parse(now)));
-  card('certificate', certificate(vitals.certificate, Date.parse(now)));
+  card('certificate', {
+    ...certificate(vitals.certificate, Date.parse(now)),
+    isUrgent: findings.some(({ code }) => code.startsWith('certificate_')),
+  });
   card('wallet', wallet(vitals.balance_wei));
 }
 
@@ -54,14 +54,13 @@ function backup(last, now) {
 }
 
 /** @returns {Card} */
-function certificate({ expires_at: expiry, problem, reload_failed: reloadFailed }, now) {
+function certificate({ expires_at: expiry, problem }, now) {
   if (expiry === null) return { value: 'Not known', note: 'this node sees no TLS certificate; a front may hold it' };
   const left = Date.parse(expiry) - now;
   const value = problem === 'certificate_not_yet_valid' ? 'Not valid yet'
     : left <= 0 ? 'Expired'
     : `${left < 2 * DAY ? span(left) : some(Math.floor(left / DAY), 'day')} left`;
-  const advice = reloadFailed ? '; the new key store or KMS_CA_FILE could not be loaded' : left < RENEW_WITHIN ? '; renew it' : '';
-  return { value, note: `valid until ${expiry.slice(0, 10)}${advice}`, isUrgent: problem !== null || advice !== '' };
+  return { value, note: `valid until ${expiry.slice(0, 10)}` };
 }
 
 /** @returns {Card} */

@@ -17,8 +17,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
-/** A real node in this process that is the only member of a cluster on a real EVM. */
+/** A real node in this process that is a member of a cluster on a real EVM. */
 public final class NodeOnAnvil implements AutoCloseable {
   private static final CryptoProviders CRYPTO = CryptoProviders.available();
 
@@ -29,6 +30,12 @@ public final class NodeOnAnvil implements AutoCloseable {
 
   /** Starts and registers the node, and waits until it serves. */
   public NodeOnAnvil(DevChain chain, Path scratch) throws IOException, InterruptedException {
+    this(chain, scratch, settings -> {});
+  }
+
+  /** As above, with the settings that {@code change} leaves. It joins any earlier members. */
+  public NodeOnAnvil(DevChain chain, Path scratch, Consumer<Map<String, String>> change)
+      throws IOException, InterruptedException {
     this.chain = chain;
     Map<String, String> settings = new HashMap<>(clusterSettings());
     settings.put("IN_ENCLAVE", "false");
@@ -38,6 +45,7 @@ public final class NodeOnAnvil implements AutoCloseable {
     settings.put("NONCE_RATE_LIMIT_PER_MINUTE", "100000");
     // Tests move the chain's time ahead of the node's clock.
     settings.put("MAX_CLOCK_SKEW_MS", "3600000");
+    change.accept(settings);
     TeeKeys keys = TeeKeys.generate(CRYPTO);
     this.node = new DevNode(settings, keys, ListenAddress.LOOPBACK, 0, scratch);
     this.address =

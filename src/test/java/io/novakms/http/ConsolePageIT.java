@@ -3,6 +3,7 @@ package io.novakms.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.novakms.node.Finding;
 import io.novakms.testing.Browser;
 import java.io.IOException;
 import java.time.Duration;
@@ -146,14 +147,44 @@ class ConsolePageIT {
     console.lastNodeIsUnreachable = true;
     console.certificateLeft = Duration.ofDays(-1);
     console.isDevelopment = true;
+    console.ownFindings =
+        List.of(
+            new Finding(
+                "certificate_expired",
+                Finding.Severity.CRITICAL,
+                "Expired.",
+                "Apps fail.",
+                "Renew it."));
 
     visit("Open");
 
     assertThat(browser.text("[data-urgent] #requests-note")).startsWith("12 failed");
     assertThat(browser.text("[data-urgent] #certificate-value")).isEqualTo("Expired");
+    assertThat(browser.text("#findings"))
+        .containsSubsequence("Critical", "Expired.", "Apps fail.", "Renew it.", "Warning");
     assertThat(browser.text("#development")).startsWith("Development node.");
     assertThat(browser.faults()).isEmpty();
     browser.screenshot("urgent");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1280, 720", "360, 740"})
+  void failedMemberIsOnTheFirstScreenUntilItIsBack(int width, int height) {
+    browser.resize(width, height);
+    console.lastNodeIsUnreachable = true;
+
+    visit("Open");
+
+    assertThat(browser.text("#attention"))
+        .containsSubsequence(
+            "localhost:20002 can't be reached", "One more failure stops writes", "Start the node");
+    Object bottom =
+        browser.run("return document.getElementById('attention').getBoundingClientRect().bottom");
+    assertThat(((Number) bottom).intValue()).isLessThan(height);
+    browser.screenshot("attention-" + width);
+
+    console.lastNodeIsUnreachable = false;
+    await().atMost(SOON).until(() -> browser.text("#attention").isEmpty());
   }
 
   @Test
@@ -308,6 +339,7 @@ class ConsolePageIT {
     visit("Closed");
 
     assertThat(browser.text("#reason-seen")).startsWith(ScriptedConsole.HOSTILE).hasSize(301);
+    assertThat(browser.text("#findings")).contains(ScriptedConsole.HOSTILE);
     assertThat(browser.count("#main img, #main b, #main script")).isZero();
     assertThat(browser.run("return document.title")).asString().doesNotStartWith("hacked");
     browser.assertQuiet(console.page());

@@ -222,6 +222,7 @@ class ConsoleRouteTest extends ServedNode {
             "secrets",
             "batches",
             "cluster",
+            "findings",
             "problems",
             "vitals");
     assertThat(state.at("/gate/open").booleanValue()).isFalse();

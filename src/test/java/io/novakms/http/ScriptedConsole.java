@@ -8,6 +8,9 @@ import io.novakms.http.api.Facts;
 import io.novakms.http.console.ConsoleFiles;
 import io.novakms.http.console.ConsoleResource;
 import io.novakms.http.message.Json;
+import io.novakms.node.ClusterFindings;
+import io.novakms.node.ClusterFindings.Member;
+import io.novakms.node.Finding;
 import io.novakms.testing.LocalServer;
 import io.novakms.testing.Members;
 import java.io.IOException;
@@ -79,6 +82,7 @@ final class ScriptedConsole implements AutoCloseable {
   volatile long tick = 100;
   volatile int status = 200;
   volatile boolean isDevelopment;
+  volatile List<Finding> ownFindings = List.of();
   volatile boolean showsTraffic = true;
   volatile Duration certificateLeft = Duration.ofDays(61).plusHours(1);
 
@@ -166,10 +170,24 @@ final class ScriptedConsole implements AutoCloseable {
           .put("since", now.toString());
     }
     state.set("replication", replication());
+    state.putArray("findings").addAll(findings().stream().map(Finding::json).toList());
     state.set("vitals", vitals(now));
     state.withObject("/cluster").put("total", nodes);
     IntStream.range(0, nodes).forEach(i -> state.withArray("/cluster/members").add(member(i, now)));
     return state;
+  }
+
+  private List<Finding> findings() {
+    List<Member> members = new ArrayList<>();
+    for (int i = 0; i < nodes; i++) {
+      members.add(
+          lastNodeIsUnreachable && i == nodes - 1
+              ? Member.silent(url(i), true)
+              : Member.answering(url(i), open || i > 0, false, reason));
+    }
+    List<Finding> all = new ArrayList<>(ownFindings);
+    all.addAll(ClusterFindings.of(members));
+    return all;
   }
 
   private JsonNode vitals(Instant now) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description =
-        "Show every member, and the registry records that should be removed. Succeeds if all"
+        "Show every member, what needs attention, and the records to remove. Succeeds if all"
             + " members serve and reach each other, a majority has caught up, and they and this"
             + " command can read the chain.",
     footer = {
@@ -56,8 +56,15 @@ final class ClusterStatusCommand extends Subcommand {
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       check = lastCheck(nodes, wait);
     }
-    ObjectNode json = json(check);
-    output().result(json, () -> print(json));
+    FindingsReport findings = new FindingsReport(check);
+    ObjectNode json = json(check).set("findings", findings.json());
+    output()
+        .result(
+            json,
+            () -> {
+              print(json, check.view());
+              findings.print(output());
+            });
     return NodeSubcommand.okIf(
         waitSeconds == null ? check.isHealthy() : check.obstacles().isEmpty());
   }
@@ -130,13 +137,7 @@ final class ClusterStatusCommand extends Subcommand {
     return member.at("/rotation/state").asText().equals("prepared");
   }
 
-  /** Explains why requests can fail although enough members serve. */
-  private void printWaits(JsonNode members) {
-    if (members.valueStream().anyMatch(member -> !member.path("caught_up").asBoolean(true))) {
-      output()
-          .line(
-              "Consistent reads, conditional writes and budgets need a majority that has caught up.");
-    }
+  private void printConsents(JsonNode members) {
     for (JsonNode member : members) {
       if (member.hasNonNull("consent_command")) {
         output()
@@ -161,7 +162,7 @@ final class ClusterStatusCommand extends Subcommand {
     }
   }
 
-  private void print(JsonNode json) {
+  private void print(JsonNode json, ClusterView view) {
     JsonNode members = json.path("members");
     List<List<String>> rows = new ArrayList<>();
     rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
@@ -178,13 +179,13 @@ final class ClusterStatusCommand extends Subcommand {
       output().line("Nodes in grace can't read the chain and refuse writes. Do not restart them.");
     }
     output().line("Who can obtain the master secret: " + json.path("secret_access").asText() + ".");
-    for (JsonNode member : members) {
-      if (member.hasNonNull("problem")) {
-        output().line(member.path("url").asText() + ": " + member.path("problem").asText());
+    for (MemberReport member : view.members()) {
+      if (member.findings().isMissingNode()) {
+        member.trouble().ifPresent(trouble -> output().line(member.url() + ": " + trouble));
       }
     }
     printBrokenLinks(json.path("broken_links"));
-    printWaits(members);
+    printConsents(members);
     if (members.valueStream().anyMatch(ClusterStatusCommand::isPrepared)) {
       output().line("A rotation is prepared. See 'nova-kms rotate status'.");
     }

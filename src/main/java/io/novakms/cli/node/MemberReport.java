@@ -147,6 +147,11 @@ record MemberReport(Wallet wallet, String url, JsonNode status, String problem) 
         .filter(text -> !text.isEmpty());
   }
 
+  /** Returns the node's findings about itself; missing if it is silent or older than 1.5.0. */
+  JsonNode findings() {
+    return isRunning() ? status.at("/node/findings") : MissingNode.getInstance();
+  }
+
   private String reported(String field) {
     return isRunning() ? status.path("node").path(field).asText("") : "";
   }

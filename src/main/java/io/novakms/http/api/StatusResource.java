@@ -7,7 +7,10 @@ import io.novakms.config.KmsConfig;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.diagnostics.LogOutput;
 import io.novakms.http.guard.PubliclyLimited;
+import io.novakms.node.Finding;
+import io.novakms.node.NodeFindings;
 import io.novakms.node.NodeObserver;
+import io.novakms.node.NodeSnapshot;
 import io.novakms.peer.ProcessProbe;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -56,12 +59,14 @@ public class StatusResource {
         new Facts()
             .with("audit", log(audit.status()))
             .with("general", log(LogContext.output().status()));
-    JsonNode status =
-        StatusResponse.of(observer.snapshot(), config.chain()).with("log", logs).json();
+    NodeSnapshot now = observer.snapshot();
+    JsonNode status = StatusResponse.of(now, config.chain()).with("log", logs).json();
     status
         .withObjectProperty("node")
         .put("url_problem", observer.urlProblem().orElse(null))
-        .put("data_problem", observer.dataProblem().orElse(null));
+        .put("data_problem", observer.dataProblem().orElse(null))
+        .putArray("findings")
+        .addAll(NodeFindings.of(observer, now, config).stream().map(Finding::json).toList());
     return status;
   }
 

@@ -49,10 +49,14 @@ public final class ConsoleCluster {
         .with("unusable", firstReasons(known.unusable()));
   }
 
-  private static List<Facts> members(NodeSnapshot now, KmsConfig config) {
+  /** Returns the other members, without the probes that are too old to be believed. */
+  static List<PeerSnapshot> currentPeers(NodeSnapshot now, KmsConfig config) {
     Instant oldest = now.takenAt().minus(config.peers().cacheTtl()).minus(config.tick().lease());
-    List<PeerSnapshot> peers =
-        shown(now.cluster().peers().stream().map(peer -> unlessStale(peer, oldest)).toList());
+    return now.cluster().peers().stream().map(peer -> unlessStale(peer, oldest)).toList();
+  }
+
+  private static List<Facts> members(NodeSnapshot now, KmsConfig config) {
+    List<PeerSnapshot> peers = shown(currentPeers(now, config));
     Map<Wallet, Integer> places = new HashMap<>();
     now.identity().ifPresent(self -> places.put(self.wallet(), 0));
     for (int i = 0; i < peers.size(); i++) {

@@ -38,6 +38,7 @@ public final class ConsoleFiles {
           Map.entry("poller.js", SCRIPT),
           Map.entry("reasons.js", SCRIPT),
           Map.entry("ticks.js", SCRIPT),
+          Map.entry("findings.js", SCRIPT),
           Map.entry("vitals.js", SCRIPT),
           Map.entry("icon-open.svg", PICTURE),
           Map.entry("icon-closed.svg", PICTURE),

@@ -11,6 +11,7 @@ import io.novakms.http.message.Etags;
 import io.novakms.metrics.NodeMetrics;
 import io.novakms.metrics.RecentRequests.Totals;
 import io.novakms.node.NodeObserver;
+import io.novakms.node.NodeSnapshot;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.ServletContext;
@@ -112,7 +113,9 @@ public class ConsoleResource {
   public JsonNode stateOf(boolean showsTraffic) {
     Optional<Totals> requests =
         showsTraffic ? Optional.of(metrics.requests().recent()) : Optional.empty();
-    return ConsoleResponse.of(observer.snapshot(), config, metrics)
+    NodeSnapshot now = observer.snapshot();
+    return ConsoleResponse.of(now, config, metrics)
+        .with("findings", ConsoleFindings.of(observer, now, config))
         .with(
             "problems",
             Stream.concat(observer.urlProblem().stream(), observer.dataProblem().stream()).toList())

@@ -2,13 +2,18 @@ package io.novakms.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.cli.Output;
+import io.novakms.node.Finding;
 import io.novakms.testing.Members;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterCheckTest {
   private final List<MemberReport> members =
@@ -23,6 +28,7 @@ class ClusterCheckTest {
     node(2).put("vouches", false);
 
     assertThat(check.isHealthy()).isFalse();
+    assertThat(findings().findValuesAsText("code")).containsExactly("not_caught_up");
   }
 
   @Test
@@ -31,6 +37,7 @@ class ClusterCheckTest {
 
     assertThat(check.isHealthy()).isTrue();
     assertThat(check.obstacles()).containsExactly("https://node-2 has not caught up");
+    assertThat(findings()).isEmpty();
   }
 
   @Test
@@ -63,6 +70,60 @@ class ClusterCheckTest {
 
     assertThat(check.isHealthy()).isFalse();
     assertThat(check.obstacles()).containsExactly("the registry lists no member");
+  }
+
+  @Test
+  void findingOfSeveralMembersIsListedOnceAfterCriticalOnesAndFailsNoCheck() {
+    Finding shared = new Finding("shared", Finding.Severity.WARNING, "A.", "B.", "C.");
+    Finding urgent = new Finding("urgent", Finding.Severity.CRITICAL, "D.", "E.", "F.");
+    node(0).putArray("findings").add(shared.json());
+    node(2).putArray("findings").add(shared.json()).add(urgent.json());
+
+    assertThat(findings()).map(Finding::parse).containsExactly(urgent, shared);
+    assertThat(findings().at("/1/nodes"))
+        .map(JsonNode::asText)
+        .containsExactly("https://node-0", "https://node-2");
+    assertThat(check.isHealthy()).isTrue();
+  }
+
+  @Test
+  void memberThatOnlyTheCommandMissesIsUnknownAndNotDown() {
+    members.set(2, MemberReport.silent(Members.wallet(3), "https://node-2", "no route"));
+
+    assertThat(findings().findValuesAsText("code")).containsExactly("members_unknown");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, 1, members_down, One more failure stops writes.",
+    "5, 1, members_down, 2 more failures stop writes.",
+    "4, 2, no_majority, 'Writes fail, because they need 3 of 4 members.'",
+    "3, 3, no_majority, No member serves apps.",
+    "99, 49, members_down, One more failure stops writes."
+  })
+  void saysHowManyMoreFailuresStopWrites(int size, int closed, String code, String consequence) {
+    IntStream.range(members.size(), size).forEach(i -> members.add(serving(i)));
+    IntStream.range(0, closed)
+        .forEach(i -> node(i).put("service_available", false).put("reason", "starting"));
+
+    assertThat(findings().findValuesAsText("code")).containsExactly(code);
+    assertThat(findings().at("/0/consequence").asText()).isEqualTo(consequence);
+    assertThat(findings().at("/0/summary").asText())
+        .startsWith("https://node-0 is closed (starting)")
+        .hasSizeLessThan(250);
+  }
+
+  @Test
+  void drainedMembersCountInTheMajorityUntilTheyStop() {
+    node(1).put("service_available", false).put("reason", "drained");
+    node(2).put("service_available", false).put("reason", "drained");
+
+    assertThat(findings().findValuesAsText("code")).containsExactly("members_down");
+    assertThat(findings().at("/0/consequence").asText()).contains("Once they stop: Writes fail");
+  }
+
+  private JsonNode findings() {
+    return new FindingsReport(check).json();
   }
 
   private ObjectNode node(int index) {

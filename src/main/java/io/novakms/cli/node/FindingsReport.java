@@ -1,0 +1,81 @@
+package io.novakms.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.cli.Output;
+import io.novakms.node.ClusterFindings;
+import io.novakms.node.ClusterFindings.Member;
+import io.novakms.node.Finding;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The findings of {@code cluster status}. One that several members report is listed once. */
+final class FindingsReport {
+  private final ClusterView view;
+
+  /** The URLs of the members that report each finding; none if it is about the whole cluster. */
+  private final Map<Finding, List<String>> reporters = new LinkedHashMap<>();
+
+  FindingsReport(ClusterCheck check) {
+    this.view = check.view();
+    // A majority can't be counted among members that may have changed.
+    if (check.staleSince().isEmpty()) {
+      ClusterFindings.of(view.members().stream().map(this::seen).toList())
+          .forEach(finding -> reporters.put(finding, new ArrayList<>()));
+    }
+    for (MemberReport member : view.members()) {
+      for (JsonNode finding : member.findings()) {
+        reporters
+            .computeIfAbsent(Finding.parse(finding), any -> new ArrayList<>())
+            .add(member.url());
+      }
+    }
+  }
+
+  ArrayNode json() {
+    ArrayNode all = Output.object().arrayNode();
+    for (Finding finding : sorted()) {
+      ObjectNode json = finding.json();
+      reporters.get(finding).forEach(json.putArray("nodes")::add);
+      all.add(json);
+    }
+    return all;
+  }
+
+  void print(Output output) {
+    for (Finding finding : sorted()) {
+      output.line("");
+      output.line(finding.severity() + ": " + finding.summary());
+      if (!reporters.get(finding).isEmpty()) {
+        output.line("  At: " + String.join(", ", reporters.get(finding)));
+      }
+      output.line("  Consequence: " + finding.consequence());
+      output.line("  Next step: " + finding.nextStep());
+    }
+    List<String> older =
+        view.members().stream()
+            .filter(member -> member.isRunning() && member.findings().isMissingNode())
+            .map(MemberReport::url)
+            .toList();
+    if (!older.isEmpty()) {
+      output.line("");
+      output.line(
+          "Nodes before release 1.5.0 do not report on their custodians, store and certificate: "
+              + String.join(", ", older));
+    }
+  }
+
+  private List<Finding> sorted() {
+    return reporters.keySet().stream().sorted(Finding.BY_URGENCY).toList();
+  }
+
+  private Member seen(MemberReport member) {
+    String reason = member.status().at("/node/reason").asText("unknown");
+    return member.isRunning()
+        ? Member.answering(member.url(), member.serves(), member.isCatchingUp(), reason)
+        : Member.silent(member.url(), view.isDown(member));
+  }
+}

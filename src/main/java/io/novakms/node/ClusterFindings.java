@@ -1,0 +1,147 @@
+package io.novakms.node;
+
+import io.novakms.model.Majority;
+import io.novakms.model.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Finds what the members' states mean for the cluster. A node supplies the states from its probes,
+ * and the command from its own requests.
+ */
+public final class ClusterFindings {
+  private static final int MAX_NAMED = 5;
+
+  private final List<Member> members;
+  private final int needed;
+
+  /** What an observer knows about a member. */
+  public enum State {
+    /** It serves, and does not say that it lacks data. */
+    SERVING,
+    /** It serves, but may still lack acknowledged writes. */
+    CATCHING_UP,
+    /** It says that its gate is closed. */
+    CLOSED,
+    /** It is known not to answer. */
+    DOWN,
+    /** It may or may not serve. */
+    UNKNOWN
+  }
+
+  /**
+   * A member as one observer sees it.
+   *
+   * @param name its URL, or else its wallet
+   * @param reason the code of the reason if it is closed
+   */
+  public record Member(String name, State state, String reason) {
+    /** Describes a member by its own status. */
+    public static Member answering(
+        String name, boolean serves, boolean isCatchingUp, String reason) {
+      State ifOpen = isCatchingUp ? State.CATCHING_UP : State.SERVING;
+      return new Member(name, serves ? ifOpen : State.CLOSED, reason);
+    }
+
+    /** Describes a member that gave no status. */
+    public static Member silent(String name, boolean isKnownDown) {
+      return new Member(name, isKnownDown ? State.DOWN : State.UNKNOWN, "");
+    }
+
+    private String fault() {
+      return name + (state == State.CLOSED ? " is closed (" + reason + ")" : " can't be reached");
+    }
+  }
+
+  private ClusterFindings(List<Member> members) {
+    this.members = members;
+    this.needed = new Majority(members.size()).size();
+  }
+
+  /** Returns the findings about a cluster of exactly these members. */
+  public static List<Finding> of(List<Member> members) {
+    return members.isEmpty() ? List.of() : new ClusterFindings(members).all();
+  }
+
+  private List<Finding> all() {
+    List<Finding> found = new ArrayList<>();
+    List<Member> failed = in(State.CLOSED, State.DOWN);
+    List<Member> unknown = in(State.UNKNOWN);
+    List<Member> behind = in(State.CATCHING_UP);
+    int spare = members.size() - failed.size() - needed;
+    if (!failed.isEmpty()) {
+      found.add(failed(failed, spare));
+    }
+    if (!unknown.isEmpty()) {
+      found.add(
+          Finding.warning(
+              "members_unknown",
+              "There is no current status of " + list(unknown, Member::name) + ".",
+              "In the worst case: " + margin(spare - unknown.size()),
+              "Check again in a minute. If this stays, check the node, its certificate and the"
+                  + " network from here."));
+    }
+    if (spare >= 0 && behind.size() > spare) {
+      found.add(
+          Finding.critical(
+              "not_caught_up",
+              "Too few members have caught up. Still waiting: " + list(behind, Member::name) + ".",
+              "Consistent reads, conditional writes and budgets need a majority that has caught up.",
+              "Start every member, and restart none. If this stays, see docs/guide/recover.md."));
+    }
+    return found;
+  }
+
+  private Finding failed(List<Member> failed, int spare) {
+    List<String> steps = new ArrayList<>();
+    if (!in(State.DOWN).isEmpty()) {
+      // Removing a majority can lose writes, so that needs the runbook.
+      String ifGone =
+          spare < 0
+              ? "see 'Most nodes are lost' in docs/guide/recover.md."
+              : "remove its record with 'nova-kms registry remove'.";
+      steps.add("Start the node, or repair the network. If it is gone for good, " + ifGone);
+    }
+    if (!in(State.CLOSED).isEmpty()) {
+      steps.add("A closed node's page and docs/reference/errors.md say what to do for its reason.");
+    }
+    if (spare <= 0) {
+      steps.add("Until then, restart no other node.");
+    }
+    String summary = list(failed, Member::fault) + ".";
+    String nextStep = String.join(" ", steps);
+    if (failed.size() == members.size()) {
+      return Finding.critical("no_majority", summary, "No member serves apps.", nextStep);
+    }
+    long drained =
+        failed.stream().filter(one -> one.reason().equals(Reason.DRAINED.code())).count();
+    if (spare + drained < 0) {
+      return Finding.critical("no_majority", summary, margin(spare), nextStep);
+    }
+    String condition = drained == 0 ? "" : "Drained nodes still store writes. Once they stop: ";
+    return Finding.warning("members_down", summary, condition + margin(spare), nextStep);
+  }
+
+  private String margin(int spare) {
+    if (spare < 0) {
+      return "Writes fail, because they need " + needed + " of " + members.size() + " members.";
+    }
+    return spare == 0
+        ? "One more failure stops writes."
+        : spare + 1 + " more failures stop writes.";
+  }
+
+  private List<Member> in(State... states) {
+    Set<State> wanted = Set.of(states);
+    return members.stream().filter(member -> wanted.contains(member.state())).toList();
+  }
+
+  private static String list(List<Member> some, Function<Member, String> text) {
+    String named =
+        some.stream().map(text).sorted().limit(MAX_NAMED).collect(Collectors.joining(", "));
+    return some.size() > MAX_NAMED ? named + ", and " + (some.size() - MAX_NAMED) + " more" : named;
+  }
+}

@@ -1,0 +1,162 @@
+package io.novakms.node;
+
+import io.novakms.config.KmsConfig;
+import io.novakms.journal.JournalStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds what needs attention at this node. The thresholds are those of the shipped alerts. */
+public final class NodeFindings {
+  private static final Duration RENEW_WITHIN = Duration.ofDays(7);
+  private static final int NEARLY_FULL_PERCENT = 90;
+  private static final int PERCENT = 100;
+  private static final String RENEW = "See 'Renew a certificate' in docs/guide/deploy.md.";
+
+  private static final Finding NO_CUSTODIANS =
+      Finding.warning(
+          "no_custodians",
+          "There are no custodians.",
+          "Once the nodes are lost, backups can't be read and every key is gone, unless you have"
+              + " another copy of the master secret.",
+          "Name custodians in KMS_CUSTODIANS on every node. See docs/guide/custody.md.");
+
+  private static final Finding SECRET_REPLACED =
+      Finding.critical(
+          "secret_replaced",
+          "An unrelated master secret has replaced the one that the node served.",
+          "Every key has changed, and earlier values read as absent.",
+          "If you did not intend this, do not restart the node. See 'An unrelated secret is on the"
+              + " chain' in docs/guide/recover.md.");
+
+  private static final Finding NOT_LOADED =
+      Finding.warning(
+          "certificate_not_loaded",
+          "A changed key store or KMS_CA_FILE could not be loaded.",
+          "The node keeps its current certificates, but would fail after a restart.",
+          "Repair the file. The node's log says what is wrong with it.");
+
+  private NodeFindings() {}
+
+  /** Returns the findings at the time of {@code now}, critical ones first. Reads only memory. */
+  public static List<Finding> of(NodeObserver node, NodeSnapshot now, KmsConfig config) {
+    boolean needsCustodians =
+        config.secret().custody().custodians().isEmpty() && !node.vitals().isDevelopment();
+    return Stream.of(
+            node.dataProblem().map(NodeFindings::lostJournal),
+            when(now.standing().replaced().isPresent(), SECRET_REPLACED),
+            journal(now.journal()),
+            writes(now),
+            node.urlProblem().map(NodeFindings::wrongUrl),
+            certificate(node.certificates(), now.takenAt()),
+            when(node.certificates().reloadFailed(), NOT_LOADED),
+            store(now.store()),
+            when(needsCustodians, NO_CUSTODIANS))
+        .flatMap(Optional::stream)
+        .sorted(Finding.BY_URGENCY)
+        .toList();
+  }
+
+  private static Finding lostJournal(String problem) {
+    return explained(
+        "journal_lost",
+        problem,
+        "Until the data is back, apps get 503 for values that the node lacks.");
+  }
+
+  private static Finding wrongUrl(String problem) {
+    return explained("url_problem", problem, "Apps and members may not reach this process.");
+  }
+
+  /** Splits a problem whose first sentence says what is wrong, and whose rest says what to do. */
+  private static Finding explained(String code, String problem, String consequence) {
+    String[] parts = problem.split("\\. ", 2);
+    String nextStep = parts.length > 1 ? sentence(parts[1]) : "Read the node's log.";
+    return Finding.critical(code, sentence(parts[0]), consequence, nextStep);
+  }
+
+  private static Optional<Finding> journal(JournalSnapshot journal) {
+    return journal
+        .journal()
+        .filter(any -> !journal.takesRecords() && journal.state() != JournalSnapshot.State.NOT_OPEN)
+        .flatMap(JournalStatus::problem)
+        .map(
+            problem ->
+                Finding.critical(
+                    "journal_not_writing",
+                    "The journal can't be written.",
+                    "The node refuses writes, and does not count in their majority.",
+                    sentence(problem)));
+  }
+
+  /** Explains why writes fail although a majority of the members answers. */
+  private static Optional<Finding> writes(NodeSnapshot now) {
+    MajoritySnapshot majority = now.majority();
+    return when(
+        now.gate().isOpen()
+            && now.isOperator()
+            && majority.reachable() >= majority.needed()
+            && !majority.allows(now.replication().concern()),
+        Finding.critical(
+            "writes_blocked",
+            majority.isAvailable()
+                ? "KMS_WRITE_CONCERN requires more members than the node reaches."
+                : "A change of the members has not finished.",
+            "Writes at the node fail.",
+            "Start the missing members. See 'Why an open node refuses writes' in"
+                + " docs/reference/errors.md."));
+  }
+
+  private static Optional<Finding> certificate(CertificateStatus status, Instant now) {
+    String refused = "Apps and members refuse to connect to the node.";
+    if (status.problem().filter("certificate_not_yet_valid"::equals).isPresent()) {
+      return Optional.of(
+          Finding.critical(
+              "certificate_not_yet_valid",
+              "The TLS certificate is not valid yet.",
+              refused,
+              "Check the node's clock, or put the former certificate back."));
+    }
+    return status
+        .expiry()
+        .filter(now.plus(RENEW_WITHIN)::isAfter)
+        .map(expiry -> expiry.truncatedTo(ChronoUnit.SECONDS))
+        .map(
+            expiry ->
+                expiry.isAfter(now)
+                    ? Finding.warning(
+                        "certificate_expiring",
+                        "The TLS certificate expires at " + expiry + ".",
+                        "Apps and members will then refuse to connect to the node.",
+                        "Renew it. " + RENEW)
+                    : Finding.critical(
+                        "certificate_expired",
+                        "The TLS certificate expired at " + expiry + ".",
+                        refused,
+                        "Renew it. " + RENEW));
+  }
+
+  private static Optional<Finding> store(StoreSnapshot store) {
+    long percent =
+        PERCENT * (store.bytes() - store.historyBytes() + store.formerBytes()) / store.mostBytes();
+    return when(
+        percent >= NEARLY_FULL_PERCENT,
+        Finding.warning(
+            "store_nearly_full",
+            "The store is " + percent + "% full.",
+            "At the limit, the node refuses the writes of every app with 507.",
+            "Raise KMS_MAX_STORE_BYTES and -Xmx on one node at a time, or delete data. 'nova-kms"
+                + " node apps' shows what each app uses."));
+  }
+
+  private static Optional<Finding> when(boolean holds, Finding finding) {
+    return holds ? Optional.of(finding) : Optional.empty();
+  }
+
+  private static String sentence(String text) {
+    return Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
+  }
+}

@@ -1,0 +1,63 @@
+package io.novakms.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.node.CertificateStatus;
+import io.novakms.testing.TestCustodians;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node's findings about itself, which {@code /status} and its page must both have. */
+class FindingsRouteTest extends ServedNode {
+  @Test
+  void nodeWithoutCustodiansWarnsThatBackupsWillBeUnreadable() {
+    assertThat(findings().findValuesAsText("code")).containsExactly("no_custodians");
+    assertThat(findings().at("/0/consequence").asText())
+        .startsWith("Once the nodes are lost, backups can't be read");
+  }
+
+  @Test
+  void nodeWithCustodiansHasNoFinding() {
+    serve(new TestCustodians().asSettings());
+
+    assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void developmentNodeNeedsNoCustodians() {
+    serve(Map.of("KMS_DEV_IDENTITY", "true"));
+
+    assertThat(findings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "169, , false, no_custodians, warning",
+    "167, , false, certificate_expiring, warning",
+    "-1, , false, certificate_expired, critical",
+    "999, certificate_not_yet_valid, false, certificate_not_yet_valid, critical",
+    "999, , true, certificate_not_loaded, warning"
+  })
+  void certificateIsReportedFromAWeekBeforeItFails(
+      int hoursLeft, String problem, boolean reloadFailed, String first, String severity) {
+    Instant expiry = time.instant().plus(Duration.ofHours(hoursLeft));
+
+    node.observer.setCertificates(
+        new CertificateStatus(Optional.of(expiry), Optional.ofNullable(problem), reloadFailed));
+
+    assertThat(findings().at("/0/code").asText()).isEqualTo(first);
+    assertThat(findings().at("/0/severity").asText()).isEqualTo(severity);
+  }
+
+  private JsonNode findings() {
+    JsonNode own = get("/status").requiredAt("/node/findings");
+    assertThat(get("/console/state").path("findings")).isEqualTo(own);
+    return own;
+  }
+}
