@@ -472,7 +472,9 @@ paths:
       description: >-
         If there are records, the response is an array. The file comes first. Each string after it
         is `nova-kms-origin:` and an `OriginRecord` in Base64 without padding, from the newest
-        generation back, for up to 48 KiB of records. The tools of every release read this form.
+        generation back, for up to 48 KiB of records. If there are more, the last string is
+        `nova-kms-older-origins:` and those records, one on each line, compressed with zlib and in
+        the same Base64. The tools of every release read the file in this form.
       security: []
       responses:
         "200":
