@@ -54,6 +54,20 @@ class ClonedMemberTest {
   }
 
   @Test
+  void membersExposeACloneWhoseHostsFileLeadsToItself() {
+    cluster.nodes().network().alias(new Network.Link(clone.name(), original.name()), clone.name());
+    second.kill();
+
+    clone.start();
+    cluster.pass(MINUTE);
+    assertThat(cluster.status(clone).at("/node/url_problem").asText()).contains("another process");
+
+    second.start();
+    cluster.nodes().becomes(() -> clone.isClosedFor(Reason.DUPLICATE_NODE));
+    assertThat(original.isOpen()).isTrue();
+  }
+
+  @Test
   void cloneOfAStoppedMemberDoesNotCountWhileAnotherIsDown() {
     second.kill();
     original.kill();

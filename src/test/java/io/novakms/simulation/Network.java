@@ -5,6 +5,7 @@ import io.novakms.peer.PeerException.Fault;
 import io.novakms.peer.PeerHttp;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ final class Network {
   private final Chance chance;
   private final double latencyMs;
   private final Map<String, Host> hosts = new TreeMap<>();
+  private final Map<Link, String> aliases = new HashMap<>();
   private final Set<Link> cut = new HashSet<>();
 
   /** A machine that can be asked. */
@@ -52,6 +54,11 @@ final class Network {
 
   void add(String name, Host host) {
     hosts.put(name, host);
+  }
+
+  /** Lets a name lead to {@code host} on one machine only, as an entry in its hosts file does. */
+  void alias(Link link, String host) {
+    aliases.put(link, host);
   }
 
   /** Loses all that goes from one machine to another. */
@@ -123,7 +130,8 @@ final class Network {
         ToIntFunction<PeerHttp.Head> limit,
         CompletableFuture<PeerHttp.Answer> result) {
       this.from = from;
-      this.to = request.url().getHost();
+      String named = request.url().getHost();
+      this.to = aliases.getOrDefault(new Link(from, named), named);
       this.process = process;
       this.request = request;
       this.limit = limit;

@@ -111,18 +111,29 @@ public final class OwnProcess {
     }
     Optional<String> fault = url.lastingFault();
     report(
-        fault.map(
-            why ->
-                shown
-                    + " does not lead to this node: "
-                    + why
-                    + ". Check the context root, the port and any proxy, or run 'nova-kms registry update'"),
+        fault
+            .map(
+                why ->
+                    shown
+                        + " does not lead to this node: "
+                        + why
+                        + ". Check the context root, the port and any proxy, or run 'nova-kms registry update'")
+            .or(() -> disputed(shown)),
         Level.WARNING);
     if (fault.isPresent() && url.says(Verdict.UNCONFIRMED) && isContinued()) {
       parts.incarnations().end();
     }
     isCaughtUpAnew = !isContinued() && parts.incarnations().hasCaughtUp();
     return Optional.empty();
+  }
+
+  private Optional<String> disputed(String shown) {
+    return url.says(Verdict.DUPLICATE) && !parts.inEnclave()
+        ? Optional.of(
+            "a member finds another process with this node's keys at "
+                + shown
+                + ". Check where that name leads on each machine, and stop the copy")
+        : Optional.empty();
   }
 
   private Optional<URI> usable(String registered) {
@@ -169,6 +180,10 @@ public final class OwnProcess {
         .isPresent();
   }
 
+  String id() {
+    return id;
+  }
+
   boolean isDuplicate() {
     return !parts.inEnclave() && url.target() == Target.ANOTHER_PROCESS;
   }
@@ -179,7 +194,10 @@ public final class OwnProcess {
 
   /** Returns whether the members' verdicts are needed at every tick. */
   boolean isInQuestion() {
-    return isDuplicate() || url.says(Verdict.UNCONFIRMED) || url.seesSomethingElse();
+    return isDuplicate()
+        || url.says(Verdict.DUPLICATE)
+        || url.says(Verdict.UNCONFIRMED)
+        || url.seesSomethingElse();
   }
 
   ProcessStatement statement() {

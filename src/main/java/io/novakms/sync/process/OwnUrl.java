@@ -1,5 +1,6 @@
 package io.novakms.sync.process;
 
+import io.novakms.model.Majority;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
@@ -11,8 +12,9 @@ import java.util.Optional;
 
 /**
  * Whether this node's registered URL leads to this process. The node's own probe decides if it
- * finds a process. Many nodes can't reach their own public address, so otherwise the members'
- * verdicts do. Thread-safe.
+ * finds a process, unless so many members find another one that this one can reach no majority.
+ * Many nodes can't reach their own public address, so otherwise the members' verdicts do.
+ * Thread-safe.
  */
 final class OwnUrl {
   /** A server may still be starting, so a URL counts as wrong only after this time. */
@@ -33,6 +35,7 @@ final class OwnUrl {
   // Guarded by the lock of this object.
   private final Map<Wallet, Heard> verdicts = new HashMap<>();
   private Sighting seen = UNTRIED;
+  private int blockingMembers = Integer.MAX_VALUE;
   private long doubts;
   private long doubtSince;
 
@@ -69,6 +72,7 @@ final class OwnUrl {
 
   /** Drops the verdicts that are old, or come from former members. */
   synchronized void retain(PeerSet members) {
+    blockingMembers = new Majority(1 + members.wallets().size()).recovery();
     long now = ticker.nanos();
     verdicts
         .entrySet()
@@ -80,7 +84,8 @@ final class OwnUrl {
 
   synchronized Target target() {
     if (seen.process().isPresent()) {
-      return seen.shows(id) ? Target.THIS_PROCESS : Target.ANOTHER_PROCESS;
+      // A hosts file can lead a copy to itself.
+      return seen.shows(id) && !isOutvoted() ? Target.THIS_PROCESS : Target.ANOTHER_PROCESS;
     }
     if (says(Verdict.REACHED)) {
       return Target.THIS_PROCESS;
@@ -96,6 +101,11 @@ final class OwnUrl {
    */
   synchronized boolean seesSomethingElse() {
     return seen.isAnswered() && seen.process().isEmpty();
+  }
+
+  private boolean isOutvoted() {
+    return verdicts.values().stream().filter(heard -> heard.verdict() == Verdict.DUPLICATE).count()
+        >= blockingMembers;
   }
 
   /** Returns whether the latest verdict of some member is {@code verdict}. */
