@@ -93,6 +93,10 @@ ENV IN_ENCLAVE=true KMS_BOOTSTRAP=generate
 # A node refuses a master secret that is unrelated to the one it served: see docs/guide/recover.md.
 ENV KMS_NEW_SECRET=ask
 
+# If all nodes have lost their data, stay closed until an operator restores a backup or consents.
+# Without KMS_OPERATORS nobody could do either, so the setting stays blank and the nodes open empty.
+ENV KMS_EMPTY_START=${KMS_OPERATORS:+ask}
+
 # A node closes if its light client shows no newer block than this: see docs/design/chain.md.
 ENV CHAIN_MAX_AGE_SECONDS=120
 

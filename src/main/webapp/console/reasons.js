@@ -75,8 +75,8 @@ export const REASONS = {
     todo: 'start the other members; if that does not help, see \'A journal from before a rotation\' in docs/guide/rotate.md',
   },
   journal_lost: {
-    means: 'this node has had a journal, but KMS_DATA_DIR has none or an old copy, and no member has sent it the data',
-    todo: 'mount the volume, or start another member; see \'The journal is lost\' in docs/guide/recover.md',
+    means: 'this node has lost its journal, has an old copy of it, or started empty, and no member has sent it the data',
+    todo: 'mount the volume, start another member, or restore a complete backup; see \'The journal is lost\' in docs/guide/recover.md',
   },
   duplicate_node: {
     means: 'another process with this node\'s keys answers at the registered URL',
@@ -119,7 +119,7 @@ export const REASONS = {
     todo: 'the machine or a call hangs: read the log, and see last_tick in /status',
   },
   drained: {
-    means: 'an operator drained this node, and nothing else keeps it closed',
+    means: 'an operator drained this node, and nothing else keeps it closed, unless it also reports lost data',
     todo: 'resume it, or set KMS_DRAIN to false if that drained it',
   },
   stopping: {

@@ -13,11 +13,9 @@ import io.novakms.journal.BackupSource;
 import io.novakms.journal.BackupUse;
 import io.novakms.journal.Backups;
 import io.novakms.node.BackupPreparation;
-import io.novakms.node.DrainResult;
+import io.novakms.node.ClusterRestore;
 import io.novakms.node.Gate;
 import io.novakms.node.GatePermit;
-import io.novakms.node.JournalLoss;
-import io.novakms.node.Maintenance;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -51,7 +49,8 @@ final class BackupOperations {
 
   static final Shown<Restoration> RESTORATION =
       fieldsOf(Restoration::report)
-          .with("delivery", NodeFields.DELIVERY.of(Restoration::delivery))
+          .with("delivery", NodeFields.DELIVERY.of(done -> done.result().delivery()))
+          .with("dataProblem", STRING.maybe(done -> done.result().problem()))
           .as("RestoreData");
 
   private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
@@ -59,8 +58,7 @@ final class BackupOperations {
   private final Backups backups;
   private final BackupPreparation preparation;
   private final Gate gate;
-  private final JournalLoss journalLoss;
-  private final Maintenance maintenance;
+  private final ClusterRestore cluster;
   private final AppCopier copier;
 
   /**
@@ -76,7 +74,7 @@ final class BackupOperations {
   }
 
   /** The totals of a restored backup, and how far its records have reached the other members. */
-  record Restoration(BackupReport report, DrainResult delivery) {
+  record Restoration(BackupReport report, ClusterRestore.Result result) {
     String summary() {
       return report.records() + " records, " + report.changed() + " changed";
     }
@@ -87,14 +85,12 @@ final class BackupOperations {
       Backups backups,
       BackupPreparation preparation,
       Gate gate,
-      JournalLoss journalLoss,
-      Maintenance maintenance,
+      ClusterRestore cluster,
       AppCopier copier) {
     this.backups = backups;
     this.preparation = preparation;
     this.gate = gate;
-    this.journalLoss = journalLoss;
-    this.maintenance = maintenance;
+    this.cluster = cluster;
     this.copier = copier;
   }
 
@@ -133,8 +129,7 @@ final class BackupOperations {
 
   /** Pushes restored records, so that they do not depend on this node alone. */
   Restoration pushed(BackupReport report) {
-    journalLoss.accept("a backup was restored");
-    return new Restoration(report, maintenance.pushNow(TIME_LIMIT));
+    return new Restoration(report, cluster.finish(report, TIME_LIMIT));
   }
 
   AppRestore.Result copy(AppRestore request, BackupReport report) {

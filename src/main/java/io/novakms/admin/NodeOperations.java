@@ -7,6 +7,7 @@ import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
 import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.node.ClusterRestore;
 import io.novakms.node.DrainResult;
 import io.novakms.node.JournalLoss;
 import io.novakms.node.Maintenance;
@@ -42,6 +43,7 @@ final class NodeOperations {
   private final CatchUp catchUp;
   private final Optional<NodeJournal> journal;
   private final JournalLoss journalLoss;
+  private final ClusterRestore restore;
   private final SecretChoice choice;
 
   @Inject
@@ -51,12 +53,14 @@ final class NodeOperations {
       CatchUp catchUp,
       Optional<NodeJournal> journal,
       JournalLoss journalLoss,
+      ClusterRestore restore,
       SecretChoice choice) {
     this.maintenance = maintenance;
     this.observer = observer;
     this.catchUp = catchUp;
     this.journal = journal;
     this.journalLoss = journalLoss;
+    this.restore = restore;
     this.choice = choice;
   }
 
@@ -114,8 +118,15 @@ final class NodeOperations {
   }
 
   Collection<Wallet> declareLost(String wallets) {
+    if (AWAITED.equals(wallets) && journalLoss.isLost()) {
+      throw new KmsException(
+          Kind.CONFLICT,
+          "this node has lost its own data, which 'awaited' does not cover. First restore a"
+              + " complete backup, or accept that loss with 'nova-kms node lost self'. Nothing was"
+              + " changed");
+    }
     catchUp.lost(named(wallets));
-    if (SELF.equals(wallets) || AWAITED.equals(wallets)) {
+    if (SELF.equals(wallets)) {
       journalLoss.accept("an operator accepted the loss");
     }
     maintenance.tickNow();
@@ -133,6 +144,7 @@ final class NodeOperations {
 
   boolean resume() {
     maintenance.resume();
+    restore.awaitOpening();
     return observer.gate().isOpen();
   }
 

@@ -195,15 +195,18 @@ public record KmsConfig(
   }
 
   /**
-   * The protection against an unrelated master secret taking the place of the cluster's.
+   * The protection against an unrelated master secret, or an empty store, taking the place of the
+   * cluster's.
    *
    * @param asks {@code KMS_NEW_SECRET=ask}: an unrelated secret needs an operator's consent
+   * @param asksIfEmpty {@code KMS_EMPTY_START=ask}: a cluster that has lost all data needs a backup
+   *     or an operator's consent
    * @param origin {@code KMS_SECRET_ORIGIN}: the hash of a secret that every allowed secret is or
    *     continues
    */
-  public record Continuity(boolean asks, Optional<SecretHash> origin) {
+  public record Continuity(boolean asks, boolean asksIfEmpty, Optional<SecretHash> origin) {
     /** The default, with which a node follows the chain. */
-    public static final Continuity DEFAULT = new Continuity(false, Optional.empty());
+    public static final Continuity DEFAULT = new Continuity(false, false, Optional.empty());
 
     /** Rejects null. */
     public Continuity {

@@ -103,7 +103,9 @@ public final class KmsConfigLoader {
                     values.get(Settings.PEER_LEGACY_HANDOVER),
                     values.get(Settings.STRICT_TRUST))),
             new KmsConfig.Continuity(
-                values.get(Settings.ASK_FOR_NEW_SECRET), values.find(Settings.SECRET_ORIGIN))),
+                values.get(Settings.ASK_FOR_NEW_SECRET),
+                values.get(Settings.ASK_FOR_EMPTY_START),
+                values.find(Settings.SECRET_ORIGIN))),
         new KmsConfig.Tick(
             values.get(Settings.TICK),
             values.get(Settings.LEASE),

@@ -121,6 +121,9 @@ final class Settings {
   static final Setting<Boolean> ASK_FOR_NEW_SECRET =
       Setting.of("KMS_NEW_SECRET", ValueType.ACCEPT_OR_ASK).orPackagedDefault();
 
+  static final Setting<Boolean> ASK_FOR_EMPTY_START =
+      Setting.of("KMS_EMPTY_START", ValueType.ACCEPT_OR_ASK).orPackagedDefault();
+
   static final Setting<SecretHash> SECRET_ORIGIN =
       Setting.of("KMS_SECRET_ORIGIN", ValueType.SECRET_HASH).orNothing();
 

@@ -3,6 +3,7 @@ package io.novakms.dev;
 import io.novakms.config.KmsConfig;
 import io.novakms.wiring.NodeShutdown;
 import io.novakms.wiring.RegistryProducers;
+import io.novakms.wiring.RestoreGraph;
 import io.novakms.wiring.StatusGraph;
 import io.novakms.wiring.World;
 import jakarta.enterprise.inject.Produces;
@@ -36,8 +37,9 @@ public final class Beans implements AutoCloseable {
   public Beans(KmsConfig config, World world) {
     built.putAll(Map.of(KmsConfig.class, config, World.class, world, NodeShutdown.class, shutdown));
     try {
-      // Every bean with a producer is one of these two, or among their dependencies.
+      // Every bean with a producer is one of these, or among their dependencies.
       get(StatusGraph.class);
+      get(RestoreGraph.class);
       get(RegistryProducers.class);
     } catch (RuntimeException e) {
       shutdown.close();

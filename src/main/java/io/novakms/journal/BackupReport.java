@@ -34,6 +34,14 @@ public record BackupReport(
     }
   }
 
+  /**
+   * Returns whether the backup can stand in for lost data. Backups of release 1.3.0 and earlier do
+   * not say whether they are complete, so they count unless they are empty.
+   */
+  public boolean replacesLostData() {
+    return label.map(BackupLabel::isComplete).orElseGet(() -> records() > 0);
+  }
+
   public long records() {
     return apps.stream().mapToLong(AppTotals::records).sum();
   }

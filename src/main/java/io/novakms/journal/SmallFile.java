@@ -26,6 +26,14 @@ public final class SmallFile {
     disk.sync();
   }
 
+  /** Deletes the file, if there is one. */
+  public void delete() throws IOException {
+    if (disk.list().contains(name)) {
+      disk.delete(name);
+      disk.sync();
+    }
+  }
+
   /** Returns whether the file is known to be missing; false if the disk can't tell. */
   public boolean isMissing() {
     try {

@@ -45,7 +45,9 @@ public enum Reason {
   JOURNAL_UNUSABLE("journal_unusable"),
   /** Only a journal of an earlier generation exists, and no operator has allowed reading it. */
   JOURNAL_NEEDS_CONSENT("journal_needs_consent"),
-  /** This node has had a journal, and finds none or an old copy. */
+  /**
+   * This node has lost its journal, has an old copy, or belongs to a cluster that started empty.
+   */
   JOURNAL_LOST("journal_lost"),
   /** Another process with this node's keys answers at the registered URL. */
   DUPLICATE_NODE("duplicate_node"),

@@ -81,7 +81,8 @@ public final class BackupPreparation {
       MasterSecretHolder secret,
       DataStore store,
       boolean hasJournal,
-      WriteConcern concern) {}
+      WriteConcern concern,
+      JournalLoss loss) {}
 
   /** The ways to reach the other members. */
   public record Cluster(
@@ -158,6 +159,10 @@ public final class BackupPreparation {
     Optional<String> missing() throws InterruptedException {
       if (catchUp.members().isEmpty()) {
         return Optional.of("this node does not know the members yet");
+      }
+      Optional<String> obstacle = local.loss().backupObstacle();
+      if (obstacle.isPresent()) {
+        return obstacle;
       }
       try {
         return isMembershipCurrent() ? mergeMajority() : compareInOutage();

@@ -234,6 +234,11 @@ public final class Gate {
     return currentStatus().verified() instanceof Serving open && open.isInGrace();
   }
 
+  /** Returns whether the gate is open, or would be without a drain. */
+  boolean isReady() {
+    return currentStatus().verified() instanceof Serving;
+  }
+
   /** Whether an operator holds the gate closed, with or without another reason. */
   public boolean isDrained() {
     return status.get().isDrained();

@@ -32,7 +32,8 @@ final class GateStatus {
 
   /**
    * The effective state. Where there are two reasons to be closed, the one that has to be fixed
-   * counts: {@link Reason#DRAINED} means that only a resume is missing.
+   * counts: {@link Reason#DRAINED} means that only a resume is missing, or a restore and a resume.
+   * Recovery scripts wait for that reason before they restore a backup.
    */
   GateState effective() {
     return effective;
@@ -68,7 +69,7 @@ final class GateStatus {
       return closed.reason() == Reason.STOPPING
           ? closed
           : new Unavailable(
-              closed.reason(),
+              closed.reason() == Reason.JOURNAL_LOST ? Reason.DRAINED : closed.reason(),
               closed.detail() + "; an operator has also drained this node",
               closed.since());
     }

@@ -3,13 +3,11 @@ package io.novakms.node;
 import io.novakms.diagnostics.LogContext;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
-import io.novakms.model.Reason;
 import io.novakms.model.Scheduler;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
 import io.novakms.model.WriteConcern;
 import io.novakms.node.DrainResult.Delivered;
-import io.novakms.node.GateState.Unavailable;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerCache;
 import io.novakms.peer.PeerSet;
@@ -187,7 +185,7 @@ public final class Maintenance {
 
   /** Returns whether the node would serve without the drain, and so has loaded all of its data. */
   private boolean isOnlyDrained() {
-    return gate.state() instanceof Unavailable closed && closed.reason() == Reason.DRAINED;
+    return gate.isDrained() && gate.isReady();
   }
 
   private Optional<DrainResult> ifMembersAreKnown(DrainResult result) {

@@ -53,6 +53,7 @@ public final class OpeningConditions {
   /** Tries once, in bounded time. Returns what is missing, or empty if the node may open. */
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers) {
     members.classify(peers);
+    loss.begin(secret);
     return stale
         .missing(secret, peers)
         .or(() -> pull.prepare(secret))

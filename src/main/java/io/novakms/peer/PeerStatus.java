@@ -18,7 +18,8 @@ import java.util.stream.StreamSupport;
  * @param wallet {@code node.tee_wallet}: the wallet that it claims
  * @param serviceAvailable {@code node.service_available}: whether it claims that its gate is open
  * @param servesPeers whether it claims to answer other nodes: where its gate is open, or only its
- *     operator closed it ({@code node.reason} is {@code drained})
+ *     operator closed it ({@code node.reason} is {@code drained}, without a {@code
+ *     node.data_problem})
  * @param secret {@code node.master_secret.state}
  * @param hasSecret whether it claims to hold a master secret: {@code
  *     node.master_secret_initialized}, or a state that means it
@@ -78,7 +79,10 @@ public record PeerStatus(
     boolean initialized = node.path("master_secret_initialized").asBoolean(false);
     boolean holds = secret != SecretState.UNINITIALIZED && secret != SecretState.UNKNOWN;
     boolean available = node.path("service_available").asBoolean(false);
-    boolean servesPeers = available || Reason.DRAINED.code().equals(node.path("reason").asText());
+    boolean servesPeers =
+        available
+            || Reason.DRAINED.code().equals(node.path("reason").asText())
+                && !node.path("data_problem").isTextual();
     return new PeerStatus(
         wallet(node.path("tee_wallet").asText()),
         available,
@@ -89,6 +93,13 @@ public record PeerStatus(
         word(node.path("boot_epoch")),
         names(node.path("protocol")),
         PeerDetails.of(json));
+  }
+
+  /** Returns whether the peer says that it is closed because its data was lost, drained or not. */
+  public boolean awaitsLostData() {
+    String reason = details.reason().orElse("");
+    return !servesPeers
+        && (reason.equals(Reason.JOURNAL_LOST.code()) || reason.equals(Reason.DRAINED.code()));
   }
 
   /** Returns this status if it names all of {@code extensions}, and otherwise a copy that does. */

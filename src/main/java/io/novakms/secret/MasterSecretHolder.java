@@ -37,6 +37,7 @@ public final class MasterSecretHolder {
   // Earlier generations of a verified secret. Late requests may still use them.
   private final List<Held> superseded = new ArrayList<>();
   private boolean destroyed;
+  private volatile boolean precedesHash;
 
   /** A holder with nothing in it. */
   public MasterSecretHolder() {}
@@ -71,6 +72,18 @@ public final class MasterSecretHolder {
    */
   public Optional<VerifiedSecret> lastVerified() {
     return Optional.ofNullable(held.verified());
+  }
+
+  /** Records that the chain has no hash, and that this node knows of no secret that has served. */
+  void sawNewCluster() {
+    precedesHash = true;
+  }
+
+  /** Returns whether this process had {@code current} before anything could be stored under it. */
+  public boolean isNew(VerifiedSecret current) {
+    Origin origin = status().origin();
+    return current.generation() == 0
+        && (origin == Origin.GENERATED || origin == Origin.SEEDED && precedesHash);
   }
 
   /** The secret, whether or not the chain knows its hash. */

@@ -88,6 +88,9 @@ public final class SecretBootstrap {
         return obstacle.get();
       }
     }
+    if (continuity.history().latest().isEmpty()) {
+      holder.sawNewCluster();
+    }
     SecretHash own = wanted.orElseGet(this::generate);
     return offer
         .apply(own)

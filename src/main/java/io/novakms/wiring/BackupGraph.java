@@ -25,7 +25,8 @@ final class BackupGraph {
       GraceGraph grace,
       MembershipGraph membership,
       ReplicationGraph replication,
-      QuorumGraph quorum) {
+      QuorumGraph quorum,
+      OpeningGraph opening) {
     SyncContext context = membership.context;
     Claims claims = quorum.keptClaims;
     WriteConcern concern = node.config.writes().concern();
@@ -40,7 +41,12 @@ final class BackupGraph {
     this.preparation =
         new BackupPreparation(
             new BackupPreparation.Local(
-                node.gate, secret.holder, storage.store, node.disk.isPresent(), concern),
+                node.gate,
+                secret.holder,
+                storage.store,
+                node.disk.isPresent(),
+                concern,
+                opening.journalLoss),
             new BackupPreparation.Cluster(
                 context,
                 node.members::current,

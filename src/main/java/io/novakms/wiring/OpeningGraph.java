@@ -6,6 +6,7 @@ import io.novakms.node.StaleData;
 import io.novakms.node.WarmUp;
 import io.novakms.quorum.CatchUp;
 import io.novakms.sync.CaughtUpPoll;
+import io.novakms.sync.process.LossReports;
 import io.novakms.sync.process.ProcessWatch;
 import io.novakms.sync.snapshot.SnapshotPull;
 import jakarta.enterprise.inject.Produces;
@@ -26,6 +27,7 @@ final class OpeningGraph {
       LocalGraph node,
       StorageGraph storage,
       SecretBean secret,
+      HeldSecret held,
       PeerGraph peers,
       ProcessGraph processes,
       MembershipGraph membership,
@@ -33,10 +35,14 @@ final class OpeningGraph {
     CatchUp catchUp = membership.catchUp;
     SnapshotPull pull = replication.pull;
     this.stale = newStaleData(node, storage, peers, pull, catchUp);
+    LossReports losses = processes.fence.losses();
+    boolean asks = node.config.secret().continuity().asksIfEmpty();
     this.journalLoss =
         new JournalLoss(
             new JournalLoss.Parts(
-                node.tee, storage.journal, storage.log, storage.incarnations, catchUp, pull));
+                node.tee, storage.journal, storage.log, storage.incarnations, catchUp, pull),
+            new JournalLoss.Start(asks, held.holder, node.disk, node.gate, losses));
+    losses.reportTo(journalLoss);
     storage.journal.ifPresent(journal -> journal.reportTo(journalLoss));
     this.warmUp = new WarmUp(node.config.http().warmUp(), node.ticker, node.ticks::tickNow);
     this.process =

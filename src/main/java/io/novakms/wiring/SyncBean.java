@@ -87,7 +87,7 @@ public class SyncBean {
 
   void notePosition(TickFindings tick) {
     if (tick.missing().isEmpty()) {
-      opening.journalLoss.notePosition(tick.secret());
+      opening.journalLoss.notePosition();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.novakms.admin;
 
 import io.novakms.journal.Backups;
+import io.novakms.node.ClusterRestore;
 import io.novakms.testing.TestNode;
 import io.novakms.wiring.NodeGraph;
 import javax.management.MBeanServer;
@@ -24,8 +25,7 @@ final class AdminNode {
                 backups,
                 graph.backupPreparation(),
                 graph.gate(),
-                graph.journalLoss(),
-                node.maintenance,
+                graph.bean(ClusterRestore.class),
                 graph.bean(AppCopier.class)),
             graph.bean(RotationOperations.class),
             graph.bean(AppDataOperations.class));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.novakms.testing.TestSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -99,6 +100,16 @@ class EnclaveFilesTest {
     assertThat(ServerConfig.settings("node.env")).containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
     assertThat(ServerConfig.settings("kubernetes/base/settings.env"))
         .containsEntry("KMS_CHAIN_GRACE_SECONDS", "3600");
+  }
+
+  @Test
+  void samplesAskAfterAnEmptyStartAndTheImageOnlyIfItNamesAnOperator() throws Exception {
+    assertThat(variables()).containsEntry("KMS_EMPTY_START", "${KMS_OPERATORS:+ask}");
+    assertThat(TestSettings.with(Map.of("KMS_EMPTY_START", "")).secret().continuity().asksIfEmpty())
+        .isFalse();
+    assertThat(ServerConfig.settings("node.env")).containsEntry("KMS_EMPTY_START", "ask");
+    assertThat(ServerConfig.settings("kubernetes/base/settings.env"))
+        .containsEntry("KMS_EMPTY_START", "ask");
   }
 
   @Test

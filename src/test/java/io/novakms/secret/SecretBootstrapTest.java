@@ -97,7 +97,7 @@ class SecretBootstrapTest {
   })
   void secretIsGeneratedOnlyIfEnoughMembersHoldNone(
       SecretHolding second, SecretHolding third, boolean asks, Reason expected) throws IOException {
-    start(new Continuity(asks, Optional.empty()));
+    start(new Continuity(asks, false, Optional.empty()));
     statuses.put(SECOND, withoutSecret(second));
     statuses.put(THIRD, withoutSecret(third));
 
@@ -150,7 +150,7 @@ class SecretBootstrapTest {
 
   @Test
   void nodeWithAnOriginNeverGenerates() throws IOException {
-    start(new Continuity(false, Optional.of(LOST)));
+    start(new Continuity(false, false, Optional.of(LOST)));
 
     assertThat(advance()).isEqualTo(Reason.AWAITING_BOOTSTRAP);
     assertThatThrownBy(continuity.choice()::allowNew).hasMessageContaining("KMS_SECRET_ORIGIN");
@@ -159,7 +159,7 @@ class SecretBootstrapTest {
   @Test
   void nodeWithAnOriginDoesNotOfferAnotherSecret() throws IOException {
     holder.loaded(TestSecrets.secret(1));
-    start(new Continuity(false, Optional.of(LOST)));
+    start(new Continuity(false, false, Optional.of(LOST)));
 
     advance();
 

@@ -135,6 +135,8 @@ final class Accidents {
             && original.node().peers().current().ownFault().isEmpty();
     if (!answers) {
       successors.add(copy);
+      // Members that count the clone will find the original's journal behind.
+      touched.add(original);
     } else if (copy.isRunning()) {
       world.after(SECOND, () -> watch(original, copy));
     }

@@ -27,7 +27,8 @@ final class BackupCalls {
    * @param records the latest record at each place, as read from the file
    */
   @SuppressWarnings("ArrayRecordComponent")
-  record Backup(byte[] file, Optional<String> missing, Map<String, DataRecord> records) {}
+  record Backup(
+      String name, byte[] file, Optional<String> missing, Map<String, DataRecord> records) {}
 
   /** Downloads and confirms a backup, as {@code nova-kms node backup} does. */
   static Backup download(NodeGraph node) {
@@ -45,7 +46,7 @@ final class BackupCalls {
       StoredFiles.ofBackup(file.toByteArray(), source.secret())
           .forEach(
               change -> records.put(change.app() + "/" + change.record().key(), change.record()));
-      return new Backup(file.toByteArray(), chunk.missing(), records);
+      return new Backup(chunk.file(), file.toByteArray(), chunk.missing(), records);
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -2,12 +2,7 @@ package io.novakms.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.novakms.admin.AdminOperation;
-import io.novakms.admin.RemoteAdmin;
 import io.novakms.model.Reason;
-import io.novakms.wiring.NodeGraph;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -136,15 +131,11 @@ class LostJournalTest {
   @Test
   void restoredBackupOpensASoleNode() {
     Machine node = withValue(1);
-    BackupCalls.Backup backup =
-        cluster.nodes().within(node.process(), () -> BackupCalls.download(node.node()));
+    Remedies operator = new Remedies(cluster);
+    BackupCalls.Backup backup = operator.backUp(node);
     restart(node, node.disk()::removeAll);
 
-    cluster
-        .nodes()
-        .within(
-            node.process(),
-            () -> admin(node).pushRestored(BackupCalls.restore(node.node(), backup)));
+    assertThat(operator.restore(node, backup)).isTrue();
     cluster.awaitServing(node);
 
     assertThat(read(node, "wallet")).isEqualTo(200);
@@ -152,17 +143,7 @@ class LostJournalTest {
 
   /** Does what {@code nova-kms node lost self} does. */
   private void consent(Machine node) {
-    JsonNode request = JsonNodeFactory.instance.objectNode().put("wallets", "self");
-    cluster
-        .nodes()
-        .within(
-            node.process(),
-            () -> admin(node).run(AdminOperation.LOST, request, target -> {}, summary -> {}));
-  }
-
-  private static RemoteAdmin admin(Machine machine) {
-    NodeGraph node = machine.node();
-    return node.bean(RemoteAdmin.class);
+    new Remedies(cluster).lost(node, "self");
   }
 
   private Machine withValue(int size) {

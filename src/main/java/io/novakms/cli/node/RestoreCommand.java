@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     description =
         "Merge a backup, and push it to the other members. Newer values are kept. Succeeds if a"
-            + " majority holds every record.",
+            + " majority holds every record. A complete backup also opens the nodes that wait for"
+            + " lost data.",
     footer = {
       "  nova-kms node restore backup-20261226-120000-000-2518c46a.backup --dir node-1",
       "  nova-kms node restore --upload kms.backup --node https://kms-1.example.org",
@@ -145,7 +146,11 @@ final class RestoreCommand extends NodeSubcommand {
               printDelivery(delivery);
             });
     warnIfIncomplete(restored);
-    return okIf(delivery.path("not_replicated").asLong(1) == 0);
+    JsonNode problem = restored.path("data_problem");
+    if (problem.isTextual()) {
+      output().progress("The recovery is not finished: " + problem.asText() + ".");
+    }
+    return okIf(delivery.path("not_replicated").asLong(1) == 0 && !problem.isTextual());
   }
 
   private boolean warnIfIncomplete(JsonNode report) {

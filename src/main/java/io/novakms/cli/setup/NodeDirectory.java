@@ -68,6 +68,7 @@ final class NodeDirectory {
     settings.put("KMS_DATA_DIR", "data");
     settings.put("KMS_BOOTSTRAP", "generate");
     settings.put("KMS_NEW_SECRET", "ask");
+    settings.put("KMS_EMPTY_START", "ask");
     settings.put("KMS_CHAIN_GRACE_SECONDS", "3600");
     settings.putAll(chosen);
     this.settingsText =

@@ -4,6 +4,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.journal.Disk;
 import io.novakms.journal.JournalPosition;
 import io.novakms.journal.SmallFile;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.IncarnationView;
@@ -12,6 +13,7 @@ import io.novakms.quorum.KnownIncarnations;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,13 +22,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Remembers how far each member's journal reached, and ends the incarnation of a process that
- * continues it from an earlier position. That process was started from an old copy, or another one
- * has acted for its wallet. It then catches up like a node that starts empty. Thread-safe.
+ * Remembers how far each member's journal reached, and objects to a process that starts from an
+ * earlier position. That process was started from an old copy, or another one has acted for its
+ * wallet. Its incarnation ends, and {@link LossReports} tells it about the loss. Thread-safe.
  */
 public final class MemberPositions {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
   private static final String FILE = "positions";
+  private static final String SECRET = "secret ";
   private static final int MAX_FILE_BYTES = 1 << 20;
   private static final Pattern LINE =
       Pattern.compile("1 (0x[0-9a-f]{40}) ([0-9a-f]{32}) ([0-9/]+)");
@@ -36,12 +39,19 @@ public final class MemberPositions {
 
   // Guarded by the lock of this object.
   private final Map<Wallet, Heard> heard = new TreeMap<>();
+  private final Map<Wallet, Objection> objections = new HashMap<>();
+  private SecretHash secret;
+  private String secretLine = "";
   private boolean isLoaded;
 
   // Used only by the tick.
   private volatile String saved = "";
 
-  private record Heard(String process, JournalPosition position) {}
+  /** The last position that a process has stated. */
+  record Heard(String process, JournalPosition position) {}
+
+  /** The finding that {@code process} started behind an {@code earlier} one. */
+  record Objection(String process, Heard earlier) {}
 
   /** Creates an instance that keeps the positions on {@code disk}, if there is one. */
   public MemberPositions(KnownIncarnations incarnations, Optional<Disk> disk) {
@@ -62,11 +72,16 @@ public final class MemberPositions {
     JournalPosition now = statement.position().get();
     Heard last = heard.get(member);
     boolean isSame = last != null && last.process().equals(statement.id());
-    boolean isBehind =
+    boolean startedBehind =
         last != null
             && !isSame
-            && last.position().incarnation() == now.incarnation()
             && statement.base().map(base -> base.isBefore(last.position())).orElse(true);
+    boolean isBehind = startedBehind && last.position().incarnation() == now.incarnation();
+    if (startedBehind) {
+      objections.put(member, new Objection(statement.id(), last));
+    } else if (!isSame) {
+      objections.remove(member);
+    }
     if (!isSame || last.position().isBefore(now)) {
       heard.put(member, new Heard(statement.id(), now));
     }
@@ -81,6 +96,32 @@ public final class MemberPositions {
     return !isBehind;
   }
 
+  /** Returns the objection that {@code member} is not known to have read. */
+  synchronized Optional<Objection> objection(Wallet member) {
+    return Optional.ofNullable(objections.get(member));
+  }
+
+  /** Records that this process of {@code member} has read the objection to it. */
+  synchronized void objected(Wallet member, String process) {
+    objections.computeIfPresent(
+        member, (wallet, open) -> open.process().equals(process) ? null : open);
+  }
+
+  /** Forgets the positions of journals under a master secret with another {@code origin}. */
+  synchronized void useSecret(SecretHash origin) {
+    if (origin.equals(secret)) {
+      return;
+    }
+    load();
+    String line = SECRET + origin;
+    if (!secretLine.isEmpty() && !secretLine.equals(line)) {
+      heard.clear();
+      objections.clear();
+    }
+    secret = origin;
+    secretLine = line;
+  }
+
   private void load() {
     if (isLoaded || file.isEmpty()) {
       return;
@@ -89,6 +130,7 @@ public final class MemberPositions {
       String text =
           new String(
               file.get().read(MAX_FILE_BYTES).orElse(new byte[0]), StandardCharsets.US_ASCII);
+      secretLine = text.lines().filter(line -> line.startsWith(SECRET)).findFirst().orElse("");
       text.lines()
           .map(LINE::matcher)
           .filter(Matcher::matches)
@@ -122,7 +164,14 @@ public final class MemberPositions {
   private synchronized String text(PeerSet members) {
     load();
     heard.keySet().removeIf(wallet -> !members.mayBePeer(wallet));
-    return heard.entrySet().stream()
+    objections.keySet().retainAll(heard.keySet());
+    if (heard.isEmpty()) {
+      return "";
+    }
+    // After a restart, this node must raise an unread objection again.
+    Map<Wallet, Heard> kept = new TreeMap<>(heard);
+    objections.forEach((member, open) -> kept.put(member, open.earlier()));
+    return kept.entrySet().stream()
         .map(
             one ->
                 "1 "
@@ -132,6 +181,6 @@ public final class MemberPositions {
                     + " "
                     + one.getValue().position()
                     + "\n")
-        .collect(Collectors.joining());
+        .collect(Collectors.joining("", "", secretLine + "\n"));
   }
 }

@@ -66,6 +66,7 @@ public final class ProcessFence extends AmendingTransport {
 
   private final OwnProcess own;
   private final MemberPositions positions;
+  private final LossReports losses;
   private final Parts parts;
   private final Map<Wallet, MemberProcess> members = new ConcurrentHashMap<>();
 
@@ -84,7 +85,13 @@ public final class ProcessFence extends AmendingTransport {
     super(transport);
     this.own = own;
     this.positions = positions;
+    this.losses = new LossReports(own.id(), positions);
     this.parts = parts;
+  }
+
+  /** Returns the reports about lost data that pass through this fence. */
+  public LossReports losses() {
+    return losses;
   }
 
   /** Returns a handler that passes a request to {@code handler} only if its process counts. */
@@ -97,7 +104,9 @@ public final class ProcessFence extends AmendingTransport {
       }
       Verdict verdict = judge(peer.get(), sender.get(), request.secret().syncMac());
       if (verdict.counts()) {
+        positions.useSecret(request.secret().secret().firstHash());
         positions.accept(request.caller(), sender.get());
+        losses.read(request.caller(), request.inner().path(ProcessStatement.FIELD));
       }
       boolean passes =
           verdict.counts()
@@ -105,7 +114,10 @@ public final class ProcessFence extends AmendingTransport {
                   && CATCHING_UP.contains(request.inner().path("type").asText());
       ObjectNode response =
           passes ? answer(handler, request) : JsonNodeFactory.instance.objectNode();
-      own.statement().addTo(response).put(VERDICT, verdict.word()).put(REFUSED, !passes);
+      losses
+          .write(request.caller(), own.statement().addTo(response))
+          .put(VERDICT, verdict.word())
+          .put(REFUSED, !passes);
       return response;
     };
   }
@@ -166,6 +178,7 @@ public final class ProcessFence extends AmendingTransport {
 
   /** Forgets former members. */
   void retain(PeerSet peers) {
+    losses.retain(peers);
     members.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
     told.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
   }
@@ -177,7 +190,7 @@ public final class ProcessFence extends AmendingTransport {
     long askedAt = parts.ticker().nanos();
     ProcessStatement sent = own.statement();
     ObjectNode request = JsonNodeFactory.instance.objectNode().setAll(body);
-    sent.addTo(request);
+    ObjectNode field = losses.write(peer.wallet(), sent.addTo(request));
     CompletableFuture<JsonNode> call = send.apply(request);
     CompletableFuture<JsonNode> result =
         call.thenApply(
@@ -187,8 +200,13 @@ public final class ProcessFence extends AmendingTransport {
                 told.remove(peer.wallet());
                 return response;
               }
+              JsonNode theirs = response.path(ProcessStatement.FIELD);
+              losses.read(peer.wallet(), theirs);
               requireCounted(peer, member, responder.get(), askedAt);
-              readVerdict(peer, sent, response.path(ProcessStatement.FIELD));
+              if (readVerdict(peer, sent, theirs)) {
+                losses.objectionRead(peer.wallet(), field, theirs);
+              }
+              losses.answered(peer.wallet(), theirs);
               return response;
             });
     result.whenComplete((response, failure) -> call.cancel(true));
@@ -205,7 +223,8 @@ public final class ProcessFence extends AmendingTransport {
     }
   }
 
-  private void readVerdict(Peer peer, ProcessStatement sent, JsonNode field) {
+  /** Returns whether {@code peer} lets this process count, and so has read its statement. */
+  private boolean readVerdict(Peer peer, ProcessStatement sent, JsonNode field) {
     Optional<Verdict> verdict = Verdict.of(field.path(VERDICT).asText());
     verdict.ifPresent(given -> own.heard(peer.wallet(), given));
     if (field.path(REFUSED).booleanValue()) {
@@ -216,5 +235,6 @@ public final class ProcessFence extends AmendingTransport {
         .filter(Verdict::counts)
         .flatMap(counts -> sent.position())
         .ifPresent(at -> told.put(peer.wallet(), at));
+    return verdict.filter(Verdict::counts).isPresent();
   }
 }

@@ -41,6 +41,7 @@ public final class ProcessWatch {
 
   /** Returns why this process must stay closed; empty unless another one answers at its URL. */
   public Optional<NotReady> duplicate(VerifiedSecret secret, PeerSet peers) {
+    positions.useSecret(secret.secret().firstHash());
     fence.retain(peers);
     underWay.values().removeIf(CompletableFuture::isDone);
     if (own.isInQuestion()) {
@@ -73,7 +74,9 @@ public final class ProcessWatch {
 
   /** Tells the members how far this node's journal reaches, and stores how far theirs do. */
   public void exchangePositions(VerifiedSecret secret, PeerSet peers) {
-    peers.peers().stream().filter(fence::lacksPosition).forEach(peer -> announce(peer, secret));
+    peers.peers().stream()
+        .filter(peer -> fence.lacksPosition(peer) || positions.objection(peer.wallet()).isPresent())
+        .forEach(peer -> announce(peer, secret));
     positions.save(peers);
   }
 
@@ -81,7 +84,8 @@ public final class ProcessWatch {
     return underWay.computeIfAbsent(peer.wallet(), wallet -> push(peer, secret));
   }
 
-  private CompletableFuture<?> push(Peer peer, VerifiedSecret secret) {
+  /** Exchanges statements with {@code peer}. Unlike the other methods, any thread may call it. */
+  public CompletableFuture<?> push(Peer peer, VerifiedSecret secret) {
     DeltaRequest empty =
         new DeltaRequest(
             Optional.of(context.self().get()),

@@ -147,6 +147,13 @@ public final class Repair {
             });
   }
 
+  /** Gives {@code peer} every record that this node holds now, and returns whether it took all. */
+  public CompletableFuture<Boolean> copyTo(VerifiedSecret secret, Peer peer) {
+    return new RepairSession(context, received, peer, secret)
+        .run()
+        .thenApply(RepairSession.Result::isDelivered);
+  }
+
   /** How many peers held something else than this node at the last comparison. */
   public synchronized long differingPeers() {
     return peers.values().stream().filter(PeerRepair::isDiffering).count();

@@ -49,7 +49,8 @@ import java.util.function.Supplier;
  *       last one that had all data is gone, and no member has one to give.
  * </ul>
  *
- * <p>One that {@linkplain #relyOnOthers gave up its data} may do so only by an operator's word.
+ * <p>One that {@linkplain #relyOnOthers gave up its data} or {@linkplain OwnData#LOST lost it} may
+ * do so only by an operator's word, or with a restored backup.
  */
 public final class SnapshotPull {
   private static final System.Logger LOG = LogContext.logger("io.novakms.sync");
@@ -68,7 +69,9 @@ public final class SnapshotPull {
   // The secret under which this node has all data; null while it has not.
   private volatile SecretHash completeUnder;
   private volatile boolean reliesOnOthers;
-  private volatile boolean hasLostJournal;
+  private volatile OwnData ownData = OwnData.KEPT;
+  private volatile Optional<Wallet> giver = Optional.empty();
+  private volatile boolean findsNoSource;
   private SecretHash under;
 
   /**
@@ -96,6 +99,8 @@ public final class SnapshotPull {
    * @return what is missing; empty where this node may open
    */
   public Optional<NotReady> missing(VerifiedSecret secret, PeerSet peers) {
+    giver = Optional.empty();
+    findsNoSource = false;
     return alone(() -> missingNow(secret, peers));
   }
 
@@ -130,9 +135,23 @@ public final class SnapshotPull {
     reliesOnOthers = relies;
   }
 
-  /** Sets whether this node has lost a journal, which has the effect of {@link #relyOnOthers}. */
-  public void setLostJournal(boolean isLost) {
-    hasLostJournal = isLost;
+  /** Sets what this node has without a snapshot. */
+  public void setOwnData(OwnData now) {
+    ownData = now;
+  }
+
+  /**
+   * Returns the member whose snapshot the latest call of {@link #missing} has completed, if any.
+   */
+  public Optional<Wallet> giver() {
+    return giver;
+  }
+
+  /**
+   * Returns whether the latest call of {@link #missing} found that no member can give a snapshot.
+   */
+  public boolean findsNoSource() {
+    return findsNoSource;
   }
 
   private Optional<NotReady> alone(Supplier<Optional<NotReady>> work) {
@@ -152,13 +171,17 @@ public final class SnapshotPull {
     if (completeUnder != null) {
       return Optional.empty();
     }
-    if (peers.isAlone() && !reliesOnOthers && !hasLostJournal) {
+    if (peers.isAlone() && !reliesOnOthers && ownData != OwnData.LOST) {
       return open(Level.INFO, "no snapshot is needed: the registry lists no other member");
     }
     sources.retain(peers);
-    Optional<Wallet> giver = attempt(secret, sources.untried(peers, context.self().get()));
+    giver = attempt(secret, sources.untried(peers, context.self().get()));
     if (giver.isPresent()) {
       return open(Level.INFO, "took the snapshot of peer " + giver.get());
+    }
+    OwnData own = ownData;
+    if (own == OwnData.RESTORED) {
+      return open(Level.INFO, "no snapshot is needed: a complete backup was restored");
     }
     if (context.settings().openWithoutSnapshot()) {
       return open(Level.WARNING, "opens without a snapshot, by KMS_OPEN_WITHOUT_SNAPSHOT");
@@ -167,7 +190,11 @@ public final class SnapshotPull {
       return open(
           Level.WARNING, "opens without a snapshot: an operator declared the other members lost");
     }
-    if (reliesOnOthers || hasLostJournal) {
+    findsNoSource =
+        !reliesOnOthers
+            && sources.noneServes(peers)
+            && (hasOwnSecret() || sources.allWait(peers) || sources.someLostData());
+    if (reliesOnOthers || own == OwnData.LOST) {
       return peers.isAlone()
           ? awaiting(
               "this node set its data aside because other members had caught up, and the"
@@ -178,7 +205,8 @@ public final class SnapshotPull {
     if (sources.noneServes(peers) && hasOwnSecret()) {
       return open(Level.INFO, "no snapshot is available: no other member serves yet");
     }
-    if (sources.allWait(peers)) {
+    // An empty snapshot must not open the members that wait for their lost data.
+    if (sources.allWait(peers) && (own == OwnData.KEPT || !sources.someLostData())) {
       return open(Level.WARNING, "no snapshot is available: all other members wait for one, too");
     }
     return Optional.of(sources.endOfAttempt(peers));
@@ -317,6 +345,7 @@ public final class SnapshotPull {
         .flatMap(answer -> answer.details().reason())
         .filter(Reason.AWAITING_SNAPSHOT.code()::equals)
         .ifPresent(reason -> sources.waits(peer));
+    status.filter(PeerStatus::awaitsLostData).ifPresent(lost -> sources.lostData(peer));
     if (status.isEmpty() || !serves && hasOwnSecret()) {
       sources.failed(peer, status.isEmpty() ? "no status" : "it does not serve");
       return false;

@@ -35,6 +35,7 @@ final class SnapshotSources {
   private final Set<Wallet> tried = new HashSet<>();
   private final Set<Wallet> waiting = new HashSet<>();
   private boolean someServe;
+  private boolean someLostData;
   private final Map<Wallet, String> tooLarge = new TreeMap<>();
   private boolean reportedTooLarge;
   private String lastFailure = "";
@@ -75,6 +76,17 @@ final class SnapshotSources {
   /** That {@code peer} says that it waits for a snapshot itself. */
   void waits(Peer peer) {
     waiting.add(peer.wallet());
+  }
+
+  /** Records that {@code peer} waits for a snapshot because its data was lost. */
+  void lostData(Peer peer) {
+    waits(peer);
+    someLostData = true;
+  }
+
+  /** Returns whether a peer has said in this round that its data was lost. */
+  boolean someLostData() {
+    return someLostData;
   }
 
   /** That {@code peer} did not give its snapshot in this round. */
@@ -144,6 +156,7 @@ final class SnapshotSources {
       tried.clear();
       waiting.clear();
       someServe = false;
+      someLostData = false;
     }
     reportedTooLarge = !tooLarge.isEmpty() && (reportedTooLarge || allTried && unknown == 0);
     return reportedTooLarge

@@ -1,0 +1,160 @@
+package io.novakms.node;
+
+import io.novakms.journal.BackupReport;
+import io.novakms.model.Wallet;
+import io.novakms.peer.Peer;
+import io.novakms.peer.PeerSet;
+import io.novakms.secret.VerifiedSecret;
+import io.novakms.sync.SyncContext;
+import io.novakms.sync.process.LossReports;
+import io.novakms.sync.process.ProcessWatch;
+import io.novakms.sync.repair.Repair;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Lets a backup that was merged at one node recover the whole cluster. A member's loss ends only if
+ * the member reported it before it took all records, so a restore never excuses a later loss.
+ * Thread-safe.
+ */
+public final class ClusterRestore {
+  private static final Duration OPENING_TIME = Duration.ofSeconds(20);
+  private static final Duration OPENING_POLL = Duration.ofMillis(500);
+
+  /** Members fetch a recovered master secret at their next tick, and take no records before. */
+  private static final Duration MAJORITY_TIME = Duration.ofSeconds(40);
+
+  private static final Duration MAJORITY_POLL = Duration.ofSeconds(2);
+
+  private final JournalLoss loss;
+  private final Gate gate;
+  private final Maintenance maintenance;
+  private final Cluster cluster;
+  private final SyncContext context;
+
+  /** The ways to reach the other members. */
+  public record Cluster(
+      SyncContext context,
+      Supplier<PeerSet> peers,
+      ProcessWatch process,
+      LossReports losses,
+      Repair repair) {}
+
+  /**
+   * The outcome of a restore.
+   *
+   * @param problem why a node still waits for lost data, and what to do
+   */
+  public record Result(DrainResult delivery, Optional<String> problem) {}
+
+  /** Creates the restore of a node. */
+  public ClusterRestore(JournalLoss loss, Gate gate, Maintenance maintenance, Cluster cluster) {
+    this.loss = loss;
+    this.gate = gate;
+    this.maintenance = maintenance;
+    this.cluster = cluster;
+    this.context = cluster.context();
+  }
+
+  /** Pushes the merged records within {@code time}, and ends losses if the backup is complete. */
+  public Result finish(BackupReport backup, Duration time) {
+    if (!backup.replacesLostData()) {
+      return new Result(maintenance.pushNow(time), loss.problem());
+    }
+    long end = context.ticker().nanos() + time.toNanos();
+    long patience = context.ticker().nanos() + (loss.isLost() ? MAJORITY_TIME.toNanos() : 0);
+    loss.restored("a complete backup was restored");
+    awaitOpening();
+    DrainResult delivery = maintenance.pushNow(left(end));
+    while (delivery.notReplicated() > 0 && mayWait(patience)) {
+      await(new CompletableFuture<>(), MAJORITY_POLL);
+      delivery = maintenance.pushNow(left(end));
+    }
+    Set<Wallet> waiting = new ConcurrentSkipListSet<>();
+    gate.lastVerifiedSecret()
+        .ifPresent(secret -> await(recoverMembers(secret, waiting), left(end)));
+    return new Result(delivery, loss.problem().or(() -> describe(waiting)));
+  }
+
+  /**
+   * Runs ticks until they open the gate, for up to 20 seconds, if a restore has just allowed it.
+   */
+  public void awaitOpening() {
+    long end = context.ticker().nanos() + OPENING_TIME.toNanos();
+    while (loss.isAboutToOpen() && mayWait(end)) {
+      maintenance.tickNow();
+      await(new CompletableFuture<>(), OPENING_POLL);
+    }
+  }
+
+  private CompletableFuture<?> recoverMembers(VerifiedSecret secret, Set<Wallet> waiting) {
+    List<CompletableFuture<?>> calls = new ArrayList<>();
+    for (Peer peer : cluster.peers().get().peers()) {
+      calls.add(
+          cluster.process().push(peer, secret).thenCompose(none -> recover(secret, peer, waiting)));
+    }
+    return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> recover(VerifiedSecret secret, Peer peer, Set<Wallet> waiting) {
+    Wallet member = peer.wallet();
+    Optional<LossReports.Loss> reported = cluster.losses().of(member);
+    if (reported.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    waiting.add(member);
+    return cluster
+        .repair()
+        .copyTo(secret, peer)
+        .thenCompose(
+            tookAll -> {
+              if (tookAll) {
+                cluster.losses().restored(member, reported.get());
+              }
+              return cluster.process().push(peer, secret);
+            })
+        .thenRun(
+            () -> {
+              if (cluster.losses().of(member).isEmpty()) {
+                waiting.remove(member);
+              }
+            });
+  }
+
+  private static Optional<String> describe(Set<Wallet> waiting) {
+    String members = waiting.stream().map(Wallet::toString).collect(Collectors.joining(", "));
+    return members.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "these members did not take all records, and still wait for their lost data: "
+                + members
+                + ". Repeat the restore, or run it at each of them");
+  }
+
+  private boolean mayWait(long end) {
+    return !left(end).isZero() && !Thread.currentThread().isInterrupted();
+  }
+
+  private Duration left(long end) {
+    return Duration.ofNanos(Math.max(0, end - context.ticker().nanos()));
+  }
+
+  private void await(CompletableFuture<?> work, Duration time) {
+    try {
+      context.scheduler().await(work, time);
+    } catch (ExecutionException | TimeoutException e) {
+      // The caller reports what has been reached.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

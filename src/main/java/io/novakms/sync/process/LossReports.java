@@ -1,0 +1,107 @@
+package io.novakms.sync.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.journal.JournalPosition;
+import io.novakms.model.Wallet;
+import io.novakms.peer.PeerSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Writes and reads what members tell each other about lost data, in the field {@code process} of
+ * their messages. A report about the receiver names its process, so that it cannot apply to a later
+ * one. Thread-safe.
+ */
+public final class LossReports {
+  private static final String ID = "id";
+  private static final String LOSS = "loss";
+  private static final String BEHIND = "behind";
+  private static final String POSITION = "position";
+  private static final String RESTORED = "restored";
+
+  private final String process;
+  private final MemberPositions positions;
+  private final Map<Wallet, Loss> reported = new ConcurrentHashMap<>();
+  private final Map<Wallet, Loss> restored = new ConcurrentHashMap<>();
+  private volatile LossListener listener = LossListener.NONE;
+
+  /** One loss of one process of a member. */
+  public record Loss(String process, long number) {}
+
+  LossReports(String process, MemberPositions positions) {
+    this.process = process;
+    this.positions = positions;
+  }
+
+  /** Reports to {@code next} from now on. Must be called before the first tick. */
+  public void reportTo(LossListener next) {
+    listener = next;
+  }
+
+  /** Returns the loss in the latest response of {@code member}. Older releases report none. */
+  public Optional<Loss> of(Wallet member) {
+    return Optional.ofNullable(reported.get(member));
+  }
+
+  /** Tells {@code member} in the next messages that it has received a complete backup. */
+  public void restored(Wallet member, Loss loss) {
+    restored.put(member, loss);
+  }
+
+  /** Adds the reports for {@code receiver} to {@code field}, and returns it. */
+  ObjectNode write(Wallet receiver, ObjectNode field) {
+    long own = listener.currentLoss();
+    if (own != 0) {
+      field.put(LOSS, own);
+    }
+    positions
+        .objection(receiver)
+        .ifPresent(
+            objection ->
+                field
+                    .putObject(BEHIND)
+                    .put(ID, objection.process())
+                    .put(POSITION, objection.earlier().position().toString()));
+    Loss ended = restored.get(receiver);
+    if (ended != null) {
+      field.putObject(RESTORED).put(ID, ended.process()).put(LOSS, ended.number());
+    }
+    return field;
+  }
+
+  /** Acts on what {@code sender} reports about this process. */
+  void read(Wallet sender, JsonNode field) {
+    JsonNode behind = field.path(BEHIND);
+    if (process.equals(behind.path(ID).textValue())) {
+      JournalPosition.parse(behind.path(POSITION).asText())
+          .ifPresent(position -> listener.seenAt(sender, position));
+    }
+    JsonNode backup = field.path(RESTORED);
+    if (process.equals(backup.path(ID).textValue())) {
+      listener.restoredBy(sender, backup.path(LOSS).asLong());
+    }
+  }
+
+  /** Records the loss that {@code member} states in a response. */
+  void answered(Wallet member, JsonNode response) {
+    Loss loss = new Loss(response.path(ID).asText(), response.path(LOSS).asLong());
+    reported.compute(member, (wallet, before) -> loss.number() == 0 ? null : loss);
+    restored.computeIfPresent(member, (wallet, ended) -> ended.equals(loss) ? ended : null);
+  }
+
+  /** Stops repeating the objection in {@code request}, if its process has responded. */
+  void objectionRead(Wallet member, JsonNode request, JsonNode response) {
+    String responder = response.path(ID).asText();
+    if (responder.equals(request.path(BEHIND).path(ID).textValue())) {
+      positions.objected(member, responder);
+    }
+  }
+
+  /** Forgets former members. */
+  void retain(PeerSet peers) {
+    reported.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
+    restored.keySet().removeIf(wallet -> !peers.mayBePeer(wallet));
+  }
+}

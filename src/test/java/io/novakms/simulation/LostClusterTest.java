@@ -1,0 +1,244 @@
+package io.novakms.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.model.Reason;
+import io.novakms.secret.custody.CustodyFile;
+import io.novakms.simulation.BackupCalls.Backup;
+import io.novakms.testing.Payments;
+import io.novakms.testing.TestCustodians;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Clusters in which most or all members have lost their data, and the ways back. */
+@Tag("ci")
+class LostClusterTest {
+  private static final Duration TICKS = Duration.ofSeconds(25);
+  private static final Map<String, String> ASK = Map.of("KMS_EMPTY_START", "ask");
+  private static final Map<String, String> JOURNAL = Map.of("KMS_DATA_DIR", "/data");
+
+  private final TestCustodians custodians = new TestCustodians();
+  private ChangingCluster cluster;
+  private Remedies operator;
+  private List<Machine> all;
+  private Machine first;
+  private Backup good;
+  private CustodyFile custody;
+
+  @AfterEach
+  void end() {
+    cluster.close();
+  }
+
+  @Test
+  void clusterWithoutJournalsStaysClosedUntilOneNodeGetsACompleteBackup() {
+    start(3, ASK);
+    loseEverything();
+    giveShares();
+
+    assertThat(all).allMatch(node -> node.isClosedFor(Reason.JOURNAL_LOST));
+    Backup nightly = operator.backUp(first);
+    assertThat(nightly.missing()).isPresent();
+    assertThat(operator.restore(first, nightly)).isFalse();
+    cluster.pass(TICKS);
+    assertThat(all).noneMatch(Machine::isOpen);
+
+    assertThat(operator.restore(all.get(2), good)).isTrue();
+    assertRecovered();
+  }
+
+  @Test
+  void consentAtOneNodeOpensAClusterThatStartedEmpty() {
+    start(3, ASK);
+    loseEverything();
+    giveShares();
+
+    operator.lost(all.get(1), "self");
+
+    cluster.awaitSettled();
+    assertThat(read(first, "wallet")).isEqualTo(404);
+  }
+
+  @Test
+  void earlierSettingsOpenEmptyButNoBackupIsCompleteBefore() {
+    start(3, Map.of());
+    loseEverything();
+    all.forEach(operator::drain);
+    giveShares();
+
+    assertThat(all).allMatch(node -> operator.backUp(node).missing().isPresent());
+
+    assertThat(all).allMatch(operator::resume);
+    cluster.awaitSettled();
+    assertThat(operator.backUp(first).missing()).isEmpty();
+  }
+
+  @Test
+  void oneSurvivorSparesTheOthersAnyConsent() {
+    start(3, ASK);
+    List<Machine> two = all.subList(0, 2);
+
+    two.forEach(Machine::kill);
+    two.forEach(Machine::start);
+
+    assertRecovered();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"KMS_DATA_DIR, /data", "KMS_EMPTY_START, ask", "KMS_EMPTY_START, accept"})
+  void releasedStepsWithADrainStillRecoverTheCluster(String setting, String value) {
+    start(3, Map.of(setting, value));
+    all.stream().filter(Machine::keepsJournal).forEach(node -> Keystore.of(node).loseSecrets());
+    restart(all, node -> node.disk().removeAll());
+    all.forEach(operator::drain);
+    giveShares();
+    assertThat(all).allMatch(node -> node.isClosedFor(Reason.DRAINED));
+
+    assertThat(operator.restore(first, good)).isTrue();
+
+    assertThat(all).allMatch(operator::resume);
+    assertRecovered();
+  }
+
+  @Test
+  void restoreFailsUntilAMajorityHasIt() {
+    start(2, JOURNAL);
+    restart(all, node -> node.disk().removeAll());
+    all.get(1).kill();
+
+    assertThat(operator.restore(first, good)).isFalse();
+
+    all.get(1).start();
+    cluster.pass(TICKS);
+    assertThat(operator.restore(first, good)).isTrue();
+    assertRecovered();
+  }
+
+  @Test
+  void journalThatWasBegunEmptyProvesNothingUntilTheRealOneIsBack() {
+    start(1, Map.of("KMS_DATA_DIR", "/data", "KMS_EMPTY_START", "ask"));
+    SparseDisk volume = first.disk().copy();
+    loseEverything();
+    giveShares();
+
+    restart(all, node -> {});
+    assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+
+    restart(all, node -> node.disk().overwriteWith(volume));
+    assertRecovered();
+  }
+
+  @Test
+  void declaringTheAwaitedMembersLostDoesNotAcceptTheNodesOwnLoss() {
+    start(1, JOURNAL);
+    restart(all, node -> node.disk().removeAll());
+
+    assertThatThrownBy(() -> operator.lost(first, "awaited")).hasMessageContaining("lost self");
+
+    cluster.pass(TICKS);
+    assertThat(first.isClosedFor(Reason.JOURNAL_LOST)).isTrue();
+  }
+
+  @Test
+  void twoOldMachinesConfirmNoAbsenceAndSpendNoBudgetUntilTheOperatorConsents() {
+    start(3, JOURNAL);
+    Machine second = all.get(1);
+    Map<Machine, Machine> snapshots =
+        Map.of(second, second.copy(4), all.get(2), all.get(2).copy(5));
+    write(first, "later");
+    first.kill();
+    write(second, "last");
+    assertThat(pay(second, 1)).isEqualTo(200);
+
+    List<Machine> two = all.subList(1, 3);
+    two.forEach(Machine::kill);
+    two.forEach(node -> node.restoreFrom(snapshots.get(node)));
+    first.start();
+    cluster.pass(TICKS);
+    two.forEach(Machine::start);
+    cluster.pass(TICKS);
+    restart(two, node -> {});
+
+    assertThat(all).allMatch(node -> read(node, "last") == 503 && pay(node, 2) == 503);
+    assertThat(all).allMatch(node -> read(node, "later") == 200);
+    operator.lost(second, "self");
+    assertRecovered();
+  }
+
+  @Test
+  void oneOldMachineHealsByItself() {
+    start(3, JOURNAL);
+    Machine snapshot = first.copy(4);
+    write(first, "later");
+
+    restart(List.of(first), node -> node.restoreFrom(snapshot));
+
+    assertRecovered();
+    assertThat(read(first, "later")).isEqualTo(200);
+  }
+
+  private void start(int size, Map<String, String> settings) {
+    Map<String, String> withCustodians = new HashMap<>(custodians.asSettings());
+    withCustodians.putAll(settings);
+    cluster = new ChangingCluster(77, size, withCustodians);
+    operator = new Remedies(cluster);
+    all = cluster.machines();
+    first = all.get(0);
+    write(first, "wallet");
+    good = operator.backUp(first);
+    custody = first.node().custody().requireFile();
+  }
+
+  private void loseEverything() {
+    all.forEach(Machine::forgetSecrets);
+    restart(all, node -> node.disk().removeAll());
+  }
+
+  private void restart(List<Machine> nodes, Consumer<Machine> meanwhile) {
+    nodes.forEach(Machine::kill);
+    nodes.forEach(meanwhile);
+    nodes.forEach(Machine::start);
+    cluster.pass(TICKS);
+  }
+
+  private void giveShares() {
+    cluster.nodes().recover(first, custody, custodians, 1, 2);
+    cluster.pass(TICKS.multipliedBy(2));
+  }
+
+  private void assertRecovered() {
+    cluster.awaitSettled();
+    cluster
+        .nodes()
+        .becomes(() -> all.stream().noneMatch(node -> node.node().journalLoss().isLost()));
+    assertThat(all).allMatch(node -> read(node, "wallet") == 200 && read(node, "other") == 404);
+  }
+
+  private void write(Machine node, String key) {
+    DataCalls.ok(cluster.put(node, key, "a", false));
+    cluster.pass(TICKS);
+  }
+
+  private int read(Machine node, String key) {
+    return cluster.get(node, key, false).status();
+  }
+
+  private int pay(Machine node, int nonce) {
+    AppClient app = cluster.app();
+    ObjectNode body = new Payments("payer", 100, 86_400).pay(nonce, 100);
+    return cluster
+        .nodes()
+        .within(app.process(), () -> app.call(node, "POST", "/kms/sign", body))
+        .status();
+  }
+}

@@ -1,0 +1,57 @@
+package io.novakms.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.novakms.admin.AdminOperation;
+import io.novakms.admin.RemoteAdmin;
+
+/** The commands with which an operator recovers the nodes of a simulated cluster. */
+final class Remedies {
+  private final QuietNodes nodes;
+
+  Remedies(ChangingCluster cluster) {
+    this.nodes = cluster.nodes();
+  }
+
+  BackupCalls.Backup backUp(Machine node) {
+    return nodes.within(node.process(), () -> BackupCalls.download(node.node()));
+  }
+
+  /** Uploads {@code backup}, and returns whether the node reports success. */
+  boolean restore(Machine node, BackupCalls.Backup backup) {
+    JsonNode result =
+        nodes.within(
+            node.process(),
+            () -> admin(node).pushRestored(BackupCalls.restore(node.node(), backup)));
+    return result.at("/delivery/not_replicated").asLong(1) == 0
+        && result.path("data_problem").isNull();
+  }
+
+  void drain(Machine node) {
+    run(node, AdminOperation.DRAIN, request().put("seconds", 5));
+  }
+
+  /** Ends a drain, and returns whether the node serves. */
+  boolean resume(Machine node) {
+    return run(node, AdminOperation.RESUME, request()).path("result").asBoolean();
+  }
+
+  /** Runs {@code nova-kms node lost} with the argument {@code who}. */
+  void lost(Machine node, String who) {
+    run(node, AdminOperation.LOST, request().put("wallets", who));
+  }
+
+  private JsonNode run(Machine node, AdminOperation operation, JsonNode request) {
+    return nodes.within(
+        node.process(), () -> admin(node).run(operation, request, target -> {}, summary -> {}));
+  }
+
+  private static ObjectNode request() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  private static RemoteAdmin admin(Machine machine) {
+    return machine.node().bean(RemoteAdmin.class);
+  }
+}
