@@ -54,6 +54,7 @@ public final class MutantMain {
         new Group(AbsenceMutants.all(), AbsenceMutants.class),
         new Group(DurabilityMutants.all(), DurabilityMutants.class),
         new Group(AccidentMutants.all(), AccidentMutants.class),
+        new Group(RecoveryMutants.all(), RecoveryMutants.class),
         new Group(Mutant.ofClaims(), RegisterSearch.class),
         new Group(Mutant.ofHandovers(), HandoverSearch.class),
         new Group(MembershipMutants.all(), MembershipMutants.class),

@@ -1,0 +1,297 @@
+package io.novakms.simulation;
+
+import io.novakms.crypto.InsecureSecretAccess;
+import io.novakms.crypto.MasterSecret;
+import io.novakms.crypto.RepeatableCrypto;
+import io.novakms.journal.BackupNames;
+import io.novakms.model.KmsException;
+import io.novakms.simulation.BackupCalls.Backup;
+import io.novakms.store.DataRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Checks the promise {@code noticed} against a tired operator. An accident hits any number of
+ * members. The operator then applies the manual's remedies in random order, at any node and with
+ * any saved file, while the nightly job makes and prunes backups and an app reads and writes. In
+ * the end, one restore must recover the cluster.
+ *
+ * <p>A value is excused only by the operator's consent, or by one of the losses that
+ * docs/design/replication.md lists as unnoticed.
+ */
+final class RecoveryRun {
+  private static final Duration TWO_TICKS = Duration.ofSeconds(12);
+  private static final int ROUNDS = 2;
+  private static final int STEPS = 8;
+  private static final int KEEP = 2;
+
+  private final Chance chance;
+  private final boolean hasJournals;
+  private final ChangingCluster cluster;
+  private final List<Machine> machines;
+  private final Remedies remedies;
+
+  /** The keys of the acknowledged values that are not excused. */
+  private final Set<String> promised = new TreeSet<>();
+
+  private final NavigableMap<String, Backup> saved = new TreeMap<>();
+  private final Map<Machine, SparseDisk> volumes = new HashMap<>();
+  private final List<String> steps = new ArrayList<>();
+  private final List<String> violations = new ArrayList<>();
+  private int keys;
+  private int copies = 100;
+
+  private enum Accident {
+    MEMORY_LOST,
+    DATA_DELETED,
+    ALL_BUT_KEYS_DELETED,
+    OLD_DATA,
+    OLD_MACHINE
+  }
+
+  private enum Step {
+    NIGHTLY_JOB,
+    RESTORE_LAST_FILE,
+    RESTORE_ANY_FILE,
+    DRAIN,
+    RESUME,
+    RESTART,
+    PUT_JOURNAL_BACK,
+    LOST_AWAITED,
+    LOST_SELF
+  }
+
+  RecoveryRun(long seed) {
+    this.chance = new Chance(seed).of("recovery");
+    this.hasJournals = chance.once(0.7);
+    Map<String, String> settings = new HashMap<>(Map.of("KMS_EMPTY_START", "ask"));
+    if (hasJournals) {
+      settings.put("KMS_DATA_DIR", "/data");
+    }
+    this.cluster = new ChangingCluster(seed, chance.oneOf(List.of(1, 2, 3, 3, 3, 3, 5)), settings);
+    this.machines = cluster.machines();
+    this.remedies = new Remedies(cluster);
+  }
+
+  /** Returns the violations, each with the steps that led to it. */
+  List<String> run() {
+    try (cluster) {
+      for (int round = 0; round < ROUNDS && violations.isEmpty(); round++) {
+        strike();
+        readAll();
+        apply(Step.NIGHTLY_JOB, chance.oneOf(machines));
+        for (int i = 0; i < STEPS && violations.isEmpty(); i++) {
+          apply(chance.oneOf(List.of(Step.values())), chance.oneOf(machines));
+          cluster.pass(Duration.ofSeconds(chance.below(12)));
+          write(chance.oneOf(machines));
+          readAll();
+        }
+        recover();
+      }
+    } catch (AssertionError stuck) {
+      broken("progress: " + stuck.getMessage());
+    }
+    return violations;
+  }
+
+  private void strike() {
+    write(machines.get(0));
+    nightlyJob(machines.get(0));
+    List<Machine> hit = new ArrayList<>(machines);
+    List<Machine> spared = new ArrayList<>();
+    for (int i = chance.below(machines.size()); i > 0; i--) {
+      spared.add(hit.remove(chance.below(hit.size())));
+    }
+    Map<Machine, Machine> snapshots = new HashMap<>();
+    hit.forEach(node -> snapshots.put(node, node.copy(copies++)));
+    Set<String> inSnapshots = Set.copyOf(promised);
+    write(machines.get(0));
+    cluster.pass(TWO_TICKS);
+    cluster.isolate(spared);
+    write(hit.get(0));
+    cluster.pass(TWO_TICKS);
+
+    Accident accident =
+        hasJournals
+            ? chance.oneOf(List.copyOf(EnumSet.range(Accident.DATA_DELETED, Accident.OLD_MACHINE)))
+            : Accident.MEMORY_LOST;
+    steps.add(
+        accident + " at " + hit.stream().map(Machine::name).toList() + " of " + machines.size());
+    byte[] secret = InsecureSecretAccess.bytes(hit.get(0).offeredSecret().orElseThrow().secret());
+    volumes.clear();
+    hit.forEach(node -> damage(node, accident, snapshots.get(node)));
+    if (accident == Accident.MEMORY_LOST && !spared.isEmpty()) {
+      excuseAllBut(spared, Map.of());
+    } else if (accident == Accident.OLD_MACHINE && spared.isEmpty()) {
+      promised.retainAll(inSnapshots);
+    }
+    cluster.reconnect();
+    hit.forEach(Machine::start);
+    if (spared.isEmpty()) {
+      // The custodians' shares.
+      MasterSecret again = MasterSecret.of(secret, RepeatableCrypto.of(chance.secure()));
+      chance.oneOf(hit).node().secret().recovered(again, again.hash());
+    }
+    cluster.pass(TWO_TICKS.multipliedBy(2));
+  }
+
+  private void damage(Machine node, Accident accident, Machine snapshot) {
+    node.kill();
+    volumes.put(node, node.disk().copy());
+    switch (accident) {
+      case OLD_DATA -> node.disk().overwriteWith(snapshot.disk());
+      case OLD_MACHINE -> node.restoreFrom(snapshot);
+      case DATA_DELETED -> node.disk().removeAll();
+      default -> {
+        node.disk().removeAll();
+        node.forgetSecrets();
+      }
+    }
+  }
+
+  private void apply(Step step, Machine node) {
+    steps.add(step + " at " + node.name());
+    try {
+      switch (step) {
+        case NIGHTLY_JOB -> nightlyJob(node);
+        case RESTORE_LAST_FILE -> restore(node, saved.lastEntry().getValue());
+        case RESTORE_ANY_FILE -> restore(node, chance.oneOf(List.copyOf(saved.values())));
+        case DRAIN -> remedies.drain(node);
+        case RESUME -> remedies.resume(node);
+        case RESTART -> restart(node, false);
+        case PUT_JOURNAL_BACK -> restart(node, node.node().journalLoss().isLost());
+        case LOST_AWAITED -> declareMembersLost(node);
+        default -> {
+          excuseAllBut(machines, Map.of());
+          remedies.lost(node, "self");
+        }
+      }
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof KmsException)) {
+        throw e;
+      }
+      steps.add("refused");
+    }
+  }
+
+  /** Without a journal, a restart is another accident, which no message advises. */
+  private void restart(Machine node, boolean withVolume) {
+    if (hasJournals) {
+      node.kill();
+      if (withVolume && volumes.containsKey(node)) {
+        node.disk().overwriteWith(volumes.get(node));
+      }
+      node.start();
+      cluster.pass(TWO_TICKS);
+    }
+  }
+
+  /**
+   * Gives up the values that only the awaited members hold. It does not cover the node's own loss.
+   */
+  private void declareMembersLost(Machine node) {
+    List<Machine> awaited =
+        machines.stream()
+            .filter(other -> node.node().catchUp().status().waitingFor().contains(other.wallet()))
+            .toList();
+    List<String> given =
+        promised.stream()
+            .filter(key -> isHeld(key, awaited) && !isHeld(key, List.of(node)))
+            .toList();
+    remedies.lost(node, "awaited");
+    given.forEach(promised::remove);
+  }
+
+  private boolean restore(Machine node, Backup backup) {
+    steps.add(backup.missing().isEmpty() ? "(complete)" : "(incomplete)");
+    if (backup.missing().isEmpty()) {
+      excuseAllBut(machines, backup.records());
+    }
+    return remedies.restore(node, backup);
+  }
+
+  private void nightlyJob(Machine node) {
+    Backup backup = remedies.backUp(node);
+    saved.put(backup.name(), backup);
+    if (backup.missing().isEmpty()) {
+      promised.stream()
+          .filter(key -> !backup.records().containsKey(place(key)))
+          .forEach(key -> broken("noticed: a complete backup lacks " + key));
+      List<String> generations =
+          BackupNames.generations(node.node().secret().lastVerified().orElseThrow().secret());
+      BackupNames.surplus(
+              saved.keySet(),
+              backup.name(),
+              generations,
+              KEEP,
+              name -> saved.get(name).records().isEmpty())
+          .forEach(saved::remove);
+    }
+    if (saved.values().stream().allMatch(file -> file.records().isEmpty())) {
+      broken("noticed: the last backup with records was deleted");
+    }
+  }
+
+  private void recover() {
+    cluster.pass(TWO_TICKS);
+    Machine node = chance.oneOf(machines);
+    steps.add("the final restore at " + node.name());
+    Backup newest =
+        saved.descendingMap().values().stream()
+            .filter(file -> file.missing().isEmpty())
+            .findFirst()
+            .orElseThrow();
+    if (!restore(node, newest)) {
+      broken("progress: the restore failed");
+    }
+    machines.forEach(remedies::resume);
+    cluster.awaitSettled();
+    promised.stream()
+        .filter(key -> !cluster.get(node, key, true).isOk())
+        .forEach(key -> broken("noticed: " + key + " is not back"));
+  }
+
+  private void write(Machine node) {
+    String key = "key-" + ++keys;
+    if (cluster.put(node, key, "value", false).isOk()) {
+      promised.add(key);
+    }
+  }
+
+  private void readAll() {
+    for (Machine node : machines) {
+      for (String key : promised) {
+        if (node.isOpen()
+            && !isHeld(key, List.of(node))
+            && cluster.get(node, key, false).status() == 404) {
+          broken("noticed: " + node.name() + " reports " + key + " as absent");
+        }
+      }
+    }
+  }
+
+  private void excuseAllBut(List<Machine> holders, Map<String, DataRecord> file) {
+    promised.removeIf(key -> !isHeld(key, holders) && !file.containsKey(place(key)));
+  }
+
+  private static boolean isHeld(String key, List<Machine> nodes) {
+    return nodes.stream().anyMatch(node -> History.contents(node).containsKey(place(key)));
+  }
+
+  private static String place(String key) {
+    return "2/" + key;
+  }
+
+  private void broken(String what) {
+    violations.add(what + ", after " + steps);
+  }
+}
