@@ -104,7 +104,7 @@ class EnclaveFilesTest {
 
   @Test
   void samplesAskAfterAnEmptyStartAndTheImageOnlyIfItNamesAnOperator() throws Exception {
-    assertThat(variables()).containsEntry("KMS_EMPTY_START", "${KMS_OPERATORS:+ask}");
+    assertThat(file().all("ENV")).contains("KMS_EMPTY_START=${KMS_OPERATORS:+ask}");
     assertThat(TestSettings.with(Map.of("KMS_EMPTY_START", "")).secret().continuity().asksIfEmpty())
         .isFalse();
     assertThat(ServerConfig.settings("node.env")).containsEntry("KMS_EMPTY_START", "ask");
