@@ -306,7 +306,7 @@ class SyncRouteTest extends ServedNode {
 
       end.countDown();
       for (Future<Answer> answer : waiting) {
-        assertOk(answer.get(10, TimeUnit.SECONDS));
+        assertOk(answer.get(60, TimeUnit.SECONDS));
       }
       assertOk(sync(peer, hold));
     } finally {

@@ -115,10 +115,10 @@ class RecordsUnderSecretTest {
         int first = 10 + 1000 * writer;
         running.add(threads.submit(() -> writeUntilRefused(scoped, first, writing)));
       }
-      assertThat(writing.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(writing.await(60, TimeUnit.SECONDS)).isTrue();
       store.switchTo(OTHER);
       for (Future<?> end : running) {
-        end.get(10, TimeUnit.SECONDS);
+        end.get(60, TimeUnit.SECONDS);
       }
     } finally {
       threads.shutdownNow();

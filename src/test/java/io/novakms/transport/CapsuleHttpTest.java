@@ -91,13 +91,13 @@ class CapsuleHttpTest {
   /** As the signature of an answer for which other members had to be waited for. */
   @Test
   void answerThatCameInTimeIsThereForWhoAsksLate() throws IOException {
-    Duration time = Duration.ofMillis(300);
+    Duration time = Duration.ofSeconds(2);
     String answer = OK + "content-length: 2\r\n\r\n{}";
     try (RawServer server = RawServer.answering(answer)) {
       CapsuleHttp client = new CapsuleHttp(server.url().toString(), time);
-      long begun = System.nanoTime();
       Pending sent = client.send("/", Optional.empty(), 2);
-      Awaitility.await().until(() -> System.nanoTime() - begun > 2 * time.toNanos());
+      long begun = System.nanoTime();
+      Awaitility.await().until(() -> System.nanoTime() - begun > time.toNanos());
 
       assertThat(sent.get().status()).isEqualTo(200);
     }

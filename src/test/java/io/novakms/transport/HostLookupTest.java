@@ -112,6 +112,7 @@ class HostLookupTest {
     for (int i = 0; i < 3; i++) {
       assertFault(lookup, HUNG, Fault.TIMED_OUT, "in time");
     }
+    await().atMost(PLENTY).until(() -> asked.get() > 0);
     assertThat(asked).hasValue(1);
   }
 
@@ -138,6 +139,7 @@ class HostLookupTest {
 
     await()
         .atMost(PLENTY)
+        .ignoreExceptionsInstanceOf(UnknownHostException.class)
         .until(
             () -> {
               lookup.addresses(HUNG);

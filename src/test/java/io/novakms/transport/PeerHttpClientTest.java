@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerHttpClientTest {
   private static final Duration PLENTY = Duration.ofSeconds(30);
-  private static final Duration LITTLE = Duration.ofMillis(500);
+
+  /** Must not end before the connection is open, which includes loading the classes for TLS. */
+  private static final Duration LITTLE = Duration.ofSeconds(2);
+
   private static final int LIMIT = 1000;
   private static final String HEAD = "HTTP/1.1 200 OK\r\ncontent-type: application/json\r\n";
 

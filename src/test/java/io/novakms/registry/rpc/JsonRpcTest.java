@@ -395,8 +395,8 @@ class JsonRpcTest {
     node.misbehave(
         (exchange, batch) -> {
           exchange.getResponseHeaders().add("Retry-After", "1");
-          LocalServer.send(exchange, 503, "");
           node.behave();
+          LocalServer.send(exchange, 503, "");
         });
     long start = System.nanoTime();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.novakms.registry.ChainSettings;
 import io.novakms.registry.rpc.ProviderPoll.Reply;
+import io.novakms.testing.ManualTicker;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.net.URI;
 import java.time.Duration;
@@ -62,7 +63,20 @@ class ProviderPollTest {
 
   @Test
   void oneThatHangsHasFailedWhenTheTimeIsOver() {
-    List<Reply<String>> replies = poll(SHORT).ask(this::nameUnlessItHangs, some -> false);
+    ManualTicker ticker = new ManualTicker();
+    ProviderPoll poll =
+        new ProviderPoll(providers, new ExecutorScheduler(threads), Duration.ofSeconds(30), ticker);
+
+    List<Reply<String>> replies =
+        poll.ask(
+            this::nameUnlessItHangs,
+            some -> {
+              // The time ends only after the two healthy providers have replied.
+              if (some.size() == 2) {
+                ticker.advance(Duration.ofHours(1));
+              }
+              return false;
+            });
 
     assertThat(replies).hasSize(3);
     assertThat(failures(replies)).containsExactly(hanging + " did not answer in time");
