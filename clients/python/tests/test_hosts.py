@@ -258,6 +258,18 @@ def test_malformed_proxy_url_is_refused_without_its_password(
     assert "hunter2" not in str(e.value)
 
 
+@pytest.mark.parametrize("password", ["hunter2#x", "hunter2?x", "12#hunter2"])
+def test_proxy_password_that_needs_encoding_is_explained(
+    password: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("https_proxy", f"http://me:{password}@127.0.0.1:1")
+    monkeypatch.delenv("no_proxy", raising=False)
+    with pytest.raises(ValueError, match="write them as %23") as e:
+        transport._proxy(urlsplit("https://kms.invalid"))
+
+    assert "hunter2" not in str(e.value)
+
+
 def test_proxy_gets_its_password_and_a_407_is_named(
     app: AppKeys, nodes: list[MockNode], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -22,7 +22,13 @@ export function proxyFor(target: URL, environment: Environment): URL | undefined
   ];
   if (!proxy || host === 'localhost' || entries.some((entry) => covers(entry, host, port)))
     return undefined;
-  return readUrl('the proxy in the environment', proxy.includes('://') ? proxy : `http://${proxy}`);
+  const url = proxy.includes('://') ? proxy : `http://${proxy}`;
+  if (/:\/\/.*[#/?].*@/.test(url)) {
+    throw new TypeError(
+      'the proxy in the environment has #, / or ? in its user or password; write them as %23, %2F and %3F',
+    );
+  }
+  return readUrl('the proxy in the environment', url);
 }
 
 /** An entry is `*`, a domain, an address or an IPv4 block, and may have a port. */

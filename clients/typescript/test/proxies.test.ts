@@ -14,3 +14,13 @@ test("each case of the clients' table has its proxy", () => {
     assert.equal(origin ?? null, proxy, name);
   }
 });
+
+test('a password that needs encoding is explained and not repeated', () => {
+  for (const password of ['hunter2#x', 'hunter2/x', 'hunter2?x', '12#hunter2']) {
+    const environment = { https_proxy: `http://me:${password}@127.0.0.1:1` };
+    assert.throws(
+      () => proxyFor(new URL('https://kms.invalid'), environment),
+      (error: Error) => error.message.includes('%23') && !error.message.includes('hunter2'),
+    );
+  }
+});

@@ -7,6 +7,7 @@ import contextlib
 import functools
 import json
 import os
+import re
 import ssl
 import weakref
 from collections import deque
@@ -251,6 +252,11 @@ def _proxy(target: SplitResult) -> httpcore.Proxy | None:
     url = proxy_for(target)
     if url is None:
         return None
+    if re.search(r"://.*[#/?].*@", url):
+        raise ValueError(
+            "the proxy in the environment has #, / or ? in its user or password; "
+            "write them as %23, %2F and %3F"
+        )
     check_url("the proxy in the environment", url)
     credentials = _credentials(urlsplit(url))
     return httpcore.Proxy(origin(url), auth=credentials)

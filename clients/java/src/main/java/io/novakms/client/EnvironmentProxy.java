@@ -18,7 +18,8 @@ import java.util.Optional;
 /**
  * The proxy that {@code http_proxy}, {@code https_proxy}, {@code all_proxy} and {@code no_proxy}
  * name, in small or capital letters. Java doesn't read them, and an enclave has no other way out.
- * Loopback is always reached directly.
+ * If they name no proxy, Java's own settings apply, such as {@code -Dhttps.proxyHost}. Loopback is
+ * always reached directly.
  */
 final class EnvironmentProxy extends ProxySelector {
   private static final String DISABLED_SCHEMES = "jdk.http.auth.tunneling.disabledSchemes";
@@ -106,7 +107,19 @@ final class EnvironmentProxy extends ProxySelector {
         .map(
             proxy ->
                 InetSocketAddress.createUnresolved(
-                    proxy.getHost(), proxy.getPort() < 0 ? DEFAULT_PORT : proxy.getPort()));
+                    proxy.getHost(), proxy.getPort() < 0 ? DEFAULT_PORT : proxy.getPort()))
+        .or(() -> ofJvm(uri));
+  }
+
+  private Optional<InetSocketAddress> ofJvm(URI uri) {
+    ProxySelector jvm = ProxySelector.getDefault();
+    if (jvm == null || uri.getHost() == null || direct.covers(uri)) {
+      return Optional.empty();
+    }
+    return jvm.select(uri).stream()
+        .findFirst()
+        .filter(proxy -> proxy.type() == Proxy.Type.HTTP)
+        .map(proxy -> (InetSocketAddress) proxy.address());
   }
 
   private static URI parse(String text) {

@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,5 +78,26 @@ class EnvironmentProxyTest {
   void withoutThemEverythingIsReachedDirectly() {
     assertThat(new EnvironmentProxy(Map.of()).select(URI.create("https://node.example")))
         .containsExactly(Proxy.NO_PROXY);
+  }
+
+  @Test
+  void javasPropertiesApplyIfTheEnvironmentNamesNoProxy() {
+    URI node = URI.create("https://node.example");
+    Properties before = (Properties) System.getProperties().clone();
+    try {
+      System.setProperty("https.proxyHost", "127.0.0.1");
+      System.setProperty("https.proxyPort", "3128");
+      System.setProperty("http.nonProxyHosts", "*.corp.example");
+      EnvironmentProxy proxy = new EnvironmentProxy(Map.of("no_proxy", "inside.example"));
+
+      assertThat(proxy.address(node)).map(InetSocketAddress::getPort).contains(3128);
+      assertThat(Stream.of("a.corp.example", "inside.example", "127.0.0.1"))
+          .allSatisfy(host -> assertThat(proxy.address(URI.create("https://" + host))).isEmpty());
+      assertThat(new EnvironmentProxy(ENCLAVE).address(node))
+          .map(InetSocketAddress::getPort)
+          .contains(10000);
+    } finally {
+      System.setProperties(before);
+    }
   }
 }
