@@ -226,6 +226,10 @@ elif [ "$jmx" != 0 ]; then
     echo "start-micro.sh: nothing can be written into $PWD, so tools/node-control.sh can't reach this node" >&2
   fi
 fi
+# Java's JMX agent formats its port with the locale's digits, and fails if they are not ASCII, as in ar_EG.
+case " $* $inherited" in
+  *" -Dcom.sun.management."*) set -- -Duser.extensions.format=u-nu-latn "$@" ;;
+esac
 MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
 export MALLOC_ARENA_MAX
 exec "$java" "$@"

@@ -83,8 +83,17 @@ public class HeartbeatTimer {
     }
   }
 
-  /** Every second. Not persistent: a beat that was missed while the server was down is no loss. */
-  @Schedule(hour = "*", minute = "*", second = "*", persistent = false, info = "heartbeat")
+  /**
+   * Every second. Not persistent: a beat that was missed while the server was down is no loss. It
+   * uses UTC because Payara's timer pauses for the hour that repeats at the end of summer time.
+   */
+  @Schedule(
+      hour = "*",
+      minute = "*",
+      second = "*",
+      timezone = "UTC",
+      persistent = false,
+      info = "heartbeat")
   void beat() {
     try {
       tick.beat();

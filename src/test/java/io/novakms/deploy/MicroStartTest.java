@@ -204,6 +204,12 @@ class MicroStartTest {
   }
 
   @Test
+  void jmxAgentGetsAsciiDigitsInEveryLocale() throws Exception {
+    assertThat(started("-Dcom.sun.management.config.file=mine.properties", "-jar", "micro.jar"))
+        .containsSubsequence("-Duser.extensions.format=u-nu-latn", "-jar");
+  }
+
+  @Test
   void operatorHasAPasswordThatIsNewAtEachStartAndTheServersUsersAlone() throws Exception {
     environment.put("JMX_PORT", Integer.toString(freePort()));
     Path made = directory.resolve("payara-micro.operator");
