@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
 /** {@code nova-kms run}. */
 @Command(
     name = "run",
+    customSynopsis = "nova-kms run [OPTIONS] --secret [VARIABLE=]NAME -- COMMAND...",
     description = {
       "Start a program with an app's secrets in its environment.",
       "COMMAND starts only if every named secret was read. Otherwise the exit code is 4 if one is"
