@@ -116,6 +116,7 @@ final class AppUsage {
     Charge charge = Charge.of(entry, false);
     held = held.plus(charge);
     values += Long.signum(charge.live());
+    countOverdue(charge.overdue());
     totals.added(entry);
   }
 
@@ -123,6 +124,7 @@ final class AppUsage {
     Charge charge = Charge.of(entry, hadExpired);
     held = held.minus(charge);
     values -= Long.signum(charge.live());
+    countOverdue(-charge.overdue());
     totals.removed(entry);
     totals.expired(hadExpired ? -1 : 0);
   }
@@ -167,7 +169,8 @@ final class AppUsage {
    * have expired; their memory stays taken, in the main part of the budget.
    */
   void end(List<Entry> records, int expired) {
-    budget.add(excess(booked), -excess(booked));
+    budget.add(excess(booked) + booked.overdue(), -excess(booked));
+    countOverdue(-held.overdue());
     records.forEach(totals::removed);
     totals.expired(-expired);
     totals.namespaces(hasRecords ? -1 : 0);
@@ -190,8 +193,14 @@ final class AppUsage {
     return Math.max(0, charge.ofApp() - Math.max(maxBytes, charge.live()));
   }
 
+  private void countOverdue(long bytes) {
+    if (bytes != 0) {
+      budget.addOverdue(bytes);
+    }
+  }
+
   private long main(Charge charge) {
-    return charge.memory() - excess(charge);
+    return charge.ofApp() - excess(charge);
   }
 
   /** Whether {@code growth} bytes more are too much; what adds nothing never is. */

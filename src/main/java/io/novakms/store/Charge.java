@@ -31,6 +31,11 @@ record Charge(long memory, long ofApp, long live) {
     return ofApp - live;
   }
 
+  /** Returns the bytes of {@linkplain Entry#isOverdue overdue} records. */
+  long overdue() {
+    return memory - ofApp;
+  }
+
   Charge plus(Charge other) {
     return new Charge(memory + other.memory, ofApp + other.ofApp, live + other.live);
   }

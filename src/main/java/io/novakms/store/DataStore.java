@@ -28,7 +28,8 @@ import java.util.random.RandomGenerator;
  *   <li>An app's quota counts its live values. Its history is bounded separately ({@link
  *       AppUsage}).
  *   <li>All records together, those of former master secrets included, take no more memory than
- *       {@link StoreLimits#maxTotalBytes}, by what a record costs ({@link RecordCost}).
+ *       {@link StoreLimits#maxTotalBytes}, by what a record costs ({@link RecordCost}). Only the
+ *       replay of a journal can exceed that.
  *   <li>A value that expired is never returned, whether it was collected or not. It is remembered
  *       like a deletion, until {@linkplain ExpiredValues a tombstone} replaces it. A node that
  *       compares its records with no member forgets it instead if the app needs the room.

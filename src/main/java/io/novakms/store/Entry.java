@@ -56,8 +56,8 @@ final class Entry {
   boolean isReplayed;
 
   /**
-   * Whether the record's retention was over when it arrived, as with old parts of a journal. It is
-   * about to be forgotten, and does not count for its app. Set before the entry is indexed.
+   * Whether the record's retention was over when the journal gave it back. It is about to be
+   * forgotten, and does not count for its app. Set before the entry is indexed.
    */
   boolean isOverdue;
 

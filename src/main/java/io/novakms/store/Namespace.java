@@ -43,6 +43,11 @@ final class Namespace {
   /** The keys of the values that were not yet seen to have expired. */
   private final KeyIndex listed = new KeyIndex();
 
+  /**
+   * The latest time of a record that all members had and that is forgotten. Guarded by the lock.
+   */
+  private long forgottenUntilMs = -1;
+
   final AppUsage usage;
   final ConcurrentMap<String, Entry> entries = new ConcurrentHashMap<>();
 
@@ -245,6 +250,9 @@ final class Namespace {
       DataRecord incoming, Wallet from, long forgetMs, RecordLog to) {
     requireOpen();
     Entry previous = entries.get(incoming.key());
+    if (previous == null && to != LOGGED && isForgotten(incoming, forgetMs)) {
+      return MergeOutcome.IGNORED_EXISTING_NEWER_VERSION;
+    }
     Merge merge =
         previous == null ? Merge.insert(incoming) : Merge.join(previous.record, incoming, forgetMs);
     DataRecord merged = merge.record();
@@ -260,6 +268,14 @@ final class Namespace {
     }
     own.meet(incoming);
     return merge.outcome();
+  }
+
+  /**
+   * Returns whether {@code record} belongs to the history that all members had and this node has
+   * forgotten. A restarted member finds such records in its journal, and must not spread them.
+   */
+  private boolean isForgotten(DataRecord record, long forgetMs) {
+    return expiry.isOver(record, forgetMs) && record.updatedAtMs() <= forgottenUntilMs;
   }
 
   /**
@@ -370,6 +386,9 @@ final class Namespace {
     int collected = 0;
     Entry over = closed.getAsBoolean() ? null : expiry.firstOver(feed, forgetMs);
     while (over != null && collected < SLICE) {
+      if (!over.isNotFed()) {
+        forgottenUntilMs = Math.max(forgottenUntilMs, over.record.updatedAtMs());
+      }
       forget(over);
       collected++;
       over = expiry.firstOver(feed, forgetMs);
@@ -463,7 +482,7 @@ final class Namespace {
     boolean isRenewed = over && follows && to != LOGGED;
     long deadlineMs = isRenewed ? forgetMs - 1 : Expiry.deadlineMs(record);
     Entry entry = new Entry(app, record, origin, deadlineMs);
-    entry.isOverdue = over && !isRenewed;
+    entry.isOverdue = over && to == LOGGED;
     if (follows || !over || feed.isAnyMemberBehind()) {
       feed.change(previous, entry);
     }

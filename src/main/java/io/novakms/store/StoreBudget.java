@@ -1,5 +1,6 @@
 package io.novakms.store;
 
+import io.novakms.config.HeapShares;
 import java.time.Clock;
 import java.util.function.BooleanSupplier;
 
@@ -14,9 +15,12 @@ final class StoreBudget {
   private final FormerStores former;
   private final Clock clock;
 
-  // Both guarded by the lock of this object.
+  private final long maxWithOverdue;
+
+  // All guarded by the lock of this object.
   private long main;
   private long history;
+  private long overdue;
 
   /**
    * Creates a budget of which nothing is taken.
@@ -27,6 +31,7 @@ final class StoreBudget {
     this.limits = limits;
     this.former = former;
     this.clock = clock;
+    this.maxWithOverdue = Math.max(limits.maxTotalBytes(), HeapShares.ofThisProcess().maxOfStore());
   }
 
   /**
@@ -50,7 +55,8 @@ final class StoreBudget {
    */
   synchronized void take(long moreMain, long moreHistory) {
     long more = moreMain + moreHistory;
-    require(() -> more <= 0 || main + history + more <= limits.maxTotalBytes());
+    long max = Math.min(limits.maxTotalBytes(), maxWithOverdue - overdue);
+    require(() -> more <= 0 || main + history + more <= max);
     add(moreMain, moreHistory);
   }
 
@@ -71,6 +77,11 @@ final class StoreBudget {
   synchronized void add(long moreMain, long moreHistory) {
     main += moreMain;
     history += moreHistory;
+  }
+
+  /** Counts {@linkplain Entry#isOverdue overdue} records, which only the heap limits. */
+  synchronized void addOverdue(long bytes) {
+    overdue += bytes;
   }
 
   synchronized long history() {

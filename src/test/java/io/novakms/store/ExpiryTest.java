@@ -250,6 +250,19 @@ class ExpiryTest {
   }
 
   @Test
+  void deletionThatAllMembersHadIsNotStoredAgainWhileOneIsBehind() {
+    DataRecord tombstone = DataRecord.tombstone("k", clock(B, 1), NOW);
+    store.merge(APP, tombstone, B);
+    time.advance(2 * DAY_MS);
+    assertThat(store.collect()).isEqualTo(1);
+
+    store.feed().acknowledged(ChangeFeed.START);
+    store.merge(APP, tombstone, B);
+
+    assertThat(StoreStats.of(store)).isEqualTo(StoreStats.EMPTY);
+  }
+
+  @Test
   void oldDeletionIsPassedOnWhileNothingIsKnownOfTheMembers() {
     DataStore fresh = Samples.store(Samples.ROOMY, time);
     fresh.collect();

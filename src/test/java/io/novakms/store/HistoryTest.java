@@ -101,14 +101,16 @@ class HistoryTest {
   }
 
   @Test
-  void replayOfForgottenDeletionsNeitherRenewsThemNorCountsForTheApp() {
+  void replayOfForgottenDeletionsNeitherRenewsThemNorTakesRoom() {
     long then = NOW - 2 * DAY_MS;
     store.stored.replay(APP, Samples.value("k", "v", clock(B, 1), then));
     store.stored.replay(APP, DataRecord.tombstone("k", clock(B, 2), then + 1));
     assertThat(storage().bytes()).isZero();
     assertThat(store.collect()).isZero();
+    fill(APP, 10);
+    fill(OTHER, 10);
     sweep();
-    assertThat(store.totals().bytes()).isZero();
+    assertThat(store.totals().bytes()).isEqualTo(2 * QUOTA);
   }
 
   @Test

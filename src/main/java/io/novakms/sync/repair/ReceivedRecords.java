@@ -74,7 +74,8 @@ public final class ReceivedRecords {
     boolean mayLack = stats.rejectedByLimits() > 0;
     offered.stream()
         .filter(record -> !stored.get(record.bucket()).contains(record.hash()))
-        .forEach(record -> refused.note(record, mayLack));
+        .forEach(
+            stats.rejected() == 0 ? refused::noteMerged : record -> refused.note(record, mayLack));
     return stats;
   }
 

@@ -43,11 +43,13 @@ public final class RefusedRecords {
    *
    * @param bucket where it belongs
    * @param lacking whether this node may have nothing as new of the key
+   * @param isMerged whether it was merged, and only lost or was past its retention
    * @param soonestMs when the wall clock lets it in; 0 where it does not matter
    * @param due when to look at it again otherwise
    * @param times how often it had been refused before
    */
-  private record Refused(int bucket, boolean lacking, long soonestMs, long due, int times) {}
+  private record Refused(
+      int bucket, boolean lacking, boolean isMerged, long soonestMs, long due, int times) {}
 
   /**
    * Nothing was refused yet.
@@ -67,7 +69,26 @@ public final class RefusedRecords {
    *
    * @param lacking whether it may be a record that this node should have
    */
-  synchronized void note(OfferedRecord record, boolean lacking) {
+  void note(OfferedRecord record, boolean lacking) {
+    remember(record, lacking, false);
+  }
+
+  /** Remembers a record that was merged, but lost to a newer one or was past its retention. */
+  void noteMerged(OfferedRecord record) {
+    remember(record, false, true);
+  }
+
+  /**
+   * Returns whether the {@linkplain #waiting waiting} record may have failed a check. A merged
+   * record counts as delivered instead: otherwise its sender could never forget a tombstone that
+   * this node has already forgotten.
+   */
+  synchronized boolean isRejected(long hash) {
+    Refused refused = byHash.get(hash);
+    return refused == null || !refused.isMerged();
+  }
+
+  private synchronized void remember(OfferedRecord record, boolean lacking, boolean isMerged) {
     Refused before = remove(record.hash());
     int times = before == null ? 0 : before.times() + 1;
     boolean early = lacking && record.updatedAtMs() > clock.millis() + maxSkewMs;
@@ -75,7 +96,7 @@ public final class RefusedRecords {
     long soonestMs = early ? record.updatedAtMs() - maxSkewMs : 0;
     byHash.put(
         record.hash(),
-        new Refused(record.bucket(), lacking, soonestMs, ticker.nanos() + wait, times));
+        new Refused(record.bucket(), lacking, isMerged, soonestMs, ticker.nanos() + wait, times));
     byBucket.computeIfAbsent(record.bucket(), none -> new HashSet<>()).add(record.hash());
     if (byHash.size() > MOST) {
       remove(byHash.keySet().iterator().next());

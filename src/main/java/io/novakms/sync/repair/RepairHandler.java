@@ -138,9 +138,11 @@ public final class RepairHandler implements SyncHandler {
         }
       }
       if (hasRoom) {
-        int all = lacked.size();
-        lacked.removeAll(received.refused().waiting(buckets.get(whole)));
-        refused += all - lacked.size();
+        for (long hash : received.refused().waiting(buckets.get(whole))) {
+          if (lacked.remove(hash) && received.refused().isRejected(hash)) {
+            refused++;
+          }
+        }
         wanted.addAll(lacked);
         whole++;
       }

@@ -331,14 +331,21 @@ class DeltaPushTest {
     a.put(APP, "k", "1", Duration.ofSeconds(1));
     tick(INTERVAL);
     assertThat(a.progress(c).lag()).isZero();
+    comparesWithNobody();
     assertThatThrownBy(() -> a.store.put(APP, "long", new byte[tooMuch - 4], 0))
         .isInstanceOf(KmsException.class);
 
     network.allFine();
     tick(INTERVAL);
 
+    comparesWithNobody();
     a.store.put(APP, "long", new byte[tooMuch - 4], 0);
     assertThat(a.store.keys(APP)).containsExactly("long");
+  }
+
+  /** As beside legacy members: only then does a node forget expired values to make room. */
+  private void comparesWithNobody() {
+    a.store.feed().compared(Long.MAX_VALUE);
   }
 
   @Test
@@ -349,6 +356,7 @@ class DeltaPushTest {
     tick(INTERVAL);
     assertThat(a.progress(b).lag()).isZero();
 
+    comparesWithNobody();
     assertThatThrownBy(
             () -> a.store.put(APP, "long", new byte[(int) Replica.LIMITS.maxAppBytes() - 308], 0))
         .isInstanceOf(KmsException.class);
