@@ -65,6 +65,9 @@ public final class SyncExtensions {
   /** The parameter {@code after_block} of {@code GET /identity}. */
   public static final String SIGNED_REMOVAL = "signed_removal";
 
+  /** The node has separate memory for history that does not fit into an app's quota. */
+  public static final String HISTORY = "history";
+
   /** All of them, for {@code node.protocol} in {@code /status}. */
   public static final List<String> NAMES =
       List.of(
@@ -84,6 +87,7 @@ public final class SyncExtensions {
           CallerList.EXTENSION,
           OriginRequest.TYPE,
           SIGNED_REMOVAL,
+          HISTORY,
           ClaimBatch.TYPE);
 
   /**

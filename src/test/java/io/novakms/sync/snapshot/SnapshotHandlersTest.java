@@ -242,6 +242,7 @@ class SnapshotHandlersTest {
             "recent_callers",
             "secret_origin",
             "signed_removal",
+            "history",
             "claim_batch");
   }
 
