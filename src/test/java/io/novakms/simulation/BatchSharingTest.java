@@ -14,9 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the operations of a batch share, in a cluster of three whole nodes with journals. */
 @Tag("ci")
@@ -24,7 +27,18 @@ class BatchSharingTest {
   private static final int OPERATIONS = 100;
 
   private final QuietNodes nodes =
-      new QuietNodes(3, 3, Map.of("KMS_DATA_DIR", "/data", "SYNC_INTERVAL_SECONDS", "3600"))
+      new QuietNodes(
+              3,
+              3,
+              Map.of(
+                  "KMS_DATA_DIR",
+                  "/data",
+                  "SYNC_INTERVAL_SECONDS",
+                  "3600",
+                  "CHAIN_TIMEOUT_SECONDS",
+                  "5",
+                  "MAX_APP_STORAGE_BYTES",
+                  "1048576"))
           .serving();
   private final AppClient app = nodes.app();
   private final Machine asked = nodes.machines().get(0);
@@ -73,6 +87,98 @@ class BatchSharingTest {
     assertThat(results).map(result -> result.path("status").asInt()).containsOnly(200);
   }
 
+  @ParameterizedTest
+  @CsvSource({"-3000, false", "3000, false", "0, true"})
+  void lateEarlyAndRetriedWritesShareTwoRoundsOneJournalSyncAndOnePush(
+      long offMs, boolean isRetry) {
+    double syncs = metrics(asked).value("nova_kms_journal_syncs");
+    double pushes = requestsAtOther("delta");
+
+    List<JsonNode> results = batch(puts("v", nowMs() + offMs, isRetry));
+
+    assertThat(results)
+        .hasSize(OPERATIONS)
+        .allMatch(result -> result.path("replicas").asInt() >= 2);
+    assertThat(claimMessages()).isEqualTo(2);
+    assertThat(metrics(asked).value("nova_kms_journal_syncs")).isEqualTo(syncs + 1);
+    assertThat(requestsAtOther("delta")).isEqualTo(pushes + 1);
+  }
+
+  @Test
+  void lateFirstAttemptsDoNotUndoWhatFollowedTheirRetries() {
+    long sentAtMs = nowMs();
+    List<JsonNode> retried = batch(puts("old", sentAtMs, true));
+    List<JsonNode> newer = batch(i -> value("k" + i, "new").put("op", "put"));
+    nodes.pass(Duration.ofSeconds(3));
+
+    List<JsonNode> delayed = batch(puts("old", sentAtMs, false));
+
+    assertThat(versions(delayed)).isEqualTo(versions(retried));
+    assertThat(versions(batch(i -> object().put("key", "k" + i).put("op", "get"))))
+        .isEqualTo(versions(newer));
+  }
+
+  @Test
+  void plainWritesThatMeetPromisesShareTheirClaims() {
+    // A retried deletion of an absent key leaves a promise for the future, and no record.
+    IntFunction<ObjectNode> retries = puts("", nowMs() + 3_000, true);
+    batch(i -> retries.apply(i).put("op", "delete").without("value"));
+    double before = claimMessages();
+
+    List<JsonNode> results = batch(i -> value("k" + i, "v").put("op", "put"));
+
+    assertThat(results).map(result -> result.path("status").asInt()).containsOnly(200);
+    assertThat(claimMessages()).isEqualTo(before + 2);
+  }
+
+  @Test
+  void eachClaimHasItsOwnOutcomeAlsoIfTheResponsesNeedSeveralMessages() {
+    for (int remainder = 0; remainder < 2; remainder++) {
+      int written = remainder;
+      batch(
+          i ->
+              value("k" + i, i % 3 == written ? "v".repeat(12_000) : "")
+                  .put("op", i % 3 == written ? "put" : "get"));
+    }
+
+    List<JsonNode> results =
+        batch(i -> value("k" + i, "v").put("op", "put").put("if_absent", true));
+
+    assertThat(results)
+        .map(result -> result.path("status").asInt())
+        .isEqualTo(IntStream.range(0, OPERATIONS).mapToObj(i -> i % 3 == 2 ? 200 : 409).toList());
+    assertThat(claimMessages()).isBetween(3.0, 5.0);
+  }
+
+  @Test
+  void lateWritesRunTogetherBesideMembersThatTakeNoBatches() {
+    for (Machine older : nodes.machines().subList(1, 3)) {
+      older.kill();
+      older.refuseClaimBatches();
+      older.start();
+      nodes.pass(Duration.ofMinutes(4));
+    }
+
+    List<JsonNode> results = batch(puts("v", nowMs() - 3_000, false));
+
+    assertThat(results).map(result -> result.path("status").asInt()).containsOnly(200);
+    assertThat(requestsAtOther("accept")).isPositive();
+    assertThat(requestsAtOther("unknown")).isZero();
+  }
+
+  @Test
+  void claimsOfOneBatchStayWithinTheQuotaTogether() {
+    String text = "v".repeat(6_700);
+    batch(i -> value("first" + i, text).put("op", "put"));
+
+    List<JsonNode> results =
+        batch(i -> value("k" + i, text).put("op", "put").put("if_absent", true));
+
+    assertThat(results.subList(0, 45)).allMatch(result -> result.path("status").asInt() == 200);
+    assertThat(results.subList(55, OPERATIONS))
+        .allMatch(result -> result.path("status").asInt() == 507);
+  }
+
   /** The client gives up after ten seconds. A time-out for each operation would take minutes. */
   @Test
   void withoutAMajorityTheBatchEndsAfterAFewTimeOuts() {
@@ -89,6 +195,29 @@ class BatchSharingTest {
         .map(result -> result.path("code").asText())
         .containsExactly("undecided", "service_unavailable", "not_replicated");
     assertThat(results).map(result -> result.path("status").asInt()).containsOnly(503);
+  }
+
+  private static IntFunction<ObjectNode> puts(String text, long sentAtMs, boolean isRetry) {
+    return i -> {
+      ObjectNode put = value("k" + i, text).put("op", "put");
+      put.putObject("once")
+          .put("id", "call " + i)
+          .put("sent_at_ms", sentAtMs)
+          .put("retry", isRetry);
+      return put;
+    };
+  }
+
+  private static List<String> versions(List<JsonNode> results) {
+    return results.stream().map(result -> result.required("version").textValue()).toList();
+  }
+
+  private long nowMs() {
+    return asked.clock().millis();
+  }
+
+  private double claimMessages() {
+    return requestsAtOther("claim") + requestsAtOther("accept") + requestsAtOther("claim_batch");
   }
 
   private List<JsonNode> batch(IntFunction<ObjectNode> operation) {

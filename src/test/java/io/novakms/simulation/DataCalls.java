@@ -17,9 +17,15 @@ final class DataCalls implements AutoCloseable {
   final QuietNodes nodes;
   final AppClient app;
   private int calls;
+  private boolean sendsBatches;
 
   DataCalls(long seed, int size, Map<String, String> settings) {
-    this.nodes = new QuietNodes(seed, size, settings).serving();
+    this(new QuietNodes(seed, size, settings));
+  }
+
+  /** Starts the nodes of {@code cluster}. */
+  DataCalls(QuietNodes cluster) {
+    this.nodes = cluster.serving();
     this.app = nodes.app();
     nodes.pass(Duration.ofMinutes(1));
   }
@@ -76,7 +82,36 @@ final class DataCalls implements AutoCloseable {
 
   /** Sends a write or a deletion from a task of the app, and waits for the response. */
   Reply call(int node, ObjectNode body) {
+    if (sendsBatches) {
+      return callInBatch(node, body);
+    }
     return app.call(node(node), body.has("value") ? "PUT" : "DELETE", "/kms/data", body);
+  }
+
+  /** Sends all further writes in batches, beside a claim of a key that other batches use too. */
+  void sendBatches() {
+    sendsBatches = true;
+  }
+
+  private Reply callInBatch(int node, ObjectNode body) {
+    ObjectNode batch = JsonNodeFactory.instance.objectNode();
+    int index = calls % 2;
+    batch
+        .putArray("operations")
+        .add(retry(once(value("beside-" + calls % 3, "v"))).put("op", "put"))
+        .insert(index, body.deepCopy().put("op", body.has("value") ? "put" : "delete"));
+    Reply reply = app.call(node(node), "POST", "/kms/batch", batch);
+    if (!reply.isOk()) {
+      return reply;
+    }
+    JsonNode result = reply.body().path("results").path(index);
+    return new Reply(
+        result.path("status").asInt(),
+        result,
+        result.path("code").asText(),
+        reply.proven(),
+        reply.again(),
+        result.path("message").asText());
   }
 
   /** Sends a write or a deletion after {@code delay}, without letting time pass. */

@@ -17,10 +17,17 @@ final class RetryRun {
   private final long seed;
   private final Chance chance;
   private long outcomes;
+  private boolean sendsBatches;
 
   RetryRun(long seed) {
     this.seed = seed;
     this.chance = new Chance(seed).of("retries");
+  }
+
+  /** Sends the writes in batches. With an odd seed, one member takes no {@code claim_batch}. */
+  RetryRun inBatches() {
+    sendsBatches = true;
+    return this;
   }
 
   /** Returns the first violation in the episodes of {@code keys} keys. */
@@ -32,7 +39,14 @@ final class RetryRun {
     if (hasJournal) {
       settings.put("KMS_DATA_DIR", "/data");
     }
-    try (DataCalls calls = new DataCalls(seed, chance.oneOf(List.of(3, 3, 3, 4, 5)), settings)) {
+    QuietNodes nodes = new QuietNodes(seed, chance.oneOf(List.of(3, 3, 3, 4, 5)), settings);
+    if (sendsBatches && seed % 2 == 1) {
+      nodes.machines().get(1).refuseClaimBatches();
+    }
+    try (DataCalls calls = new DataCalls(nodes)) {
+      if (sendsBatches) {
+        calls.sendBatches();
+      }
       Optional<String> violation = Optional.empty();
       for (int i = 0; i < keys && violation.isEmpty(); i++) {
         Chance own = chance.of("key " + i);

@@ -85,11 +85,14 @@ public final class ClaimedWrites implements ConditionalWrites, ClaimedKeys {
     requireAble();
     RecordsUnderSecret stored = claims.member.current(secret);
     List<Attempt<Job<Outcome>>> jobs = new ArrayList<>();
+    long pendingBytes = 0;
     for (ConditionalWrite write : all) {
       try {
         if (write.value().isPresent()) {
           ConditionalWrite.SealedValue value = write.value().get();
-          stored.requireRoom(write.app(), write.key(), value.ciphertext(), value.ttlMs());
+          pendingBytes +=
+              stored.requireRoom(
+                  write.app(), write.key(), value.ciphertext(), value.ttlMs(), pendingBytes);
         }
         jobs.add(Attempt.of(() -> job(secret, write)));
       } catch (KmsException e) {
