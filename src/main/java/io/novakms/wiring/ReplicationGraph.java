@@ -6,6 +6,7 @@ import io.novakms.sync.RecordIntake;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.legacy.LegacyMembers;
 import io.novakms.sync.push.DeltaPush;
+import io.novakms.sync.repair.DeliveryCheck;
 import io.novakms.sync.repair.ReceivedRecords;
 import io.novakms.sync.repair.RefusedRecords;
 import io.novakms.sync.repair.Repair;
@@ -15,6 +16,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Clock;
+import java.util.Optional;
 
 /** The parts of a node that exchange records with other members. Building them sends nothing. */
 @NodeScoped
@@ -50,7 +52,14 @@ public final class ReplicationGraph {
     this.repaired = new ReceivedRecords(intake, refused);
     this.repair =
         new Repair(context, repaired, store.feed(), peers.health::confirmed, node.gate::openings);
-    this.push = new DeltaPush(context, store.feed(), peers.health, clock, node.world.random());
+    this.push =
+        new DeltaPush(
+            context,
+            store.feed(),
+            peers.health,
+            clock,
+            node.world.random(),
+            Optional.of(new DeliveryCheck.Factory(context, repaired)));
     this.legacy =
         new LegacyMembers(
             context, node.members::current, peers.health, store, intake, push, node.gate::openings);

@@ -17,12 +17,14 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** One batch of changes on its way to one peer. */
 final class BatchPush {
@@ -68,13 +70,16 @@ final class BatchPush {
    * @param compares whether a peer compares digests with the others
    * @param clock says what has expired, and stamps what happened
    * @param random spreads the ends of back-offs; gives numbers from 0 to 1
+   * @param skippableTo the position up to which a comparison may take the place of pushes; empty if
+   *     this node does not compare
    */
   record Tools(
       SyncContext context,
       ChangeFeed feed,
       Predicate<Wallet> compares,
       Clock clock,
-      DoubleSupplier random) {}
+      DoubleSupplier random,
+      Supplier<OptionalLong> skippableTo) {}
 
   /**
    * What signs a batch.

@@ -17,6 +17,7 @@ import io.novakms.store.DataRecord;
 import io.novakms.sync.PushFailure;
 import io.novakms.sync.SyncContext;
 import io.novakms.sync.SyncExtensions;
+import io.novakms.sync.repair.DeliveryCheck;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ public final class DeltaPush {
   private final ChangeFeed feed;
   private final PeerHealthMonitor health;
   private final Ticker ticker;
+  private final Optional<DeliveryCheck.Factory> repair;
 
   // All guarded by the lock of this object, which is never held while a feed is read or something
   // is sent.
@@ -60,11 +62,13 @@ public final class DeltaPush {
   private final List<Flush> flushes = new ArrayList<>();
   private final List<Delivery> deliveries = new ArrayList<>();
   private final PendingWrites writes = new PendingWrites();
-  // Batches that are sent once the lock is released.
+  // Batches and checks that are started once the lock is released.
   private final List<Started> started = new ArrayList<>();
+  private final List<Runnable> checks = new ArrayList<>();
   private boolean retries;
   // Of the master secret at the last push; null before.
   private BatchPush.Signer signer;
+  private VerifiedSecret lastSecret;
   private long lastRound;
   private boolean stopped;
 
@@ -79,6 +83,16 @@ public final class DeltaPush {
   /** A caller waits until {@code peer} has everything up to {@code head}, or is given up. */
   private record Delivery(Wallet peer, long head, CompletableFuture<OptionalLong> over) {}
 
+  /** Creates the push of a node that compares with no peer. */
+  public DeltaPush(
+      SyncContext context,
+      ChangeFeed feed,
+      PeerHealthMonitor health,
+      Clock clock,
+      RandomGenerator random) {
+    this(context, feed, health, clock, random, Optional.empty());
+  }
+
   /**
    * A push that has sent nothing yet.
    *
@@ -86,20 +100,25 @@ public final class DeltaPush {
    * @param health the last status of each peer; is kept fresh
    * @param clock stamps what happened
    * @param random spreads the ends of back-offs
+   * @param repair finds out what a peer lacks after a restart; without it, the peer gets everything
    */
   public DeltaPush(
       SyncContext context,
       ChangeFeed feed,
       PeerHealthMonitor health,
       Clock clock,
-      RandomGenerator random) {
+      RandomGenerator random,
+      Optional<DeliveryCheck.Factory> repair) {
+    this.repair = repair;
     this.context = context;
     this.feed = feed;
     this.health = health;
     this.ticker = context.ticker();
     this.replicators =
         new PeerReplicators(
-            health, new BatchPush.Tools(context, feed, this::compares, clock, random::nextDouble));
+            health,
+            new BatchPush.Tools(
+                context, feed, this::compares, clock, random::nextDouble, this::skippableTo));
   }
 
   /**
@@ -119,6 +138,7 @@ public final class DeltaPush {
           if (round) {
             lastRound = now;
           }
+          lastSecret = secret;
           signer = new BatchPush.Signer(secret.syncMac(), feed.epoch());
           replicators.look(peers, head, now);
           if (round) {
@@ -203,7 +223,7 @@ public final class DeltaPush {
   synchronized PendingWrite expect(AppId app, String key, WriteConcern concern, boolean heeds) {
     Quorum quorum = context.catchUp().memberships().quorum();
     PendingWrite write = new PendingWrite(context.catchUp().own(), concern, heeds, quorum);
-    writes.add(write, new RecordKey(app, key));
+    writes.add(write, new RecordKey(app, key), feed.head());
     return write;
   }
 
@@ -286,7 +306,7 @@ public final class DeltaPush {
    */
   public synchronized List<PeerProgress> lacking() {
     return replicators.all().stream()
-        .filter(replicator -> replicator.isBehind() || replicator.hasRefused())
+        .filter(replicator -> replicator.mayLack() || replicator.hasRefused())
         .map(this::progress)
         .toList();
   }
@@ -353,7 +373,7 @@ public final class DeltaPush {
 
   private String summary() {
     Collection<PeerReplicator> all = replicators.all();
-    long behind = all.stream().filter(PeerReplicator::isBehind).count();
+    long behind = all.stream().filter(PeerReplicator::mayLack).count();
     long failing = all.stream().filter(one -> one.failures() > 0).count();
     return (all.size() + " peers, " + behind + " behind, ")
         + (queue.running() + " being pushed to, " + failing + " failing");
@@ -366,7 +386,40 @@ public final class DeltaPush {
       started.add(new Started(replicator, replicator.begin(signer, now)));
       next = queue.next(now);
     }
+    beginChecks();
     endFlushes();
+  }
+
+  private void beginChecks() {
+    long free = stopped ? 0 : PARALLEL - replicators.checking();
+    for (PeerReplicator replicator : replicators.all()) {
+      if (!flushes.isEmpty()) {
+        replicator.skipped.hurry();
+      }
+      if (free > 0 && replicator.skipped.isDue()) {
+        free--;
+        DeliveryCheck check =
+            replicator.skipped.begin(repair.orElseThrow(), lastSecret, replicator.peer());
+        checks.add(() -> check.start(outcome -> checked(replicator, check, outcome)));
+      }
+    }
+  }
+
+  /** A write that waits needs the acknowledgement of a push, so it is never skipped. */
+  private OptionalLong skippableTo() {
+    return repair.isPresent() ? OptionalLong.of(writes.before()) : OptionalLong.empty();
+  }
+
+  private void checked(
+      PeerReplicator replicator, DeliveryCheck check, DeliveryCheck.Outcome outcome) {
+    locked(
+        () -> {
+          long now = ticker.nanos();
+          replicator.checked(check, outcome, feed.head(), now);
+          queue.update(replicators.all(), now);
+          dispatch(now);
+          return null;
+        });
   }
 
   /** Ends the flushes that enough members hold, and that wait for no further push. */
@@ -375,7 +428,7 @@ public final class DeltaPush {
         .filter(flush -> replicators.all().stream().allMatch(one -> one.isPast(flush.last())))
         .filter(flush -> replicators.heldTo(flush.concern()) >= flush.last())
         .forEach(flush -> flush.over().complete(null));
-    if (queue.isOver()) {
+    if (queue.isOver() && replicators.checking() == 0) {
       boolean cannotPush = stopped || signer == null;
       flushes.stream()
           .filter(flush -> cannotPush || replicators.heldTo(flush.concern()) >= flush.head())
@@ -429,6 +482,7 @@ public final class DeltaPush {
                             done.batch().changes(), replicator.memory(), answer, ack.uncounted()));
           }
           if (goOn) {
+            replicators.identify(replicator, feed.head(), now);
             started.add(new Started(replicator, replicator.next(signer, now)));
             return null;
           }
@@ -454,6 +508,7 @@ public final class DeltaPush {
     T result;
     List<Started> unsent;
     List<Runnable> unreported;
+    List<Runnable> unchecked;
     synchronized (this) {
       result = work.get();
       replicators.settle(writes);
@@ -463,11 +518,14 @@ public final class DeltaPush {
           signer == null ? ChangeFeed.START : replicators.heldTo(WriteConcern.MAJORITY));
       unsent = List.copyOf(started);
       started.clear();
+      unchecked = List.copyOf(checks);
+      checks.clear();
       unreported = deliveries.isEmpty() ? List.of() : ended(ticker.nanos());
     }
     for (Started next : unsent) {
       next.batch().start(LogContext.carried((ack, failure) -> finish(next, ack, failure)));
     }
+    unchecked.forEach(Runnable::run);
     unreported.forEach(Runnable::run);
     return result;
   }

@@ -11,16 +11,18 @@ import io.novakms.sync.PushFailure;
 import io.novakms.sync.PushFailure.Kind;
 import io.novakms.sync.SyncExtensions;
 import io.novakms.sync.push.BatchPush.Order;
+import io.novakms.sync.repair.DeliveryCheck;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Replicates the change feed of this node to one peer: keeps the peer's position, and decides what
  * to send next. The position moves over a record only when the peer acknowledged or refused it;
  * refused records are offered again later. When the peer may have lost its memory, the position
- * moves back to the start. At most one batch is under way. A replicator's size does not depend on
- * how much the peer lacks.
+ * moves back to the start, or a comparison takes the place of that ({@link SkippedRecords}). At
+ * most one batch is under way. A replicator's size does not depend on how much the peer lacks.
  *
  * <p>Not thread-safe: {@link DeltaPush} guards it.
  */
@@ -33,6 +35,8 @@ final class PeerReplicator {
    * probes.
    */
   private static final Duration FULL_PASS = Duration.ofHours(1);
+
+  final SkippedRecords skipped = new SkippedRecords();
 
   private final BatchPush.Tools tools;
   private final RestartDetector restarts = new RestartDetector();
@@ -109,6 +113,23 @@ final class PeerReplicator {
     return known && !isRunning() && isBehind() && backoff.isOver(now);
   }
 
+  /** Returns whether the peer is not known to hold everything that was to be sent. */
+  boolean mayLack() {
+    return isBehind() || skipped.isUnconfirmed();
+  }
+
+  private long confirmedPosition() {
+    return skipped.isUnconfirmed() ? ChangeFeed.START : position;
+  }
+
+  /** Notes the outcome of a check of the skipped records. */
+  void checked(DeliveryCheck check, DeliveryCheck.Outcome outcome, long head, long now) {
+    if (skipped.ended(check, outcome)) {
+      stats.unconfirmed();
+      restartAt(OptionalLong.empty(), head, now);
+    }
+  }
+
   /** Whether something is to be sent. */
   boolean isBehind() {
     return position < owedTo;
@@ -116,12 +137,12 @@ final class PeerReplicator {
 
   /** Up to where it has acknowledged everything, and refused nothing. */
   long acknowledgedTo() {
-    return retry.takenTo(position);
+    return retry.takenTo(confirmedPosition());
   }
 
   /** Whether everything up to {@code head} was sent to it, and taken or refused. */
   boolean isPast(long head) {
-    return position >= head;
+    return confirmedPosition() >= head;
   }
 
   /** How often it refused records so far: where that number is the same, it lacks none more. */
@@ -146,6 +167,7 @@ final class PeerReplicator {
 
   /** Cancels the batch under way as failed, where it did not end by itself. */
   void checkTime(long now) {
+    skipped.tick(now);
     if (isRunning() && now - batch.begun() >= 2 * batchNanos()) {
       batch.cancel();
       failed(new PushFailure(Kind.TIMED_OUT, "it gave no answer before the deadline"), now);
@@ -260,6 +282,11 @@ final class PeerReplicator {
     return protocol.filter(names -> names.contains(extension)).isPresent();
   }
 
+  /** Returns whether a probe has shown the extensions of the peer. */
+  boolean knowsExtensions() {
+    return protocol.isPresent();
+  }
+
   /** Whether the peer was probed, or need not be before something is sent. */
   boolean isSeen() {
     return seen;
@@ -273,8 +300,9 @@ final class PeerReplicator {
     return memory;
   }
 
-  /** Cancels the batch under way. */
+  /** Cancels the batch and the check under way. */
   void cancel() {
+    skipped.cancel();
     if (isRunning()) {
       ended().cancel();
     }
@@ -296,22 +324,37 @@ final class PeerReplicator {
 
   PeerProgress progress(long head, long now) {
     return stats.progress(
-        position, head - position, isRunning(), backoff.left(now), retry.isPending());
+        confirmedPosition(),
+        head - confirmedPosition(),
+        isRunning(),
+        backoff.left(now),
+        retry.isPending());
   }
 
-  /**
-   * Sends everything again, including the records that came from the peer itself, as it may have
-   * lost them, too: those that are stored now, and those that a request from before the restart,
-   * which may still be under way, brings a little later.
-   */
+  /** Discards all that the peer has acknowledged, because it may have lost its memory. */
   private void startOver(long head, long now) {
-    cancel();
     if (position > ChangeFeed.START) {
       stats.startsOver();
     }
     memory++;
-    position = ChangeFeed.START;
-    echoesOver = false;
+    boolean compares =
+        supports(SyncExtensions.REPAIR)
+            && supports(SyncExtensions.LOOKUP)
+            && !restarts.hasNoEpoch();
+    restartAt(compares ? tools.skippableTo().get() : OptionalLong.empty(), head, now);
+  }
+
+  /**
+   * Continues after {@code skippedTo}. If that is empty, sends everything again, including the
+   * records that came from the peer itself: those that are stored now, and those that a request
+   * from before its restart brings a little later.
+   */
+  private void restartAt(OptionalLong skippedTo, long head, long now) {
+    cancel();
+    position = Math.min(head, skippedTo.orElse(ChangeFeed.START));
+    skipped.reset(position > ChangeFeed.START);
+    everythingTo = ChangeFeed.START;
+    echoesOver = skippedTo.isPresent();
     startedOver = now;
     retry.forget();
     backoff.reset();

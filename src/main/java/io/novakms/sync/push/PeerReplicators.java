@@ -101,6 +101,18 @@ final class PeerReplicators {
     health.retry(replicator.peer(), Duration.ZERO);
   }
 
+  /** Looks at the first status of a peer at once, so that a push of everything ends early. */
+  void identify(PeerReplicator replicator, long head, long now) {
+    if (!replicator.knowsExtensions()) {
+      look(replicator, replicator.peer(), head, now);
+    }
+  }
+
+  /** Returns how many checks of skipped records are under way. */
+  long checking() {
+    return all().stream().filter(replicator -> replicator.skipped.isChecking()).count();
+  }
+
   /** Completes those of {@code writes} that enough members hold by now. */
   void settle(PendingWrites writes) {
     if (members == null || writes.isEmpty()) {
@@ -174,7 +186,7 @@ final class PeerReplicators {
 
   /** Whether every member has acknowledged everything that was to be sent to it. */
   boolean isCaughtUp() {
-    return unreached() == 0 && all().stream().noneMatch(PeerReplicator::isBehind);
+    return unreached() == 0 && all().stream().noneMatch(PeerReplicator::mayLack);
   }
 
   /** How many members nothing could be pushed to, as their record, and so their URL, is unknown. */

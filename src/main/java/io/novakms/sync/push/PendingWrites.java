@@ -18,22 +18,33 @@ import java.util.function.ToIntFunction;
 
 /** The writes that wait to be answered. Not thread-safe: {@link DeltaPush} guards it. */
 final class PendingWrites {
-  private final Map<PendingWrite, RecordKey> writes = new LinkedHashMap<>();
+  private final Map<PendingWrite, Place> writes = new LinkedHashMap<>();
   private final Map<RecordKey, Set<PendingWrite>> byKey = new HashMap<>();
 
-  void add(PendingWrite write, RecordKey recordKey) {
-    writes.put(write, recordKey);
+  /** The key of a write, and the head of the change feed before the write was stored. */
+  private record Place(RecordKey recordKey, long head) {}
+
+  void add(PendingWrite write, RecordKey recordKey, long head) {
+    writes.put(write, new Place(recordKey, head));
     byKey.computeIfAbsent(recordKey, any -> new LinkedHashSet<>()).add(write);
   }
 
   void remove(PendingWrite write) {
-    RecordKey recordKey = writes.remove(write);
+    Place place = writes.remove(write);
+    if (place == null) {
+      return;
+    }
     byKey.computeIfPresent(
-        recordKey,
+        place.recordKey(),
         (same, those) -> {
           those.remove(write);
           return those.isEmpty() ? null : those;
         });
+  }
+
+  /** Returns a position of the change feed that precedes the records of all waiting writes. */
+  long before() {
+    return writes.values().stream().mapToLong(Place::head).min().orElse(Long.MAX_VALUE);
   }
 
   boolean isEmpty() {

@@ -68,9 +68,15 @@ final class PushStats {
     lastFailure = clock.instant();
   }
 
-  /** Everything is sent again. */
+  /** Comparisons did not confirm the skipped records. */
+  void unconfirmed() {
+    LOG.log(Level.INFO, "no comparison confirmed what peer {0} holds: it gets all records", peer);
+  }
+
+  /** The peer's acknowledgements no longer count. */
   void startsOver() {
-    LOG.log(Level.INFO, "peer {0} may have lost its memory: it gets everything again", peer);
+    LOG.log(
+        Level.INFO, "peer {0} may have lost its memory: it gets the records that it lacks", peer);
   }
 
   /** The progress for status, with the given position and state. */

@@ -251,7 +251,11 @@ public final class Repair {
   }
 
   private void start(VerifiedSecret secret, Peer peer, PeerRepair state, long now) {
-    RepairSession session = new RepairSession(context, received, peer, secret);
+    RepairSession.Scope scope =
+        catchUp.status().isCaughtUp()
+            ? RepairSession.Scope.SERVING_PEER
+            : RepairSession.Scope.ALWAYS;
+    RepairSession session = new RepairSession(context, received, peer, secret, scope);
     long head = feed.head();
     state.begin(session, now);
     session

@@ -11,6 +11,7 @@ import io.novakms.message.RepairResponse;
 import io.novakms.message.RepairResponse.Comparison;
 import io.novakms.message.RepairResponse.Exchange;
 import io.novakms.peer.Peer;
+import io.novakms.peer.PeerStatus;
 import io.novakms.quorum.IncarnationView;
 import io.novakms.quorum.MemoryState;
 import io.novakms.secret.VerifiedSecret;
@@ -52,6 +53,7 @@ final class RepairSession {
   private final VerifiedSecret secret;
   private final StoreDigest all;
   private final long incarnation;
+  private final Scope scope;
 
   // Read and written by one step after the other.
   private final Deque<Integer> ranges = new ArrayDeque<>();
@@ -65,8 +67,9 @@ final class RepairSession {
   private boolean isCaughtUp;
   private boolean mayLack;
   private boolean isRefused;
+  private boolean isPostponed;
 
-  private volatile CompletableFuture<JsonNode> call;
+  private volatile CompletableFuture<?> call;
   private volatile long askedAt;
   private volatile boolean cancelled;
 
@@ -82,11 +85,32 @@ final class RepairSession {
   record Result(
       boolean isEqual, boolean isComplete, boolean isDelivered, int buckets, boolean isCaughtUp) {}
 
+  /** The cases in which a session exchanges records. In all others it is postponed. */
+  enum Scope {
+    ALWAYS,
+
+    /** Only if the peer serves. One that still loads its snapshot would get records twice. */
+    SERVING_PEER,
+
+    /** Only if the peer serves and at most half of the ranges differ. */
+    SMALL_DIFFERENCE
+  }
+
   private record ToSend(int bucket, Digested record) {}
 
   private record Step(RepairRequest request, Consumer<RepairResponse> answered) {}
 
   RepairSession(SyncContext context, ReceivedRecords received, Peer peer, VerifiedSecret secret) {
+    this(context, received, peer, secret, Scope.ALWAYS);
+  }
+
+  RepairSession(
+      SyncContext context,
+      ReceivedRecords received,
+      Peer peer,
+      VerifiedSecret secret,
+      Scope scope) {
+    this.scope = scope;
     this.context = context;
     this.received = received;
     this.peer = peer;
@@ -122,7 +146,7 @@ final class RepairSession {
   /** Cancels the request under way, and sends no more. */
   void cancel() {
     cancelled = true;
-    CompletableFuture<JsonNode> now = call;
+    CompletableFuture<?> now = call;
     if (now != null) {
       now.cancel(true);
     }
@@ -130,9 +154,14 @@ final class RepairSession {
 
   /** Cancels it as failed, where the request under way did not end by itself. */
   void checkTime(long now) {
-    if (now - askedAt >= 2 * context.requestTime().toNanos()) {
+    if (hangs(now)) {
       cancel();
     }
+  }
+
+  /** Returns whether the request under way should have ended by itself. */
+  boolean hangs(long now) {
+    return now - askedAt >= 2 * context.requestTime().toNanos();
   }
 
   private CompletableFuture<Result> ask(Step step) {
@@ -152,9 +181,34 @@ final class RepairSession {
           // The response tells whether the peer keeps ledgers.
           digest = LedgerJson.isMarked(json) ? all : digest;
           step.answered().accept(RepairResponse.of(json, step.request(), peer.wallet()));
-          return next();
+          return requests == 1 ? nextIfInScope() : next();
         },
         context.scheduler());
+  }
+
+  private CompletableFuture<Result> nextIfInScope() {
+    if (scope == Scope.ALWAYS || ranges.isEmpty()) {
+      return next();
+    }
+    if (scope == Scope.SMALL_DIFFERENCE && ranges.size() > RepairRequest.RANGES / 2) {
+      return postpone();
+    }
+    // The last probe may be from before the peer's restart.
+    CompletableFuture<PeerStatus> status = context.transport().status(peer);
+    call = status;
+    return status
+        .handle((fresh, failure) -> failure != null || fresh.servesPeers())
+        .thenComposeAsync(serves -> serves ? next() : postpone(), context.scheduler());
+  }
+
+  private CompletableFuture<Result> postpone() {
+    isPostponed = true;
+    return CompletableFuture.completedFuture(new Result(false, false, false, 0, isCaughtUp));
+  }
+
+  /** Returns whether this session, which has ended, was outside its {@link Scope}. */
+  boolean isPostponed() {
+    return isPostponed;
   }
 
   private CompletableFuture<Result> next() {

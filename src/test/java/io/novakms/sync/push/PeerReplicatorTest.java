@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +69,8 @@ class PeerReplicatorTest {
   private final PeerReplicator replicator =
       new PeerReplicator(
           PEER,
-          new BatchPush.Tools(context, store.feed(), origin -> false, time, () -> 1),
+          new BatchPush.Tools(
+              context, store.feed(), origin -> false, time, () -> 1, OptionalLong::empty),
           store.feed().head(),
           time.nanos());
 

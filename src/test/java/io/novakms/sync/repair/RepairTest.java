@@ -77,6 +77,8 @@ class RepairTest {
   void recordsThatNoPushWouldBringAreFoundAndExchanged() {
     a.fill(500);
     cluster.settle();
+    long before =
+        a.graph.replication().repaired.repaired() + b.graph.replication().repaired.repaired();
     hide(a, "only a", 1, 1);
     hide(b, "only b", 1, 1);
     hide(a, "both", 5, 1);
@@ -88,7 +90,7 @@ class RepairTest {
     assertThat(b.contents()).isEqualTo(a.contents()).hasSize(503);
     assertThat(
             a.graph.replication().repaired.repaired() + b.graph.replication().repaired.repaired())
-        .isEqualTo(3);
+        .isEqualTo(before + 3);
     // Digest, ranges, buckets, records; and one that finds both equal.
     assertThat(cluster.network.sent).filteredOn(one -> one.type().equals("repair")).hasSize(6);
   }
