@@ -89,11 +89,6 @@ public final class RecordsUnderSecret {
     return namespace(app).restamp(write, timeMs, clock.millis(), forgetting.millis());
   }
 
-  /** Throws what {@link #put} would throw now, and stores nothing. */
-  public void requireRoom(AppId app, String key, byte[] ciphertext, long ttlMs) {
-    requireRoom(app, key, ciphertext, ttlMs, 0);
-  }
-
   /**
    * Throws what {@link #put} would throw if the app had {@code pendingBytes} more of live values,
    * and stores nothing.
