@@ -314,6 +314,13 @@ public final class SnapshotPull {
    */
   private Optional<Wallet> attempt(VerifiedSecret secret, List<Peer> order) {
     long end = context.ticker().nanos() + attemptTime.toNanos();
+    // Otherwise the peer whose status arrives first would send the same records again.
+    List<Peer> begun = order.stream().filter(sources::wasCutShort).toList();
+    List<Peer> others = order.stream().filter(peer -> !sources.wasCutShort(peer)).toList();
+    return attempt(secret, begun, end).or(() -> attempt(secret, others, end));
+  }
+
+  private Optional<Wallet> attempt(VerifiedSecret secret, List<Peer> order, long end) {
     try (StatusPoll poll =
         new StatusPoll(context.transport(), order, context.scheduler(), context.ticker())) {
       while (poll.hasNext()) {

@@ -59,6 +59,11 @@ final class SnapshotSources {
     return order;
   }
 
+  /** Returns whether only the end of an attempt has interrupted the download from {@code peer}. */
+  boolean wasCutShort(Peer peer) {
+    return cuts.containsKey(peer.wallet()) && cursors.containsKey(peer.wallet());
+  }
+
   /** Where the download from {@code peer} goes on. */
   Optional<String> cursor(Peer peer) {
     return Optional.ofNullable(cursors.get(peer.wallet()));
