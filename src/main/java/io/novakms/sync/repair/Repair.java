@@ -181,8 +181,7 @@ public final class Repair {
       if (canCompareWith(peer)) {
         PeerRepair state = peers.computeIfAbsent(peer.wallet(), wallet -> new PeerRepair(now));
         status(peer)
-            .ifPresent(
-                known -> state.isOlder = !known.protocol().contains(SyncExtensions.SIGNED_REMOVAL));
+            .ifPresent(known -> state.isOlder = !known.protocol().contains(SyncExtensions.HISTORY));
       }
     }
     peers.values().stream()
