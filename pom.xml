@@ -30,21 +30,23 @@
     <payara7.version>7.2026.11</payara7.version>
     <wildfly.version>39.0.1.Final</wildfly.version>
 
+    <!-- Later releases of web3j are compiled for Java 21, and the WAR must run on Java 17.
+         OkHttp stays on the major version against which this web3j is built. -->
     <web3j.version>4.13.0</web3j.version>
-    <okhttp.version>4.12.0</okhttp.version>
+    <okhttp.version>4.12.1</okhttp.version>
     <okio.version>3.6.0</okio.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <accp.version>2.5.0</accp.version>
     <secp256k1.version>0.23.0</secp256k1.version>
     <slf4j.version>2.0.13</slf4j.version>
     <jackson.version>2.22.4</jackson.version>
     <caffeine.version>3.3.1</caffeine.version>
     <bucket4j.version>8.19.0</bucket4j.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <micrometer.version>1.17.4</micrometer.version>
     <prometheus.client.version>1.7.0</prometheus.client.version>
     <picocli.version>4.7.7</picocli.version>
     <tomcat.version>10.1.63</tomcat.version>
-    <jersey.version>3.1.11</jersey.version>
+    <jersey.version>3.1.12</jersey.version>
 
     <!-- Where npm's packages (anvil, solc) and the compiled contracts go. -->
     <npm.directory>${project.build.directory}/npm</npm.directory>

@@ -31,7 +31,7 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
-      <version>1.86</version>
+      <version>1.87</version>
     </dependency>
 
     <!-- On a server they are there; elsewhere nothing needs them. -->
