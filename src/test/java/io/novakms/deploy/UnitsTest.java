@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,6 +66,36 @@ class UnitsTest {
                     path(server).toString())
                 .status())
         .isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void backupGetsAReadableCopyOfAPrivateCaFile(boolean hasFile, @TempDir Path directory)
+      throws Exception {
+    Path command = directory.resolve("nova-kms");
+    Tool.install(command, "[ -z \"$KMS_CA_FILE\" ] || find \"$KMS_CA_FILE\" -perm -004");
+    List<String> steps =
+        unit("nova-kms-backup")
+            .replace("\\\n", " ")
+            .replace("$$", "$")
+            .replace("/opt/nova-kms/bin/nova-kms", "\"" + command + "\"")
+            .lines()
+            .filter(line -> line.startsWith("ExecStartPre=+") || line.startsWith("ExecStart="))
+            .map(line -> line.substring(line.indexOf('/')))
+            .toList();
+    Path ownerOnly = Files.createTempFile(directory, "private ca", ".pem");
+
+    String readable =
+        Tool.output(
+            "env",
+            "KMS_CA_FILE=" + (hasFile ? ownerOnly : ""),
+            "KMS_BACKUP_NODES=node",
+            "RUNTIME_DIRECTORY=" + directory,
+            "sh",
+            "-ec",
+            String.join("\n", steps));
+
+    assertThat(readable.strip()).isEqualTo(hasFile ? directory + "/ca.pem" : "");
   }
 
   @Test

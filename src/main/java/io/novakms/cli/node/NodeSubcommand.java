@@ -15,6 +15,7 @@ import io.novakms.cli.Subcommand;
 import io.novakms.cli.WalletOptions;
 import io.novakms.config.TypedText;
 import io.novakms.registry.rpc.ChainException;
+import io.novakms.tool.Machine;
 import io.novakms.tool.NodeClient;
 import io.novakms.tool.ToolException;
 import java.net.URI;
@@ -174,6 +175,8 @@ abstract class NodeSubcommand extends Subcommand {
       NodeClient.ReportedIdentity claimed = publicRoutes().status();
       return new NodeAddress(base, claimed.wallet(), claimed.key());
     }
+    // An unusable CA file must fail without the hint, because --unregistered needs that file too.
+    Machine.world(cluster.authorities());
     String hint = ". Add --unregistered to rely on TLS and the node's own /status instead";
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       return addresses(nodes).stream()

@@ -103,6 +103,13 @@ class NodeCommandTest {
   }
 
   @Test
+  void unreadableCaFileIsNamedWithoutAdviceToSkipTheRegistry() {
+    Result result = run(cluster, "tick", "--ca", directory.resolve("absent.pem"));
+
+    assertThat(result.err()).contains("absent.pem").doesNotContain("--unregistered");
+  }
+
+  @Test
   void nodeAtAnotherUrlThanTheRegisteredOneNeedsConsent() {
     String url = cluster.url().toString().replace("127.0.0.1", "localhost");
 
