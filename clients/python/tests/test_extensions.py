@@ -41,6 +41,21 @@ def test_all_attempts_of_a_write_share_one_identity(kms: NovaKms, nodes: list[Mo
     assert delete["once"]["id"] != first["once"]["id"]
 
 
+def test_attempt_after_a_sealed_429_is_a_first_attempt(kms: NovaKms, nodes: list[MockNode]) -> None:
+    nodes[0].refuse = lambda asked: Refusal(429, "rate_limited")
+    kms.put("k", b"v")
+
+    assert nodes[1].asked[0].fields["once"].keys() == {"id", "sent_at_ms"}
+
+
+def test_attempts_after_an_unsealed_429_stay_retries(kms: NovaKms, nodes: list[MockNode]) -> None:
+    nodes[0].lie = lambda asked, reply: Reply(429, {"code": "rate_limited"})
+    nodes[1].refuse = lambda asked: Refusal(429, "rate_limited")
+    kms.put("k", b"v")
+
+    assert nodes[2].asked[0].fields["once"] == {**nodes[0].asked[0].fields["once"], "retry": True}
+
+
 def test_id_is_sent_for_conditions_and_on_request(kms: NovaKms, nodes: list[MockNode]) -> None:
     kms.put("a", b"v", if_absent=True)
     kms.put("b", b"v", id="mine")

@@ -7,7 +7,15 @@ import { NoAnswer, type Http, type Response } from './http.js';
 import { isObject, parseObject, type Json } from './json.js';
 import type { Keys } from './keys.js';
 import { requireCertificate } from './pin.js';
-import { doubtsOf, isEchoed, nextAttempt, PROBE, routeOf, type Request } from './request.js';
+import {
+  doubtsOf,
+  isEchoed,
+  nextAttempt,
+  PROBE,
+  routeOf,
+  writesOf,
+  type Request,
+} from './request.js';
 
 const KEPT_NONCES = 64;
 // The refusal of an expired nonce has no seal, so it would leave a write in doubt.
@@ -137,6 +145,8 @@ export class NodeClient {
     // After a time-out, the call has gone on without this answer.
     signal.throwIfAborted();
     if (provesOutcome(answer)) doubts.forEach((doubt) => doubt.settle());
+    if (answer.isProven && answer.status === 429)
+      writesOf(request).forEach((once) => once.rateLimited());
     if (answer.isProven) this.#admits = true;
     else if (answer.status === 403 || answer.status === 503) this.#admits = false;
     return answer;

@@ -25,12 +25,22 @@ const MAX_RETRY_MS = 300_000;
 export class Once {
   readonly id: string = randomUUID();
   #first?: { sentAtMs: number; started: number };
+  #wasRetried = false;
 
   /** Returns the `once` field for the attempt that is about to be sent. */
   nextAttempt(): Json {
     const retry = this.#first && { retry: true };
+    if (retry) this.#wasRetried = true;
     this.#first ??= { sentAtMs: Date.now(), started: performance.now() };
     return { id: this.id, sent_at_ms: this.#first.sentAtMs, ...retry };
+  }
+
+  /**
+   * Records a sealed 429, which proves that the latest attempt had no effect. If that was the only
+   * attempt, the next one is a first attempt again. A retry would cost the busy nodes two more rounds.
+   */
+  rateLimited(): void {
+    if (!this.#wasRetried) this.#first = undefined;
   }
 
   /** Returns for how long further attempts may be sent. */

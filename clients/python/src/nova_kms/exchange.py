@@ -158,6 +158,9 @@ class NodeClient:
         answer = await self._check(request, response, signature, bound)
         if answer.is_settled:
             request.settle_attempt()
+        if answer.is_proven and answer.status == TOO_MANY:
+            for write in request.writes:
+                write.rate_limited()
         if answer.is_proven or answer.status == FORBIDDEN:
             self._knows_caller = answer.is_proven
         return answer

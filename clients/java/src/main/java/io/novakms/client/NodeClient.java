@@ -170,7 +170,9 @@ public final class NodeClient {
       admittedUntil = Deadline.in(Nonces.LIFETIME);
       return response;
     } catch (NodeException e) {
-      if (e.wasSent()) {
+      if (e.isProven() && e.status() == 429) {
+        once.rateLimited();
+      } else if (e.wasSent()) {
         once.afterAttempt();
       }
       if (e.mayBeDone(node)) {

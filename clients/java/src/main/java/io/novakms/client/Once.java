@@ -45,6 +45,14 @@ final class Once {
     members.forEach(once -> once.put("retry", true));
   }
 
+  /**
+   * Records a sealed 429, which proves that this attempt had no effect. If it was the only one, the
+   * next is a first attempt again. A retry would cost the busy nodes two more rounds.
+   */
+  void rateLimited() {
+    members.stream().filter(once -> !once.has("retry")).forEach(once -> once.remove(SENT_AT));
+  }
+
   boolean isTooOldToRetry(long nowMs) {
     return members.stream()
         .anyMatch(once -> nowMs - once.path(SENT_AT).asLong(nowMs) > MAX_AGE.toMillis());

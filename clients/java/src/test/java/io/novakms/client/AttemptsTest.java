@@ -61,6 +61,33 @@ class AttemptsTest {
   }
 
   @Test
+  void attemptAfterASealed429IsAFirstAttempt() {
+    node.answer = AttemptsTest::written;
+    kms.put("k", ONE);
+    node.beforeAnswer = () -> refuse(node.bodies.size() == 1 ? 429 : 0, "rate_limited");
+
+    kms.put("k", ONE);
+
+    assertThat(node.bodies).hasSize(3);
+    assertThat(node.bodies.get(2).get("once").fieldNames())
+        .toIterable()
+        .containsExactly("id", "sent_at_ms");
+  }
+
+  @Test
+  void sealed429OfARetryLeavesItARetry() {
+    node.answer = AttemptsTest::written;
+    kms.put("k", ONE);
+    List<Integer> statuses = List.of(503, 429, 0);
+    node.beforeAnswer = () -> refuse(statuses.get(node.bodies.size() - 1), "busy");
+
+    kms.put("k", ONE);
+
+    ObjectNode first = node.bodies.get(1).get("once").deepCopy();
+    assertThat(node.bodies.get(3).get("once")).isEqualTo(first.put("retry", true));
+  }
+
+  @Test
   void pagesOfOneListShareADeadline() {
     List<Deadline> deadlines = new ArrayList<>();
     Requests twoPages =
