@@ -36,6 +36,7 @@ public final class BenchMain {
           new FloodPart(),
           new SizePart(),
           new WritesPart(),
+          new OverloadPart(),
           new BudgetPart(),
           new RestartPart(),
           new RotationPart(),

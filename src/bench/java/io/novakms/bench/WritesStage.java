@@ -85,6 +85,14 @@ final class WritesStage implements AutoCloseable {
     return CpuTime.of(nodes.get(0).process().pid());
   }
 
+  /** Returns the CPU time that all nodes have used so far, apart from compiling. */
+  Duration workOfAllNodes() {
+    return nodes.stream()
+        .map(node -> CpuTime.of(node.process().pid()))
+        .map(time -> time.total().minus(time.of(CpuTime.Work.COMPILER)))
+        .reduce(Duration.ZERO, Duration::plus);
+  }
+
   @Override
   public void close() {
     devnet.close();

@@ -1,0 +1,113 @@
+package io.novakms.bench;
+
+import io.novakms.bench.OfferedWrites.Result;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Batches of puts on three real nodes: late ones against punctual ones, and twice the rate that the
+ * nodes can take. A former release is measured afterwards, since an overload disturbs its
+ * neighbours.
+ */
+final class OverloadPart implements Part {
+  private static final int ROUNDS = 11;
+  private static final Duration LATE = Duration.ofSeconds(3);
+  private static final int USUAL_CALLERS = 12;
+
+  /** Eight clients, and 24: twice the requests that three nodes handle for one app at once. */
+  private static final List<Integer> MANY_CALLERS = List.of(64, 192);
+
+  private static final double UNLIMITED = Double.POSITIVE_INFINITY;
+  private static final double MAX_LATE_RATIO = 4;
+  private static final double MIN_OVERLOAD_SHARE = 0.7;
+  private static final double MIN_RECOVERED_SHARE = 0.9;
+
+  @Override
+  public String name() {
+    return "overload";
+  }
+
+  @Override
+  public void measure(Settings settings, Report report) {
+    measure("this release", Optional.empty(), settings, report);
+    if (settings.former().isPresent()) {
+      measure("former release", settings.former(), settings, report);
+    }
+  }
+
+  private void measure(String release, Optional<Path> war, Settings settings, Report report) {
+    if (!release.matches(settings.servers())) {
+      return;
+    }
+    try (WritesStage stage = new WritesStage(settings, war.isEmpty() ? name() : "former", war)) {
+      OfferedWrites writes = new OfferedWrites(stage);
+      Duration time = Duration.ofSeconds(settings.load());
+      for (int round = 0; round < 3; round++) {
+        writes.sendOnce(LATE);
+        writes.offer(UNLIMITED, USUAL_CALLERS, time);
+      }
+      lateness(release + ": ", writes, report);
+      overload(release + ": ", writes, time, report);
+    }
+  }
+
+  private void lateness(String title, OfferedWrites writes, Report report) {
+    double[][] millis = new double[2][ROUNDS];
+    int failed = 0;
+    for (int round = 0; round < 2 * ROUNDS; round++) {
+      long start = System.nanoTime();
+      failed += writes.sendOnce(LATE.multipliedBy(round % 2));
+      millis[round % 2][round / 2] = (System.nanoTime() - start) / 1e6;
+    }
+    Arrays.stream(millis).forEach(Arrays::sort);
+    double punctual = millis[0][ROUNDS / 2];
+    double late = millis[1][ROUNDS / 2];
+    report.add(Figure.of(name(), title + "a punctual batch, median", punctual, "ms"));
+    report.add(Figure.of(name(), title + "a late batch, median", late, "ms"));
+    report.add(
+        Target.below(
+            title + "a late batch against a punctual one",
+            MAX_LATE_RATIO,
+            late / punctual,
+            "times"));
+    report.add(Target.below(title + "puts that failed in these batches", 1, failed, ""));
+  }
+
+  private void overload(String release, OfferedWrites writes, Duration time, Report report) {
+    double before = add(report, release + "before", writes.offer(UNLIMITED, USUAL_CALLERS, time));
+    for (int callers : MANY_CALLERS) {
+      String title = release + callers + " callers, ";
+      double during =
+          add(report, title + "overload", writes.offer(2 * before, callers, time.multipliedBy(2)));
+      double after = add(report, title + "after", writes.offer(UNLIMITED, USUAL_CALLERS, time));
+      double best = Math.max(before, after);
+      report.add(
+          Target.above(
+              title + "overload against the best rate",
+              MIN_OVERLOAD_SHARE,
+              during / best,
+              "times"));
+      report.add(
+          Target.above(
+              title + "after against before", MIN_RECOVERED_SHARE, after / before, "times"));
+      before = best;
+    }
+    report.add(
+        Target.below(release + "late puts that failed at the end", 1, writes.sendOnce(LATE), ""));
+  }
+
+  /** Reports a run, and returns its rate. */
+  private double add(Report report, String title, Result result) {
+    report.add(Figure.of(name(), title + ", puts", result.perSecond(), "/s"));
+    report.add(Figure.of(name(), title + ", CPU of all nodes per put", result.cpuMicros(), "µs"));
+    result
+        .failures()
+        .forEach(
+            (code, count) ->
+                report.add(Figure.of(name(), title + ", attempts with " + code, count, "")));
+    return result.perSecond();
+  }
+}
