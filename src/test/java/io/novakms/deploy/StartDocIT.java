@@ -8,8 +8,10 @@ import static io.novakms.deploy.GuideCommands.section;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +90,52 @@ class StartDocIT {
     assertThat(printed).contains("\"alertname\":\"KmsNodeDown\"");
   }
 
+  @Test
+  void keysValuesAndBudgetsReturnAfterAFireFromWhatTheManualSaysToKeep() throws Exception {
+    String custodians = "--set KMS_CUSTODIANS=$(new_custodians) --set KMS_CUSTODY_THRESHOLD=2";
+    String look = "custodian look backups/custody.json";
+    String runbook =
+        following(
+            replaced(section("recover", "### Without journals"), look, look + " > ../look"),
+            Map.of(
+                "remove all former records", "create_nodes; replace_records",
+                "Once a node shows `secret_lost`", "give_shares",
+                "Once it shows `journal_lost`", "wait_overnight"));
+    String pages =
+        script("guide/fire.sh")
+            + replaced(firstCluster(), "--dev-ca ca", "--dev-ca ca " + custodians)
+            + nightlyJob(1)
+            + block("nightly")
+            + replaced(
+                section("rotate", "## Routine rotation"),
+                "rotate prepare",
+                "rotate prepare --custody-file custody-1.json")
+            + block("nova-kms cluster status --wait; use_the_cluster; nightly")
+            + block("burn_all_but " + filesToKeep())
+            + runbook
+            + block("use_the_rebuilt_cluster");
+
+    String printed = GuideCommands.run("fire", pages, QUICK_NODES);
+
+    assertThat(printed)
+        .containsSubsequence(
+            "the node has the master secret again",
+            "the nightly job exited with 1",
+            "it is incomplete",
+            "3 of 3 members serve",
+            "hello, cluster",
+            "budget 'daily' has no room");
+    Path results = Path.of("target", "clusters", "fire");
+    assertThat(Files.readAllLines(results.resolve("keys-after")))
+        .hasSize(2)
+        .doesNotHaveDuplicates()
+        .isEqualTo(Files.readAllLines(results.resolve("keys-before")));
+    assertThat(Files.readAllLines(results.resolve("reads")))
+        .as("the app's reads: 3 means unavailable, and 4 would mean absent")
+        .containsOnly("0:funded wallet", "3:")
+        .endsWith("0:funded wallet");
+  }
+
   /**
    * The guide's first cluster and rotation on geth, which demands Polygon's minimum tip here. It
    * shares this class with the other tests because the guide's ports are fixed.
@@ -121,5 +169,15 @@ class StartDocIT {
     return block("nightly() {")
         + replaced(section("backups", "## Every night"), "--keep 30", "--keep " + keep)
         + block("}");
+  }
+
+  /** Returns the names in the second column of the guide's table, separated by blanks. */
+  private static String filesToKeep() throws IOException {
+    return section("backups", "## What to keep elsewhere")
+        .lines()
+        .filter(line -> line.startsWith("| "))
+        .skip(1)
+        .map(row -> row.split("\\|", -1)[2].replaceAll("[`,]", ""))
+        .collect(Collectors.joining(" "));
   }
 }
