@@ -607,7 +607,7 @@
           <failOnMissingWebXml>false</failOnMissingWebXml>
           <attachClasses>false</attachClasses>
           <!-- Otherwise a deleted bean stays in the WAR until the next "mvn clean", and breaks its deployment. -->
-          <outdatedCheckPath>WEB-INF/</outdatedCheckPath>
+          <outdatedCheckPath>/</outdatedCheckPath>
           <!-- The nova-kms command is packaged separately. -->
           <packagingExcludes>WEB-INF/classes/io/novakms/cli/,WEB-INF/classes/io/novakms/dev/,WEB-INF/classes/io/novakms/caller/,WEB-INF/classes/*.class</packagingExcludes>
           <webResources>
