@@ -36,6 +36,9 @@ record Release(String name, Path war, Path files) {
   /** The commit of release 1.3.0. */
   static final String V1_3_0 = "b31d0b70";
 
+  /** The commit of release 1.4.0. */
+  static final String V1_4_0 = "bb79c88f";
+
   private static final Duration BUILD = Duration.ofMinutes(15);
 
   /** This one, as the build made it. */
@@ -87,7 +90,7 @@ record Release(String name, Path war, Path files) {
 
   /** Returns whether its nodes keep budgets. */
   boolean hasBudgets() {
-    return equals(present()) || name.equals(V1_2_0) || name.equals(V1_3_0);
+    return equals(present()) || List.of(V1_2_0, V1_3_0, V1_4_0).contains(name);
   }
 
   private static Path cache() {

@@ -95,7 +95,13 @@ class UpgradeIT {
     String only = System.getProperty("kms.release", "");
     return only.isEmpty()
         ? List.of(
-            "f8079c2", "ee606d3", RELEASE_1_0_0, Release.V1_1_0, Release.V1_2_0, Release.V1_3_0)
+            "f8079c2",
+            "ee606d3",
+            RELEASE_1_0_0,
+            Release.V1_1_0,
+            Release.V1_2_0,
+            Release.V1_3_0,
+            Release.V1_4_0)
         : List.of(only);
   }
 
