@@ -176,6 +176,28 @@ class LostClusterTest {
   }
 
   @Test
+  void oldMachineLearnsOfItsLossBeforeItsServerListens() {
+    start(3, JOURNAL);
+    Machine snapshot = first.copy(4);
+    write(first, "later");
+    all.get(2).kill();
+    first.kill();
+    first.restoreFrom(snapshot);
+    all.forEach(
+        node ->
+            cluster
+                .nodes()
+                .network()
+                .alias(new Network.Link(node.name(), first.name()), snapshot.name()));
+
+    first.start();
+    cluster.nodes().becomes(first::isOpen);
+
+    assertThat(first.node().catchUp().status().isCaughtUp()).isFalse();
+    assertThat(first.node().journalLoss().problem().orElseThrow()).contains("an old copy");
+  }
+
+  @Test
   void oneOldMachineHealsByItself() {
     start(3, JOURNAL);
     Machine snapshot = first.copy(4);

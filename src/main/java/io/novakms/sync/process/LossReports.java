@@ -56,19 +56,27 @@ public final class LossReports {
     if (own != 0) {
       field.put(LOSS, own);
     }
-    positions
-        .objection(receiver)
-        .ifPresent(
-            objection ->
-                field
-                    .putObject(BEHIND)
-                    .put(ID, objection.process())
-                    .put(POSITION, objection.earlier().position().toString()));
+    positions.objection(receiver).ifPresent(objection -> add(objection, field));
     Loss ended = restored.get(receiver);
     if (ended != null) {
       field.putObject(RESTORED).put(ID, ended.process()).put(LOSS, ended.number());
     }
     return field;
+  }
+
+  /**
+   * Adds the objection to a process that does not count yet, if there is one. A node's first tick
+   * can run before its server listens, and must not open the gate without hearing it.
+   */
+  void warn(Wallet receiver, ProcessStatement statement, ObjectNode field) {
+    positions.objectionTo(receiver, statement).ifPresent(objection -> add(objection, field));
+  }
+
+  private static void add(MemberPositions.Objection objection, ObjectNode field) {
+    field
+        .putObject(BEHIND)
+        .put(ID, objection.process())
+        .put(POSITION, objection.earlier().position().toString());
   }
 
   /** Acts on what {@code sender} reports about this process. */

@@ -72,10 +72,7 @@ public final class MemberPositions {
     JournalPosition now = statement.position().get();
     Heard last = heard.get(member);
     boolean isSame = last != null && last.process().equals(statement.id());
-    boolean startedBehind =
-        last != null
-            && !isSame
-            && statement.base().map(base -> base.isBefore(last.position())).orElse(true);
+    boolean startedBehind = objectionTo(member, statement).isPresent();
     boolean isBehind = startedBehind && last.position().incarnation() == now.incarnation();
     if (startedBehind) {
       objections.put(member, new Objection(statement.id(), last));
@@ -85,15 +82,26 @@ public final class MemberPositions {
     if (!isSame || last.position().isBefore(now)) {
       heard.put(member, new Heard(statement.id(), now));
     }
-    if (isBehind) {
+    if (isBehind || startedBehind && statement.base().isPresent()) {
       LOG.log(
           Level.WARNING,
           "member {0} runs with an old copy of its journal, or another process has used its keys."
               + " It has to catch up before it confirms that a value is absent",
           member);
+    }
+    if (isBehind) {
       incarnations.learn(new IncarnationView(member, now.incarnation() + 1, Incarnations.NONE));
     }
     return !isBehind;
+  }
+
+  /** Returns the objection to a process of {@code member}, if any, and records nothing. */
+  synchronized Optional<Objection> objectionTo(Wallet member, ProcessStatement statement) {
+    load();
+    return Optional.ofNullable(heard.get(member))
+        .filter(last -> !last.process().equals(statement.id()))
+        .filter(last -> statement.base().map(base -> base.isBefore(last.position())).orElse(true))
+        .map(last -> new Objection(statement.id(), last));
   }
 
   /** Returns the objection that {@code member} is not known to have read. */

@@ -103,8 +103,8 @@ public final class ProcessFence extends AmendingTransport {
         return answer(handler, request);
       }
       Verdict verdict = judge(peer.get(), sender.get(), request.secret().syncMac());
+      positions.useSecret(request.secret().secret().firstHash());
       if (verdict.counts()) {
-        positions.useSecret(request.secret().secret().firstHash());
         positions.accept(request.caller(), sender.get());
         losses.read(request.caller(), request.inner().path(ProcessStatement.FIELD));
       }
@@ -118,6 +118,10 @@ public final class ProcessFence extends AmendingTransport {
           .write(request.caller(), own.statement().addTo(response))
           .put(VERDICT, verdict.word())
           .put(REFUSED, !passes);
+      if (verdict == Verdict.UNCONFIRMED) {
+        losses.warn(
+            request.caller(), sender.get(), response.withObjectProperty(ProcessStatement.FIELD));
+      }
       return response;
     };
   }

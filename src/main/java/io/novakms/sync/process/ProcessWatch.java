@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ProcessWatch {
   /** For how long a starting node waits for the members' objections to its journal. */
-  private static final Duration INTRODUCTION = Duration.ofSeconds(3);
+  private static final Duration INTRODUCTION = Duration.ofSeconds(6);
 
   private final OwnProcess own;
   private final ProcessFence fence;
