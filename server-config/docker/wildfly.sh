@@ -7,7 +7,8 @@
 # STATE    a directory that the server may write to
 #
 # The server runs on a copy of what the image has, so that every start is the first. The server's own
-# script passes on to Java that the container has to end, and waits for that.
+# script passes on to Java that the container has to end, and waits for that. The status is 0 only if
+# a signal to this script stopped the server.
 set -eu
 
 wildfly=$1
@@ -24,5 +25,25 @@ key_store=$(sed -n '/<key-store name="nova-kms"/,/<\/key-store>/s/.* path="\([^"
 }
 
 export LAUNCH_JBOSS_IN_BACKGROUND=true
-exec "$wildfly/bin/standalone.sh" -Djboss.server.base.dir="$base" \
-  -bmanagement="${MANAGEMENT_ADDRESS:-127.0.0.1}"
+export JBOSS_PIDFILE="${JBOSS_PIDFILE:-$base/java.pid}"
+stopping=false
+trap 'stopping=true; kill -TERM "$!" || true' TERM INT HUP
+# A script in the background ignores SIGQUIT, which asks Java for a thread dump.
+trap 'kill -QUIT "$(cat "$JBOSS_PIDFILE")" || true' QUIT
+
+"$wildfly/bin/standalone.sh" -Djboss.server.base.dir="$base" \
+  -bmanagement="${MANAGEMENT_ADDRESS:-127.0.0.1}" &
+script=$!
+while :; do
+  status=0
+  wait "$script" || status=$?
+  # A trapped signal also ends the wait.
+  kill -0 "$script" 2> /dev/null || break
+done
+
+# standalone.sh exits with 0 if Java dies of a signal, so a supervisor would see no failure.
+if [ "$status" = 0 ] && ! $stopping; then
+  echo "wildfly.sh: Java ended although the container was not stopped" >&2
+  exit 1
+fi
+exit "$status"

@@ -78,6 +78,13 @@ class ServerCommandIT {
       try (Running again = launcher.start(SERVER)) {
         await().atMost(START).until(() -> launcher.run("test -e " + leftover).status() != 0);
         assertThat(again.process().isAlive()).isTrue();
+
+        // The systemd unit restarts a killed node only if the command fails.
+        ProcessHandle node = again.process().children().findFirst().orElseThrow();
+        await().atMost(START).until(() -> node.info().command().orElse("").endsWith("/java"));
+        node.destroyForcibly();
+        await().atMost(START).until(() -> !again.process().isAlive());
+        assertThat(again.process().exitValue()).isEqualTo(1);
       }
     } finally {
       // This test's own locale may be unable to name the directory.
