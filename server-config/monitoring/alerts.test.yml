@@ -922,8 +922,9 @@ tests:
           - labels: 'ALERTS{alertname="KmsSecretReplaced",alertstate="firing",severity="critical",cluster="c",instance="replaced"}'
             value: 1
 
+  # These cases share one test, because evaluating a whole day is slow.
   - interval: 4m
-    name: custody files after a rotation
+    name: custody files after a rotation, and a backup job that never succeeds
     input_series:
       - series: 'nova_kms_secret_generation{cluster="outdated",instance="a"}'
         values: '2x370'
@@ -949,6 +950,14 @@ tests:
         values: '1x370'
       - series: 'nova_kms_custody_custodians{cluster="off",instance="a"}'
         values: '0x370'
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="never",instance="a"}'
+        values: 'NaN NaN'
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="daily",instance="restarted"}'
+        values: 'NaN _x124 30000 NaN'
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="daily",instance="b"}'
+        values: 'NaN NaN'
+      - series: 'nova_kms_backup_timestamp_seconds{cluster="new",instance="a"}'
+        values: '_x124 NaN'
     promql_expr_test:
       - expr: ALERTS{alertname="KmsCustodyFileOutdated",alertstate="firing"}
         eval_time: 23h
@@ -959,6 +968,11 @@ tests:
           - labels: 'ALERTS{alertname="KmsCustodyFileOutdated",alertstate="firing",severity="warning",cluster="outdated"}'
             value: 1
           - labels: 'ALERTS{alertname="KmsCustodyFileOutdated",alertstate="firing",severity="warning",cluster="never"}'
+            value: 1
+      - expr: ALERTS{alertname="KmsBackupOld",alertstate="firing"}
+        eval_time: 26h20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsBackupOld",alertstate="firing",severity="warning",cluster="never"}'
             value: 1
 
   - interval: 15s
@@ -1078,4 +1092,30 @@ tests:
         eval_time: 35m
         exp_samples:
           - labels: 'ALERTS{alertname="KmsBackupOld",alertstate="firing",severity="warning",cluster="stopped"}'
+            value: 1
+
+  - name: the scrape job has another name
+    interval: 1m
+    input_series:
+      - series: 'up{job="kms",instance="a"}'
+        values: '1x6'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsNotScraped",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsNotScraped",alertstate="firing",severity="warning",job="nova-kms"}'
+            value: 1
+
+  - name: a node cannot monitor its certificate
+    interval: 1m
+    input_series:
+      - series: 'nova_kms_tls_unmonitored{cluster="c",instance="a"}'
+        values: '1x6'
+      - series: 'nova_kms_tls_unmonitored{cluster="c",instance="b"}'
+        values: '0x6'
+    promql_expr_test:
+      - expr: ALERTS{alertname="KmsCertificateNotMonitored",alertstate="firing"}
+        eval_time: 6m
+        exp_samples:
+          - labels: 'ALERTS{alertname="KmsCertificateNotMonitored",alertstate="firing",severity="warning",cluster="c",instance="a"}'
             value: 1

@@ -49,6 +49,18 @@ groups:
 
   - name: nova-kms-serving
     rules:
+      - alert: KmsNotScraped
+        expr: absent(up{job="nova-kms"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus has no target in a scrape job named nova-kms.
+          description: >-
+            Without that job, no alert reports a node that is down. Add the job from prometheus.yml,
+            or rename your job to nova-kms.
+          runbook: docs/guide/operate.md#collect-metrics-and-alerts
+
       - alert: KmsNoNodeServes
         expr: cluster:nova_kms_nodes_serving:sum == 0
         for: 30s
@@ -793,9 +805,12 @@ groups:
   - name: nova-kms-journal
     rules:
       # A node forgets its last backup when it restarts, so Prometheus' history stands in for it. A
-      # cluster that never makes a backup has only NaN, which satisfies no comparison.
+      # cluster that has never made a backup has only NaN, and is reported once it is 26 hours old.
       - alert: KmsBackupOld
-        expr: time() - max by (cluster) (max_over_time(nova_kms_backup_timestamp_seconds[30d])) > 26 * 3600
+        expr: >-
+          time() - max by (cluster) (max_over_time(nova_kms_backup_timestamp_seconds[30d])) > 26 * 3600
+          or (count by (cluster) (count_over_time(nova_kms_backup_timestamp_seconds[1d] offset 26h))
+          unless max by (cluster) (max_over_time(nova_kms_backup_timestamp_seconds[30d])) >= 0)
         for: 15m
         labels:
           severity: warning
@@ -875,6 +890,19 @@ groups:
             The node keeps its current certificate and authorities, but would fail after a restart. Its
             log says what is wrong with the file.
           runbook: docs/guide/deploy.md#renew-a-certificate
+
+      - alert: KmsCertificateNotMonitored
+        expr: nova_kms_tls_unmonitored == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} cannot monitor its TLS certificate.'
+          description: >-
+            No alert will fire before the certificate expires, and the node will not load a renewed
+            one. Its log names the cause. If the cause is intended, monitor the certificate in another
+            way, restart the node after each renewal, and silence this alert.
+          runbook: docs/reference/servers.md#certificates
 
   - name: nova-kms-libraries
     rules:

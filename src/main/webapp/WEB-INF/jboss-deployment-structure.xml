@@ -1,6 +1,11 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <jboss-deployment-structure xmlns="urn:jboss:deployment-structure:1.3">
   <deployment>
+    <!-- Spans would contain request paths, and thereby the names of apps' keys. -->
+    <exclude-subsystems>
+      <subsystem name="microprofile-telemetry"/>
+      <subsystem name="opentelemetry"/>
+    </exclude-subsystems>
     <!-- The WAR's own Jackson, not the server's: answers are the same on every server. -->
     <exclusions>
       <module name="com.fasterxml.jackson.core.jackson-annotations"/>

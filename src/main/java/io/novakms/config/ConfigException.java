@@ -14,7 +14,14 @@ public final class ConfigException extends RuntimeException {
 
   /** An exception for {@code faults}, of which there is at least one. */
   public ConfigException(List<ConfigError> faults) {
-    super(message(faults));
+    this(faults, "");
+  }
+
+  /**
+   * Creates an exception whose message ends with a line of {@code advice}, unless that is empty.
+   */
+  public ConfigException(List<ConfigError> faults, String advice) {
+    super(message(faults) + (advice.isEmpty() ? "" : "\n" + advice));
     this.faults = List.copyOf(faults);
   }
 

@@ -188,6 +188,10 @@ public final class NodeMetrics implements AutoCloseable {
         "tls.reload.failed",
         "1 if the TLS key store or KMS_CA_FILE could not be put into service, else 0",
         () -> observer.certificates().reloadFailed());
+    meters.flag(
+        "tls.unmonitored",
+        "1 if the node can neither monitor nor reload a TLS certificate of its server, else 0",
+        () -> observer.certificates().unmonitored());
     return this;
   }
 

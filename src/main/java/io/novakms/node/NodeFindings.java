@@ -38,6 +38,12 @@ public final class NodeFindings {
           "A changed key store or KMS_CA_FILE could not be loaded.",
           "The node keeps its current certificates, but would fail after a restart.",
           "Repair the file. The node's log says what is wrong with it.");
+  private static final Finding NOT_MONITORED =
+      Finding.warning(
+          "certificate_not_monitored",
+          "The node cannot monitor its TLS certificate.",
+          "It will not warn before the certificate expires, and will not load a renewed one.",
+          "Remove the cause that the node's log names, or restart the node after each renewal.");
 
   private NodeFindings() {}
 
@@ -53,6 +59,7 @@ public final class NodeFindings {
             node.urlProblem().map(NodeFindings::wrongUrl),
             certificate(node.certificates(), now.takenAt()),
             when(node.certificates().reloadFailed(), NOT_LOADED),
+            when(node.certificates().unmonitored(), NOT_MONITORED),
             store(now.store()),
             when(needsCustodians, NO_CUSTODIANS))
         .flatMap(Optional::stream)

@@ -35,6 +35,7 @@ interface CertificateContract extends NodeContract {
       await().atMost(SingleNode.SOON).until(() -> metric(EXPIRY) == renewed.getEpochSecond());
 
       assertThat(metric(RELOAD_FAILED)).isZero();
+      assertThat(metric("nova_kms_tls_unmonitored")).isZero();
       assertThat(load.failures()).isEmpty();
     }
     await().atMost(SingleNode.SOON).until(() -> logged.get().contains("keeps its current TLS"));

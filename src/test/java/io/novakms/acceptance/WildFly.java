@@ -146,10 +146,21 @@ final class WildFly implements ServerUnderTest {
 
   /** Starts the server, and deploys nothing. */
   void boot() {
+    boot(tool("standalone.sh"));
+  }
+
+  /** Starts the server with the image's entry point, and returns the process of that script. */
+  Process bootAsInTheImage() {
+    String entryPoint = SCRIPTS.resolveSibling("docker").resolve("wildfly.sh").toString();
+    boot(Command.of(plan, "sh", entryPoint, home.toString(), plan.directory().toString()));
+    return script.orElseThrow();
+  }
+
+  private void boot(Command launcher) {
     Path pidFile = plan.file("wildfly.pid");
     Supplier<String> logged = logFromNow();
     Process started =
-        tool("standalone.sh")
+        launcher
             .with(plan.settings())
             .with(
                 Map.of(
@@ -260,11 +271,21 @@ final class WildFly implements ServerUnderTest {
 
   /** Runs a command of jboss-cli on the running server, and returns what it printed. */
   String manage(String command) {
+    return cli("--command=" + command);
+  }
+
+  /** Runs several commands in one process of jboss-cli. */
+  void manage(List<String> commands) throws IOException {
+    cli("--file=" + Files.write(plan.file("commands.cli"), commands));
+  }
+
+  private String cli(String input) {
     return tool(
             "jboss-cli.sh",
             "--connect",
             "--controller=127.0.0.1:" + managementPort,
-            "--command=" + command)
+            "--timeout=" + ENDING.toMillis(),
+            input)
         .with(Map.of("JAVA_OPTS", JVM))
         .run(STEP);
   }

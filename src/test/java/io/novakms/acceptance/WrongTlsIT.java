@@ -19,7 +19,6 @@ class WrongTlsIT {
   private static final String PAYARAS_ALIAS =
       "configs.config.server-config.network-config.protocols.protocol.http-listener-2.ssl"
           + ".cert-nickname";
-  private static final String WILDFLYS_KEY_STORE = "/subsystem=elytron/key-store=nova-kms";
 
   @Test
   void nodeOnPayaraMicroSaysThatNoHandshakeCanWork() {
@@ -46,20 +45,7 @@ class WrongTlsIT {
     }
   }
 
-  /** It is deployed while WildFly boots, when WildFly does not tell yet how it is set up. */
-  @Test
-  void nodeOnWildFlySaysThatNoHandshakeCanWork() {
-    WildFly server = new WildFly(ServerPlan.withoutChain(DIRECTORY.resolve("wildfly")));
-    try (server) {
-      server.start();
-      assertThat(faults(server)).isEmpty();
-      server.manage(WILDFLYS_KEY_STORE + ":write-attribute(name=alias-filter,value=other)");
-      server.manage(":reload");
-      assertOneFault(server);
-    }
-  }
-
-  private static void assertOneFault(ServerUnderTest server) {
+  static void assertOneFault(ServerUnderTest server) {
     await()
         .atMost(SingleNode.SOON)
         .untilAsserted(
@@ -70,7 +56,7 @@ class WrongTlsIT {
                     .contains("alias other;", "the one that it has: "));
   }
 
-  private static List<String> faults(ServerUnderTest server) {
+  static List<String> faults(ServerUnderTest server) {
     return server.complaints().stream()
         .filter(line -> line.contains("no TLS handshake can work"))
         .toList();

@@ -55,6 +55,15 @@ class FindingsRouteTest extends ServedNode {
     assertThat(findings().at("/0/severity").asText()).isEqualTo(severity);
   }
 
+  @Test
+  void unmonitoredCertificateIsReported() {
+    node.observer.setCertificates(
+        CertificateStatus.NONE.and(
+            new CertificateStatus(Optional.empty(), Optional.empty(), false, true)));
+
+    assertThat(findings().at("/0/code").asText()).isEqualTo("certificate_not_monitored");
+  }
+
   private JsonNode findings() {
     JsonNode own = get("/status").requiredAt("/node/findings");
     assertThat(get("/console/state").path("findings")).isEqualTo(own);

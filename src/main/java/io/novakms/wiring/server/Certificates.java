@@ -11,7 +11,6 @@ import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.management.JMException;
@@ -28,14 +27,15 @@ public class Certificates {
   @Inject private TrustedAuthorities authorities;
 
   private final Map<String, ListenerCertificate> byListener = new HashMap<>();
-  private volatile Listeners listeners = List::of;
+  private volatile Listeners listeners = () -> FoundListeners.NONE;
+  private Optional<String> loggedObstacle = Optional.empty();
   private boolean isFailing;
 
   /** Finds the server's HTTPS listeners. */
   @FunctionalInterface
   interface Listeners {
     /** Returns the listeners that are open now. */
-    List<TlsListener> find() throws ReflectiveOperationException, JMException;
+    FoundListeners find() throws ReflectiveOperationException, JMException;
   }
 
   /** Monitors {@code source} from the next check on. */
@@ -46,9 +46,13 @@ public class Certificates {
   /** Checks every listener once, and publishes the result to the node. Throws nothing. */
   public synchronized void check() {
     try {
+      boolean authoritiesFailed = !authorities.reload();
+      FoundListeners found = listeners.find();
+      logOnce(found.obstacle());
       CertificateStatus status =
-          new CertificateStatus(Optional.empty(), Optional.empty(), !authorities.reload());
-      for (TlsListener listener : listeners.find()) {
+          new CertificateStatus(
+              Optional.empty(), Optional.empty(), authoritiesFailed, found.obstacle().isPresent());
+      for (TlsListener listener : found.monitored()) {
         ListenerCertificate certificate =
             byListener.computeIfAbsent(
                 listener.name(),
@@ -61,6 +65,17 @@ public class Certificates {
       // A scheduled task that throws is never run again.
       reportFailure(e);
     }
+  }
+
+  private void logOnce(Optional<String> obstacle) {
+    if (obstacle.isPresent() && !obstacle.equals(loggedObstacle)) {
+      LOG.log(
+          Level.WARNING,
+          "the node neither monitors nor reloads its TLS certificate, because {0}. Correct that, or"
+              + " restart the node after each renewal; see docs/reference/servers.md#certificates",
+          obstacle.get());
+    }
+    loggedObstacle = obstacle;
   }
 
   private Optional<String> registeredHost() {
@@ -86,6 +101,6 @@ public class Certificates {
     }
     isFailing = true;
     CertificateStatus last = node.get().certificates();
-    node.get().setCertificates(new CertificateStatus(last.expiry(), last.problem(), true));
+    node.get().setCertificates(new CertificateStatus(last.expiry(), last.problem(), true, true));
   }
 }

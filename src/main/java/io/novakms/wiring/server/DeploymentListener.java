@@ -67,7 +67,7 @@ public class DeploymentListener implements ServletContextListener {
   /** Stops the node where there is one that runs; does not build one. */
   private void stopNode() {
     log.putBack();
-    certificates.monitor(List::of);
+    certificates.monitor(() -> FoundListeners.NONE);
     node.close();
   }
 }

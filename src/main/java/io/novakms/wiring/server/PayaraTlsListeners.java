@@ -25,20 +25,26 @@ final class PayaraTlsListeners implements Certificates.Listeners {
   }
 
   @Override
-  public List<TlsListener> find() throws ReflectiveOperationException {
+  public FoundListeners find() throws ReflectiveOperationException {
     PayaraServices payara = new PayaraServices(application);
     List<TlsListener> found = new ArrayList<>();
+    List<String> others = new ArrayList<>();
     for (PayaraListener listener : PayaraListener.all(payara)) {
       String name = listener.name();
-      Optional<TlsKeyStore> keyStore =
-          PayaraTls.of(payara, name).flatMap(tls -> tls.opened(PayaraProperties::configured));
-      if (keyStore.isPresent()) {
-        for (Object filter : tlsFilters(payara, name)) {
+      Optional<PayaraTls> tls = PayaraTls.of(payara, name);
+      if (tls.isEmpty()) {
+        continue;
+      }
+      Optional<TlsKeyStore> keyStore = tls.get().opened(PayaraProperties::configured);
+      for (Object filter : tlsFilters(payara, name)) {
+        if (keyStore.isPresent()) {
           found.add(new TlsListener(name, keyStore.get(), filter, keys -> install(filter, keys)));
+        } else {
+          others.add(name);
         }
       }
     }
-    return found;
+    return FoundListeners.of(found, others);
   }
 
   /** Returns Grizzly's TLS filter of a listener, or none if the listener has not started. */

@@ -23,6 +23,10 @@ public class SettingsCheck implements Extension {
   private static final System.Logger LOG = LogContext.logger("io.novakms.config");
 
   private static final int FIRST = 0;
+  private static final String NEXT_STEP =
+      "Set these as environment variables or system properties of the server, and deploy again."
+          + " \"nova-kms init\" writes the settings of a new node: see docs/guide/deploy.md."
+          + " To try Nova KMS without any settings, run \"nova-kms dev\".";
 
   private LoadedConfig loaded;
 
@@ -30,9 +34,10 @@ public class SettingsCheck implements Extension {
     try {
       loaded = KmsConfigLoader.load(ConfigProvider.getConfig());
     } catch (ConfigException e) {
-      LOG.log(Level.ERROR, e.getMessage());
+      ConfigException advised = new ConfigException(e.faults(), NEXT_STEP);
+      LOG.log(Level.ERROR, advised.getMessage());
       ProcessEnd.afterInvalidSettings();
-      throw e;
+      throw advised;
     }
   }
 

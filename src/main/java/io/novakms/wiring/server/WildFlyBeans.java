@@ -95,17 +95,25 @@ record WildFlyBeans(MBeanServer server) {
     return Optional.empty();
   }
 
-  /** The HTTPS listeners, as far as it is known how WildFly opens their key stores. */
-  List<TlsListener> tlsListeners() throws JMException {
+  /** Returns false if role-based access hides the web server's configuration from the node. */
+  boolean isVisible() throws JMException {
+    return !server.queryNames(new ObjectName(LISTENERS), null).isEmpty();
+  }
+
+  /** Returns the HTTPS listeners. */
+  FoundListeners tlsListeners() throws JMException {
     List<TlsListener> listeners = new ArrayList<>();
+    List<String> others = new ArrayList<>();
     for (ObjectName listener : server.queryNames(new ObjectName(LISTENERS), null)) {
-      Optional<String> context = text(listener, "sslContext");
-      if (context.isPresent()) {
-        tlsListener(listener.getKeyProperty("https-listener"), context.get())
-            .ifPresent(listeners::add);
+      String name = listener.getKeyProperty("https-listener");
+      if (name != null) {
+        Optional<String> context = text(listener, "sslContext");
+        Optional<TlsListener> known =
+            context.isPresent() ? tlsListener(name, context.get()) : Optional.empty();
+        known.ifPresentOrElse(listeners::add, () -> others.add(name));
       }
     }
-    return listeners;
+    return FoundListeners.of(listeners, others);
   }
 
   private Optional<TlsListener> tlsListener(String listener, String context) throws JMException {

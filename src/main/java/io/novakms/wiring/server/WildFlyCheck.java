@@ -4,7 +4,6 @@ import io.novakms.config.SecretSettings;
 import io.novakms.diagnostics.LogContext;
 import java.lang.System.Logger.Level;
 import java.lang.management.ManagementFactory;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -23,7 +22,10 @@ final class WildFlyCheck implements NotificationListener {
   private static final String STATE = "jboss.root:type=state";
   private static final String BOOTING = "starting";
   private static final String CANNOT_CHECK =
-      "the node cannot read the configuration of this WildFly, so it neither monitors nor reloads its TLS certificate";
+      "the node cannot read the configuration of this WildFly";
+  private static final FoundListeners HIDDEN =
+      FoundListeners.hidden(
+          "WildFly hides its configuration, as it does if role-based access gives the node no role");
   private static final String NO_HEALTH =
       "it lacks the subsystem microprofile-health-smallrye, so /health/ready on its management port"
           + " answers 200 even while the node is closed or drained. Only GET /health on the"
@@ -56,6 +58,9 @@ final class WildFlyCheck implements NotificationListener {
       MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
       ObjectName state = new ObjectName(STATE);
       if (!beans.isRegistered(state)) {
+        if (System.getProperty("jboss.server.base.dir") != null) {
+          found.accept(() -> HIDDEN);
+        }
         return Optional.empty();
       }
       WildFlyCheck check = new WildFlyCheck(beans, state, found);
@@ -63,6 +68,7 @@ final class WildFlyCheck implements NotificationListener {
       return Optional.of(check);
     } catch (JMException | RuntimeException e) {
       LOG.log(Level.WARNING, CANNOT_CHECK, e);
+      found.accept(() -> HIDDEN);
       return Optional.empty();
     }
   }
@@ -99,11 +105,16 @@ final class WildFlyCheck implements NotificationListener {
       }
     } catch (JMException | RuntimeException e) {
       LOG.log(Level.WARNING, CANNOT_CHECK, e);
+      found.accept(() -> HIDDEN);
     }
   }
 
   private void look() throws JMException {
     WildFlyBeans server = new WildFlyBeans(beans);
+    if (!server.isVisible()) {
+      found.accept(() -> HIDDEN);
+      return;
+    }
     ServerCheck.ofWildFly(server.speaksHttp2(), server.answers404(), server.redirectsConsole())
         .ifPresent(warning -> LOG.log(Level.WARNING, warning));
     for (String name : SecretSettings.NAMES) {
@@ -114,7 +125,7 @@ final class WildFlyCheck implements NotificationListener {
     if (!server.runsHealthChecks()) {
       LOG.log(Level.ERROR, ServerCheck.withoutHealthChecks("wildfly", NO_HEALTH));
     }
-    List<TlsListener> listeners = server.tlsListeners();
+    FoundListeners listeners = server.tlsListeners();
     found.accept(() -> listeners);
   }
 }

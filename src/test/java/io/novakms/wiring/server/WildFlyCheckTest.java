@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What a node makes of the ways in which operators set WildFly up, on beans like WildFly's. {@code
- * WrongTlsIT} shows that the real ones have these names.
+ * ReconfiguredWildFlyIT} shows that the real ones have these names.
  */
 class WildFlyCheckTest {
   private static final String LISTENER = "jboss.as:subsystem=undertow,server=default-server,";
@@ -174,10 +174,38 @@ class WildFlyCheckTest {
     assertThat(OwnListener.url()).contains(URI.create("http://127.0.0.1:8000"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"type, PKCS11", "relativeTo, a.directory.of.the.operator"})
+  void listenerWithAnUnknownKeyStoreIsReportedAsUnmonitored(String attribute, String value)
+      throws Exception {
+    assertThat(obstacle()).isEmpty();
+
+    store.with(attribute, value);
+
+    assertThat(obstacle().orElseThrow()).contains("listener https");
+  }
+
+  @Test
+  void hiddenConfigurationIsNotTakenForAServerWithoutTls() throws Exception {
+    server.unregisterMBean(new ObjectName(LISTENER + "https-listener=https"));
+    names.removeIf(name -> !server.isRegistered(name));
+    assertThat(obstacle().orElseThrow()).contains("role-based access");
+
+    bean(LISTENER + "http-listener=front");
+    assertThat(obstacle()).isEmpty();
+  }
+
+  private static Optional<String> obstacle() throws ReflectiveOperationException, JMException {
+    List<Certificates.Listeners> found = new ArrayList<>();
+    WildFlyCheck.onceStarted(found::add);
+    return found.get(0).find().obstacle();
+  }
+
   private static void checkOnce(Certificates.Listeners listeners) {
     try {
       listeners
           .find()
+          .monitored()
           .forEach(
               one -> new ListenerCertificate(List::of, Optional::empty).check(one, Instant.now()));
     } catch (ReflectiveOperationException | JMException e) {
