@@ -193,7 +193,7 @@
                 </goals>
                 <phase>process-test-classes</phase>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
                   <commandlineArgs>-Xmx1g -XX:+UseSerialGC -Dsim.seeds=${sim.seeds} -Dsim.seed=${sim.seed} -Dsim.first=${sim.first} -Dsim.hours=${sim.hours} -Dsim.nodes=${sim.nodes} "-Dsim.trace=${sim.trace}" -Dsim.shrink=${sim.shrink} -Dsim.releases=${sim.releases} -Dsim.native=${sim.native} "-Dsim.mutant=${sim.mutant}" -classpath %classpath io.novakms.simulation.${sim.main}</commandlineArgs>
@@ -224,7 +224,7 @@
                 </goals>
                 <phase>process-test-classes</phase>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
                   <arguments>
@@ -482,7 +482,7 @@
                 </goals>
                 <phase>pre-integration-test</phase>
                 <configuration>
-                  <executable>java</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <classpathScope>test</classpathScope>
                   <inheritIo>true</inheritIo>
                   <commandlineArgs>-XX:MaxGCPauseMillis=10 -Dkms.npm=${npm.directory} -Dkms.solidity=${solidity.directory} -Dkms.war=${project.build.directory}/${project.build.finalName}.war -Dpayara.micro.jar=${payara.micro.jar} -Dwildfly.home=${wildfly.home} -Dbench.parts=${bench.parts} "-Dbench.only=${bench.only}" "-Dbench.servers=${bench.servers}" "-Dbench.former=${bench.former}" -Dbench.seconds=${bench.seconds} -Dbench.measurements=${bench.measurements} -Dbench.load.seconds=${bench.load.seconds} -Dbench.load.tee=${bench.load.tee} -Dbench.load.tls=${bench.load.tls} -Dbench.load.warmup=${bench.load.warmup} "-Dbench.load.java=${bench.load.java}" -classpath %classpath io.novakms.bench.BenchMain</commandlineArgs>
