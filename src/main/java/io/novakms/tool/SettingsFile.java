@@ -19,6 +19,9 @@ public final class SettingsFile {
   /** Distinguishes a setting from a list's entry such as {@code alice=KEY}. */
   private static final Pattern USUAL_NAME = Pattern.compile("[A-Z0-9]+_[A-Z0-9_]+|[a-z]+_proxy");
 
+  /** A name with a stray character. It is kept, so that a misspelled pin is refused. */
+  private static final Pattern MISTYPED_NAME = Pattern.compile("[^a-z0-9:#;]*KMS[^a-z0-9:]*");
+
   private SettingsFile() {}
 
   /**
@@ -52,6 +55,9 @@ public final class SettingsFile {
         }
       } else if (!line.isEmpty() && !line.startsWith("#") && !line.startsWith(";")) {
         warnings.accept(warning(path, i + 1, "is ignored"));
+        if (parts.length == 2 && MISTYPED_NAME.matcher(name).matches()) {
+          values.put(name, TypedText.unquoted(parts[1]));
+        }
       }
     }
     return values;

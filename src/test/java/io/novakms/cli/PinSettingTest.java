@@ -81,7 +81,8 @@ class PinSettingTest {
         "NOVA_KMS_CLIENT_CLUSTERKEY",
         "NOVA_KMS_CLIENT_CLUSTER_KYE",
         "nova-kms.client.cluster-key",
-        "\ufeff" + PIN
+        "NOVA_KMS_CLIENT_CLUSTER KEY",
+        "NOVA_KMS_CLIENT_\ufeffCLUSTER_KEY"
       })
   void misspelledPinIsRefusedUnlessThePinIsSet(String name) throws IOException {
     Result exported = verify(withFile(PIN + "=" + SIGNER).with(name, OTHER_KEY));
@@ -93,6 +94,17 @@ class PinSettingTest {
     assertThat(saved.status()).isEqualTo(ExitCode.FAILED.number());
     assertThat(saved.err()).contains("cluster.env is not a setting", "Rename it to " + PIN);
     assertThat(harmless.ok().err()).contains("is ignored; the closest one is " + PIN);
+  }
+
+  @Test
+  void pinAfterAByteOrderMarkIsReadFromAFileAndRefusedInTheEnvironment() throws IOException {
+    Result saved = verify(withFile("\ufeff" + PIN + "=" + OTHER_KEY));
+    Result exported = verify(withFile(PIN + "=" + SIGNER).with("\ufeff" + PIN, OTHER_KEY));
+
+    assertThat(saved.status()).isOne();
+    assertThat(saved.err()).contains(OTHER_KEY);
+    assertThat(exported.status()).isEqualTo(ExitCode.FAILED.number());
+    assertThat(exported.err()).contains("in the environment is not a setting", "without a pin");
   }
 
   @Test
