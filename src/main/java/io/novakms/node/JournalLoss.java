@@ -14,7 +14,6 @@ import io.novakms.model.Wallet;
 import io.novakms.peer.PeerSet;
 import io.novakms.quorum.CatchUp;
 import io.novakms.quorum.KnownIncarnations;
-import io.novakms.secret.MasterSecretHolder;
 import io.novakms.secret.VerifiedSecret;
 import io.novakms.sync.process.LossListener;
 import io.novakms.sync.process.LossReports;
@@ -92,10 +91,11 @@ public final class JournalLoss implements JournalListener, LossListener {
    * The parts that decide about a start without data.
    *
    * @param asks {@code KMS_EMPTY_START=ask}
+   * @param isNew tests whether this process knows that nothing was stored under a secret
    */
   public record Start(
       boolean asks,
-      MasterSecretHolder secret,
+      Predicate<VerifiedSecret> isNew,
       Optional<Disk> disk,
       Gate gate,
       LossReports members) {}
@@ -130,7 +130,7 @@ public final class JournalLoss implements JournalListener, LossListener {
     if (!origin.equals(findings.origin)) {
       findings = new Findings(origin, start.gate().openings());
       losses++;
-      if (start.secret().isNew(secret)) {
+      if (start.isNew().test(secret)) {
         emptyStart.end(origin);
       }
     }

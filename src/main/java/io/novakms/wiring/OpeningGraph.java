@@ -27,7 +27,6 @@ final class OpeningGraph {
       LocalGraph node,
       StorageGraph storage,
       SecretBean secret,
-      HeldSecret held,
       PeerGraph peers,
       ProcessGraph processes,
       MembershipGraph membership,
@@ -41,7 +40,7 @@ final class OpeningGraph {
         new JournalLoss(
             new JournalLoss.Parts(
                 node.tee, storage.journal, storage.log, storage.incarnations, catchUp, pull),
-            new JournalLoss.Start(asks, held.holder, node.disk, node.gate, losses));
+            new JournalLoss.Start(asks, secret.isNew, node.disk, node.gate, losses));
     losses.reportTo(journalLoss);
     storage.journal.ifPresent(journal -> journal.reportTo(journalLoss));
     this.warmUp = new WarmUp(node.config.http().warmUp(), node.ticker, node.ticks::tickNow);

@@ -25,6 +25,7 @@ import io.novakms.secret.SecretChoice;
 import io.novakms.secret.SecretContinuity;
 import io.novakms.secret.SecretHistory;
 import io.novakms.secret.SecretListener;
+import io.novakms.secret.VerifiedSecret;
 import io.novakms.secret.custody.Custody;
 import io.novakms.secret.custody.CustodyCopy;
 import io.novakms.secret.rotation.InterruptedCommit;
@@ -33,6 +34,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The secret bean, which compares this node's master secret with the hash on the chain. If they
@@ -45,6 +47,7 @@ public class SecretBean {
   @Produces @Singleton final SecretChoice choice;
   final SecretContinuity continuity;
   final SecondHolder secondHolder;
+  final Predicate<VerifiedSecret> isNew;
   private final LocalGraph node;
   private final PeerGraph peers;
   private final RotationGraph rotation;
@@ -74,6 +77,7 @@ public class SecretBean {
     this.choice = new SecretChoice(settings.generate(), settings.continuity(), node.ticker);
     this.continuity = new SecretContinuity(secret.holder, history, choice);
     this.secondHolder = new SecondHolder(secret.holder::status, holders);
+    this.isNew = secret.holder::isNew;
     this.reconciler = newReconciler(secret.holder, registry, storage.journal);
     this.origins =
         new OriginExchange(

@@ -12,7 +12,7 @@ public final class RecoveryMutants implements Callable<String> {
         mutant(
             "recovery: an empty store counts as the cluster's data",
             LOSS,
-            "start.secret().isNew(secret)",
+            "start.isNew().test(secret)",
             "true"),
         mutant(
             "recovery: an incomplete backup ends a loss",
