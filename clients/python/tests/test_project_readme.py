@@ -33,7 +33,7 @@ def test_example_prints_its_value_and_extends_to_an_agent_with_a_budget() -> Non
     assert done.returncode == 0, done.stderr
     value, agent = done.stdout.splitlines()
     address, remaining = agent.split()
-    assert value == "32 b'hello'"
+    assert value == "32 hello"
     assert len(EXAMPLE.splitlines()) <= 10
     assert is_checksum_address(address)
     assert remaining == "20000000"
@@ -42,6 +42,6 @@ def test_example_prints_its_value_and_extends_to_an_agent_with_a_budget() -> Non
 def test_example_works_in_capsule_mode_where_an_agent_names_the_missing_setting() -> None:
     done = run_example(EXAMPLE + AGENT, "env", "NOVA_KMS_CLIENT_VIA=capsule")
 
-    assert done.stdout.strip() == "32 b'hello'"
+    assert done.stdout.strip() == "32 hello"
     assert done.returncode == 1
     assert re.search(r"Refused: .*no signing keys.*NOVA_KMS_CLIENT_VIA=nodes", done.stderr)

@@ -155,7 +155,7 @@ class ReleaseIT {
             .run(BUILD);
 
     assertThat(block.group(1).lines()).hasSize(2);
-    assertThat(printed).contains("32 b'hello'");
+    assertThat(printed).contains("32 hello");
   }
 
   @Test
