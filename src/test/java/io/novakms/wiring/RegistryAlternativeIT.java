@@ -65,7 +65,7 @@ class RegistryAlternativeIT {
         .addAsLibrary(
             ShrinkWrap.create(JavaArchive.class, "settings.jar")
                 .addAsManifestResource(
-                    new StringAsset(settings()), "microprofile-config.properties"));
+                    new StringAsset(settings(directory)), "microprofile-config.properties"));
   }
 
   @AfterAll
@@ -87,12 +87,13 @@ class RegistryAlternativeIT {
     awaitOpen();
   }
 
-  private static String settings() throws IOException {
+  private static String settings(Path directory) throws IOException {
     DevChain contracts = chain.contracts();
     Properties settings = new Properties();
     // These replace the system properties that arquillian.xml gives Payara Micro.
     settings.put("config_ordinal", "500");
     settings.put("IN_ENCLAVE", "false");
+    settings.put("KMS_KEYSTORE_FILE", directory.resolve("keys.p12").toString());
     settings.put("NODE_URL", contracts.rpc().url().toString());
     settings.put("NOVA_APP_REGISTRY_ADDRESS", contracts.appRegistry().address().address());
     settings.put("KMS_REGISTRY_ADDRESS", contracts.kmsRegistry().address().address());
