@@ -31,8 +31,8 @@ final class SignalRelay {
   /**
    * Creates a relay for one program.
    *
-   * @param killAfter how long the program may outlive a request to stop; empty to leave that to
-   *     whoever sent the signal
+   * @param killAfter how long the program may outlive a request to stop; empty to leave that to the
+   *     signal's sender
    */
   SignalRelay(Shell shell, Optional<Duration> killAfter) {
     this.shell = shell;

@@ -178,7 +178,7 @@ public class ExchangeFilter extends HttpFilter {
     if (!RequestBody.isIn(request) || body.isUnwanted(request)) {
       return true;
     }
-    // A long body needs more memory, for which a known caller must not compete with strangers.
+    // A known caller must not compete with unauthenticated callers for the memory of a long body.
     boolean isLong = request.getContentLengthLong() > HeldBytes.PIECE && !isOf(PROBES, request);
     Optional<Wallet> known = isLong ? countAsKnown(exchange, client, request) : Optional.empty();
     if (!readArrived(exchange, in)) {
