@@ -21,6 +21,7 @@ import io.novakms.sync.EarlierSeals;
 import io.novakms.sync.claim.ConditionalWrites;
 import io.novakms.sync.lookup.AbsentReads;
 import io.novakms.sync.lookup.UndecidedException;
+import io.novakms.sync.push.BatchQueue;
 import io.novakms.sync.push.ReplicatedWrites;
 import io.novakms.sync.push.ReplicatedWrites.Replicated;
 import io.novakms.sync.push.ReplicatedWrites.Write;
@@ -82,6 +83,11 @@ public class AppData {
   /** Runs the steps that the {@code begin} methods return. */
   DataSteps steps() {
     return steps;
+  }
+
+  /** Returns the queue for batches that write. */
+  BatchQueue batches() {
+    return writes.batches();
   }
 
   /** Returns the size limit for one value, in bytes. */

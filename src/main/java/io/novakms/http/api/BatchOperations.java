@@ -44,9 +44,19 @@ final class BatchOperations {
   /**
    * Returns {@code {app_id, results}}.
    *
-   * @throws KmsException if there is no memory for the results. No operation has started then
+   * @throws KmsException if there is no memory for the results, or the app's other batches leave no
+   *     room for its writes. No operation has started then
    */
   JsonNode execute(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
+    return data.batches()
+        .run(request.caller().appId(), batch.writes(), () -> runAll(request, batch))
+        .orElseThrow(
+            () ->
+                request.overload(
+                    "too many of your writes are in progress, so this batch was not executed"));
+  }
+
+  private JsonNode runAll(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
     // Reserved first, because the result of an executed write must never be dropped.
     request.reserveTexts((long) RESULT_BYTES * batch.entries().size());
     ReadAllowance reads = new ReadAllowance(data.maxResponseBytes(), request::reserveTexts);

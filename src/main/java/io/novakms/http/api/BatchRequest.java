@@ -69,6 +69,11 @@ record BatchRequest(List<Entry> entries) {
     return (entries.size() + OPERATIONS_PER_REQUEST - 1) / OPERATIONS_PER_REQUEST;
   }
 
+  /** Returns the number of its puts and deletions. */
+  int writes() {
+    return (int) entries.stream().filter(BatchRequest::isWrite).count();
+  }
+
   private static void requireDistinctKeys(List<Entry> entries) {
     Map<String, Integer> firstUse = new HashMap<>();
     for (int i = 0; i < entries.size(); i++) {
@@ -89,6 +94,10 @@ record BatchRequest(List<Entry> entries) {
 
   private static boolean isRead(Entry entry) {
     return entry.operation() == BatchOperation.GET;
+  }
+
+  private static boolean isWrite(Entry entry) {
+    return ON_STORED_KEYS.contains(entry.operation()) && !isRead(entry);
   }
 
   private static String position(int index) {

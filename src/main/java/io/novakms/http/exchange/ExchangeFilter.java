@@ -318,11 +318,14 @@ public class ExchangeFilter extends HttpFilter {
     if (Connections.isOfPayara(request) && isOf(PROBES, request)) {
       return request.isAsyncStarted();
     }
+    if (!request.isAsyncStarted() && !request.isAsyncSupported()) {
+      return false;
+    }
     // Only the responses to authenticated callers are covered.
     boolean isDelayed =
-        !exchange.memory().coversAnswer()
-            && (request.isAsyncStarted() || request.isAsyncSupported())
-            && Pacing.delays(
+        exchange.memory().coversAnswer()
+            ? exchange.memory().isOverload()
+            : Pacing.delays(
                 limited.get().pace(), RequestClient.of(request), isOf(NONCES, request), status);
     if (isDelayed && status >= HttpServletResponse.SC_BAD_REQUEST) {
       // A refusal is short. It must not take the place of an app's request from the same address.

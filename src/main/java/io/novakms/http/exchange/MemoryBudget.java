@@ -42,6 +42,7 @@ public class MemoryBudget {
   static final int MAX_SPARED = 32;
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+  private static final Duration RETRY_AFTER_OVERLOAD = Duration.ofSeconds(3);
 
   private final long all;
   private final long ofOthers;
@@ -172,6 +173,7 @@ public class MemoryBudget {
     private long held;
     private boolean handled;
     private volatile boolean coversAnswer;
+    private volatile boolean isOverload;
     private boolean closed;
 
     private Reservation(boolean ofMembers) {
@@ -261,7 +263,8 @@ public class MemoryBudget {
       requireOpen();
       Owner owner = owners.getOrDefault(key, new Owner(key, share, most));
       if (owner.requests >= share.requests) {
-        throw owner.over("too many of your requests are in progress");
+        String why = "too many of your requests are in progress";
+        throw share == Share.OF_APP ? overload(why) : owner.over(why);
       }
       owner.requireRoom(held);
       owners.put(key, owner);
@@ -298,6 +301,20 @@ public class MemoryBudget {
 
     boolean coversAnswer() {
       return coversAnswer;
+    }
+
+    /**
+     * Returns the refusal for an app that has too much in progress, and has the response
+     * {@linkplain Pacing delayed}. Each refusal costs CPU time, which quick retries would take from
+     * the app's accepted requests.
+     */
+    public RateLimitedException overload(String why) {
+      isOverload = true;
+      return new RateLimitedException(why, RETRY_AFTER_OVERLOAD);
+    }
+
+    boolean isOverload() {
+      return isOverload;
     }
 
     private void reserve(long bytes) {

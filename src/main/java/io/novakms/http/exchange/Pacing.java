@@ -6,7 +6,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
 
 /**
- * Slows down an address that floods the node without authenticating.
+ * Slows down an address that floods the node without authenticating, and an app that {@linkplain
+ * MemoryBudget.Reservation#overload overloads} it.
  *
  * <p>A refusal costs almost as much as a small response, so a rate limit alone does not stop
  * pipelining connections from keeping every core busy. A delayed response does: its connection

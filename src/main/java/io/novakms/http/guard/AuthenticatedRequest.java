@@ -91,6 +91,11 @@ public final class AuthenticatedRequest<C> {
     cost.accept(requests);
   }
 
+  /** Returns the refusal of this request; see {@link MemoryBudget.Reservation#overload}. */
+  public RuntimeException overload(String why) {
+    return request.memory().overload(why);
+  }
+
   /** The caller, as the registry has it. */
   public C caller() {
     return caller;

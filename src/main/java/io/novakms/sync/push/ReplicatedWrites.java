@@ -45,6 +45,7 @@ public final class ReplicatedWrites {
   private final WriteListener listener;
   private final Ticker ticker;
   private final WaitingRequests waiting;
+  private final BatchQueue batches;
   private final LongAdder notReplicated = new LongAdder();
   private volatile Optional<ClaimedKeys> claimed = Optional.empty();
 
@@ -112,6 +113,12 @@ public final class ReplicatedWrites {
     this.listener = listener;
     this.ticker = ticker;
     this.waiting = new WaitingRequests(settings.timeout(), scheduler, ticker);
+    this.batches = new BatchQueue(scheduler);
+  }
+
+  /** Returns the queue in which an app's batch waits before it writes anything. */
+  public BatchQueue batches() {
+    return batches;
   }
 
   /**

@@ -1,0 +1,109 @@
+package io.novakms.sync.push;
+
+import static io.novakms.sync.push.BatchQueue.MAX_WRITES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.novakms.model.AppId;
+import io.novakms.model.Scheduler;
+import io.novakms.testing.InstantTimeouts;
+import io.novakms.testing.OwnThread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The limit on the writes of an app's batches. A nested call stands for a concurrent batch. */
+class BatchQueueTest {
+  private static final AppId APP = AppId.of(2);
+  private static final Duration DEADLINE = Duration.ofSeconds(60);
+
+  private final BatchQueue queue = new BatchQueue(new InstantTimeouts(() -> {}));
+
+  @ParameterizedTest
+  @CsvSource({"400, 2, 100, true", "401, 2, 100, false", "500, 2, 0, true", "500, 3, 100, true"})
+  void batchRunsOnlyIfItsWritesFitBesideThoseOfItsApp(
+      int running, int app, int writes, boolean runs) {
+    List<String> done = new ArrayList<>();
+
+    Optional<Boolean> result =
+        queue
+            .run(APP, running, () -> queue.run(AppId.of(app), writes, () -> done.add("batch")))
+            .orElseThrow();
+
+    assertThat(result.isPresent()).isEqualTo(runs);
+    assertThat(done).hasSize(runs ? 1 : 0);
+  }
+
+  @Test
+  void refusedAndFailedBatchesReleaseTheirRoom() {
+    assertThatThrownBy(
+            () ->
+                queue.run(
+                    APP,
+                    MAX_WRITES,
+                    () -> queue.run(APP, 1, () -> "ran").orElseThrow(IllegalStateException::new)))
+        .isInstanceOf(IllegalStateException.class);
+
+    assertThat(queue.run(APP, MAX_WRITES, () -> "ran")).contains("ran");
+  }
+
+  @Test
+  void waitingBatchesRunInTheOrderOfTheirArrival() {
+    Semaphore waits = new Semaphore(0);
+    BatchQueue patient = new BatchQueue(new LongWaits(waits));
+    List<Integer> order = new ArrayList<>();
+    List<CompletableFuture<?>> batches = new ArrayList<>();
+
+    patient.run(
+        APP,
+        MAX_WRITES - 1,
+        () -> {
+          // The second would fit at once, but must not overtake the first.
+          for (int writes : List.of(MAX_WRITES, 1)) {
+            batches.add(
+                CompletableFuture.runAsync(
+                    () -> patient.run(APP, writes, () -> order.add(writes)), OwnThread.EXECUTOR));
+            await().atMost(DEADLINE).until(waits::tryAcquire);
+          }
+          return "ran";
+        });
+
+    assertThat(batches).allSatisfy(batch -> assertThat(batch).succeedsWithin(DEADLINE));
+    assertThat(order).containsExactly(MAX_WRITES, 1);
+  }
+
+  /** Announces each wait, and extends it so that a loaded machine causes no time-out. */
+  private record LongWaits(Semaphore waits) implements Scheduler {
+    @Override
+    public <T> T await(CompletableFuture<T> future, Duration time)
+        throws InterruptedException, ExecutionException, TimeoutException {
+      waits.release();
+      return future.get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      throw new UnsupportedOperationException("this scheduler only waits");
+    }
+
+    @Override
+    public Task after(Duration delay, Runnable task) {
+      throw new UnsupportedOperationException("this scheduler only waits");
+    }
+
+    @Override
+    public Task start(Runnable task) {
+      throw new UnsupportedOperationException("this scheduler only waits");
+    }
+  }
+}
