@@ -21,18 +21,27 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
  * Offers batches of puts to three nodes at a given rate, as the clients send them. A call waits in
  * a queue until a caller is free, and gets its {@code once} before its first attempt. It repeats
- * what failed at the next node, and pauses after it has tried all nodes.
+ * what failed at the next node, and after it has tried all nodes, it pauses for the shortest time
+ * that one of them asked for.
  */
 final class OfferedWrites {
   private static final int NODES = 3;
   private static final int PUTS = 100;
   private static final int KEYS = 100_000;
-  private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
+  private static final int USUAL_PAUSE_SECONDS = 1;
+
+  /**
+   * The message of a 429 repeats its {@code Retry-After}, which {@link AppClient} does not keep.
+   */
+  private static final Pattern RETRY_AFTER = Pattern.compile("try again in (\\d+) s");
+
   private static final String VALUE =
       Base64.getEncoder().encodeToString(Samples.bytes(Samples.VALUE_BYTES, 16));
 
@@ -42,20 +51,29 @@ final class OfferedWrites {
   /**
    * The result of a run.
    *
-   * @param perSecond the rate of the puts that were acknowledged within the run's time
+   * @param perSecond the rate of the puts that were acknowledged within the measured time
    * @param cpuMicros the CPU time of all nodes for each acknowledged put
    * @param failures the number of failed attempts of puts, by error code
    */
   record Result(double perSecond, double cpuMicros, Map<String, Long> failures) {}
 
+  /** The puts of one attempt that failed, and the pause that the node asked for. */
+  private record Failed(List<ObjectNode> puts, int pauseSeconds) {}
+
   OfferedWrites(WritesStage stage) {
     this.stage = stage;
   }
 
-  /** Offers {@code perSecond} puts a second for {@code time}, and drops the calls that remain. */
-  Result offer(double perSecond, int callers, Duration time) {
+  /**
+   * Offers {@code perSecond} puts a second, and drops the calls that remain at the end.
+   *
+   * @param lead the time before the rate is measured, in which the queues fill. Without it, the
+   *     work on the batches that are unfinished at the end would count as lost
+   * @param time how long the rate is measured
+   */
+  Result offer(double perSecond, int callers, Duration lead, Duration time) {
     Duration cpu = stage.workOfAllNodes();
-    Run run = new Run(1e9 * PUTS / perSecond, time);
+    Run run = new Run(1e9 * PUTS / perSecond, lead, time);
     ExecutorService pool = Executors.newFixedThreadPool(callers);
     try {
       IntStream.range(0, callers)
@@ -75,7 +93,7 @@ final class OfferedWrites {
   int sendOnce(Duration late) {
     List<ObjectNode> puts = puts();
     stamp(puts, late);
-    return attempt(stage.clients().get(0), puts, new HashMap<>()).size();
+    return attempt(stage.clients().get(0), puts, new HashMap<>()).puts().size();
   }
 
   private List<ObjectNode> puts() {
@@ -102,7 +120,7 @@ final class OfferedWrites {
   }
 
   /** Returns the puts that failed, and counts them in {@code failures}. */
-  private static List<ObjectNode> attempt(
+  private static Failed attempt(
       AppClient client, List<ObjectNode> puts, Map<String, Long> failures) {
     try {
       ObjectNode body = JsonNodeFactory.instance.objectNode();
@@ -116,7 +134,7 @@ final class OfferedWrites {
           failures.merge(results.path(i).path("code").asText(), 1L, Long::sum);
         }
       }
-      return failed;
+      return new Failed(failed, USUAL_PAUSE_SECONDS);
     } catch (AppCallException e) {
       failures.merge(e.code(), (long) puts.size(), Long::sum);
       boolean hadNoEffect =
@@ -124,13 +142,16 @@ final class OfferedWrites {
       if (!hadNoEffect) {
         puts.forEach(OfferedWrites::markAsRetry);
       }
-      return puts;
+      Matcher asked = RETRY_AFTER.matcher(e.getMessage());
+      return new Failed(
+          puts, asked.find() ? Integer.parseInt(asked.group(1)) : USUAL_PAUSE_SECONDS);
     }
   }
 
   /** The queue and the counts of one run. */
   private final class Run {
     private final long start = System.nanoTime();
+    private final long measuredFrom;
     private final long end;
     private final double nanosPerCall;
     private final AtomicLong calls = new AtomicLong();
@@ -138,9 +159,10 @@ final class OfferedWrites {
     private final LongAdder inTime = new LongAdder();
     private final Map<String, Long> failures = new ConcurrentHashMap<>();
 
-    Run(double nanosPerCall, Duration time) {
+    Run(double nanosPerCall, Duration lead, Duration time) {
       this.nanosPerCall = nanosPerCall;
-      this.end = start + time.toNanos();
+      this.measuredFrom = start + lead.toNanos();
+      this.end = measuredFrom + time.toNanos();
     }
 
     void call(int caller) {
@@ -148,21 +170,29 @@ final class OfferedWrites {
       int node = caller;
       while (awaitWithinRun(start + (long) (calls.getAndIncrement() * nanosPerCall))) {
         List<ObjectNode> open = puts();
+        int pauseSeconds = Integer.MAX_VALUE;
         for (int attempts = 1; isRunning(); attempts++) {
           int sent = open.size();
           stamp(open, Duration.ZERO);
-          open = attempt(clients.get(node % clients.size()), open, failures);
+          Failed failed = attempt(clients.get(node % clients.size()), open, failures);
+          open = failed.puts();
+          pauseSeconds = Math.min(pauseSeconds, failed.pauseSeconds());
           done.add(sent - open.size());
-          inTime.add(isRunning() ? sent - open.size() : 0);
+          inTime.add(isMeasuring() ? sent - open.size() : 0);
           if (open.isEmpty()) {
             break;
           }
           node++;
           if (attempts % NODES == 0) {
-            awaitWithinRun(System.nanoTime() + RETRY_AFTER.toNanos());
+            awaitWithinRun(System.nanoTime() + Duration.ofSeconds(pauseSeconds).toNanos());
+            pauseSeconds = Integer.MAX_VALUE;
           }
         }
       }
+    }
+
+    private boolean isMeasuring() {
+      return isRunning() && System.nanoTime() - measuredFrom >= 0;
     }
 
     private boolean isRunning() {

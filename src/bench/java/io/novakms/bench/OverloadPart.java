@@ -14,8 +14,10 @@ import java.util.Optional;
  */
 final class OverloadPart implements Part {
   private static final int ROUNDS = 11;
+  private static final int WARM_UP_ROUNDS = 8;
   private static final Duration LATE = Duration.ofSeconds(3);
   private static final int USUAL_CALLERS = 12;
+  private static final Duration USUAL_LEAD = Duration.ofSeconds(1);
 
   /** Eight clients, and 24: twice the requests that three nodes handle for one app at once. */
   private static final List<Integer> MANY_CALLERS = List.of(64, 192);
@@ -45,9 +47,9 @@ final class OverloadPart implements Part {
     try (WritesStage stage = new WritesStage(settings, war.isEmpty() ? name() : "former", war)) {
       OfferedWrites writes = new OfferedWrites(stage);
       Duration time = Duration.ofSeconds(settings.load());
-      for (int round = 0; round < 3; round++) {
+      for (int round = 0; round < WARM_UP_ROUNDS; round++) {
         writes.sendOnce(LATE);
-        writes.offer(UNLIMITED, USUAL_CALLERS, time);
+        usualLoad(writes, time);
       }
       lateness(release + ": ", writes, report);
       overload(release + ": ", writes, time, report);
@@ -77,12 +79,12 @@ final class OverloadPart implements Part {
   }
 
   private void overload(String release, OfferedWrites writes, Duration time, Report report) {
-    double before = add(report, release + "before", writes.offer(UNLIMITED, USUAL_CALLERS, time));
+    double before = add(report, release + "before", usualLoad(writes, time));
     for (int callers : MANY_CALLERS) {
       String title = release + callers + " callers, ";
-      double during =
-          add(report, title + "overload", writes.offer(2 * before, callers, time.multipliedBy(2)));
-      double after = add(report, title + "after", writes.offer(UNLIMITED, USUAL_CALLERS, time));
+      Result overload = writes.offer(2 * before, callers, time, time.multipliedBy(2));
+      double during = add(report, title + "overload", overload);
+      double after = add(report, title + "after", usualLoad(writes, time));
       double best = Math.max(before, after);
       report.add(
           Target.above(
@@ -97,6 +99,10 @@ final class OverloadPart implements Part {
     }
     report.add(
         Target.below(release + "late puts that failed at the end", 1, writes.sendOnce(LATE), ""));
+  }
+
+  private static Result usualLoad(OfferedWrites writes, Duration time) {
+    return writes.offer(UNLIMITED, USUAL_CALLERS, USUAL_LEAD, time);
   }
 
   /** Reports a run, and returns its rate. */
