@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An image of {@code server-config/docker} in a container, as {@code docs/guide/containers.md} has
@@ -35,6 +36,10 @@ final class Container implements ServerUnderTest {
   private static final String FILES = "/etc/nova-kms";
 
   private static final String AUTHORITIES = "KMS_PEER_CA_FILE";
+
+  /** An argument of Payara Micro, Payara Server and WildFly. */
+  private static final List<String> SERVER_ARGUMENTS =
+      List.of("--deploy", "ASMain", "org.jboss.as.standalone");
 
   private final ServerPlan plan;
   private final String image;
@@ -125,6 +130,35 @@ final class Container implements ServerUnderTest {
     // By itself, or by the signal that it was sent; 137 is SIGKILL.
     if (!Set.of("0", "143").contains(status)) {
       throw new IllegalStateException("the container ended with " + status + "; see " + log());
+    }
+  }
+
+  /** Starts the stopped container again, kills its server's JVM, and returns its exit status. */
+  int exitStatusAfterKilledJvm() {
+    podman("start", name);
+    ProcessHandle first = process().orElseThrow();
+    await()
+        .atMost(HEALTHY)
+        .until(
+            () ->
+                Stream.concat(Stream.of(first), first.descendants())
+                    .filter(Container::isServer)
+                    .findAny(),
+            Optional::isPresent)
+        .orElseThrow()
+        .destroyForcibly();
+    return Integer.parseInt(podman("wait", name).strip());
+  }
+
+  /** Tells the server's JVM from the start scripts, and from the Java tools that they run. */
+  private static boolean isServer(ProcessHandle process) {
+    try {
+      String line = Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"));
+      return line.split("\0", 2)[0].endsWith("java")
+          && SERVER_ARGUMENTS.stream().anyMatch(line::contains);
+    } catch (IOException e) {
+      // The process has ended.
+      return false;
     }
   }
 

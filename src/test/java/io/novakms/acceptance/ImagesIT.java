@@ -102,6 +102,9 @@ class ImagesIT {
       assertThat(app.get(TestApp.DATA + "?key=key").answer().status()).isEqualTo(200);
       assertThat(node.health("ready")).isEqualTo(200);
       node.server().stop();
+      assertThat(((Container) node.server()).exitStatusAfterKilledJvm())
+          .as("the status that makes a supervisor restart the container")
+          .isNotIn(0, 143);
     } finally {
       run("podman", "rmi", "--force", image);
     }
