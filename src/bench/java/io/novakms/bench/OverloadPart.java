@@ -1,6 +1,7 @@
 package io.novakms.bench;
 
 import io.novakms.bench.OfferedWrites.Result;
+import io.novakms.devnet.AppClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -14,7 +15,11 @@ import java.util.Optional;
  */
 final class OverloadPart implements Part {
   private static final int ROUNDS = 11;
-  private static final int WARM_UP_ROUNDS = 8;
+  private static final int WARM_UP_ROUNDS = 5;
+
+  /** For each node, as many as a node with the production profile sends itself before it opens. */
+  private static final int WARM_UP_REQUESTS = 3 * 3000;
+
   private static final Duration LATE = Duration.ofSeconds(3);
   private static final int USUAL_CALLERS = 12;
   private static final Duration USUAL_LEAD = Duration.ofSeconds(1);
@@ -47,12 +52,20 @@ final class OverloadPart implements Part {
     try (WritesStage stage = new WritesStage(settings, war.isEmpty() ? name() : "former", war)) {
       OfferedWrites writes = new OfferedWrites(stage);
       Duration time = Duration.ofSeconds(settings.load());
+      warmUp(stage.clientsOfAllNodes());
       for (int round = 0; round < WARM_UP_ROUNDS; round++) {
         writes.sendOnce(LATE);
         usualLoad(writes, time);
       }
       lateness(release + ": ", writes, report);
       overload(release + ": ", writes, time, report);
+    }
+  }
+
+  /** Batches are too few for Java to compile the code that runs once for each request. */
+  private static void warmUp(List<AppClient> clients) {
+    for (int i = 0; i < WARM_UP_REQUESTS; i++) {
+      clients.get(i % clients.size()).derive("warm-up", "", 32);
     }
   }
 
@@ -79,12 +92,14 @@ final class OverloadPart implements Part {
   }
 
   private void overload(String release, OfferedWrites writes, Duration time, Report report) {
-    double before = add(report, release + "before", usualLoad(writes, time));
+    // One full garbage collection would distort a shorter measurement.
+    Duration usual = time.multipliedBy(3);
+    double before = add(report, release + "before", usualLoad(writes, usual));
     for (int callers : MANY_CALLERS) {
       String title = release + callers + " callers, ";
-      Result overload = writes.offer(2 * before, callers, time, time.multipliedBy(2));
+      Result overload = writes.offer(2 * before, callers, time, time.multipliedBy(4));
       double during = add(report, title + "overload", overload);
-      double after = add(report, title + "after", usualLoad(writes, time));
+      double after = add(report, title + "after", usualLoad(writes, usual));
       double best = Math.max(before, after);
       report.add(
           Target.above(
