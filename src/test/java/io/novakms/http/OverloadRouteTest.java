@@ -36,6 +36,15 @@ class OverloadRouteTest extends ServedApp {
   }
 
   @Test
+  void repeatedRefusalsAskForALongerPause() {
+    Stream<String> pauses =
+        Stream.generate(() -> duringFullBatches(() -> batch("put", value("key", "value"))))
+            .map(refused -> refused.answer().header("Retry-After"));
+
+    assertThat(pauses.limit(6)).startsWith("1").endsWith("2");
+  }
+
+  @Test
   void readsAndSingleWritesDoNotWaitForBatches() {
     assertOk(duringFullBatches(() -> put(value("key", "value"))));
     assertOk(duringFullBatches(() -> batch("get", object().put("key", "key"))));
@@ -74,7 +83,7 @@ class OverloadRouteTest extends ServedApp {
 
   private static void assertOverloaded(Exchange refused) {
     assertRefused(refused, 429, "rate_limited", "in progress");
-    assertThat(refused.answer().header("Retry-After")).isEqualTo("3");
+    assertThat(refused.answer().header("Retry-After")).isEqualTo("1");
     assertThat(StrictJson.object(refused.answer().body()).has("sealed")).isTrue();
   }
 }

@@ -11,6 +11,7 @@ import io.novakms.http.message.Fields;
 import io.novakms.http.message.Json;
 import io.novakms.metrics.BatchOperation;
 import io.novakms.metrics.NodeMetrics;
+import io.novakms.model.AppId;
 import io.novakms.model.Attempt;
 import io.novakms.model.KmsException;
 import io.novakms.registry.AppCaller;
@@ -48,12 +49,14 @@ final class BatchOperations {
    *     room for its writes. No operation has started then
    */
   JsonNode execute(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {
+    AppId app = request.caller().appId();
     return data.batches()
-        .run(request.caller().appId(), batch.writes(), () -> runAll(request, batch))
+        .run(app, batch.writes(), () -> runAll(request, batch))
         .orElseThrow(
             () ->
                 request.overload(
-                    "too many of your writes are in progress, so this batch was not executed"));
+                    "too many of your writes are in progress, so this batch was not executed",
+                    data.batches().retryAfter(app)));
   }
 
   private JsonNode runAll(AuthenticatedRequest<AppCaller> request, BatchRequest batch) {

@@ -42,7 +42,6 @@ public class MemoryBudget {
   static final int MAX_SPARED = 32;
 
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
-  private static final Duration RETRY_AFTER_OVERLOAD = Duration.ofSeconds(3);
 
   private final long all;
   private final long ofOthers;
@@ -264,7 +263,7 @@ public class MemoryBudget {
       Owner owner = owners.getOrDefault(key, new Owner(key, share, most));
       if (owner.requests >= share.requests) {
         String why = "too many of your requests are in progress";
-        throw share == Share.OF_APP ? overload(why) : owner.over(why);
+        throw share == Share.OF_APP ? overload(why, RETRY_AFTER) : owner.over(why);
       }
       owner.requireRoom(held);
       owners.put(key, owner);
@@ -308,9 +307,9 @@ public class MemoryBudget {
      * {@linkplain Pacing delayed}. Each refusal costs CPU time, which quick retries would take from
      * the app's accepted requests.
      */
-    public RateLimitedException overload(String why) {
+    public RateLimitedException overload(String why, Duration retryAfter) {
       isOverload = true;
-      return new RateLimitedException(why, RETRY_AFTER_OVERLOAD);
+      return new RateLimitedException(why, retryAfter);
     }
 
     boolean isOverload() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.novakms.http.exchange.MemoryBudget;
 import io.novakms.node.GatePermit;
 import io.novakms.secret.VerifiedSecret;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
@@ -92,8 +93,8 @@ public final class AuthenticatedRequest<C> {
   }
 
   /** Returns the refusal of this request; see {@link MemoryBudget.Reservation#overload}. */
-  public RuntimeException overload(String why) {
-    return request.memory().overload(why);
+  public RuntimeException overload(String why, Duration retryAfter) {
+    return request.memory().overload(why, retryAfter);
   }
 
   /** The caller, as the registry has it. */

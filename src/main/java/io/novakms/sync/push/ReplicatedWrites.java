@@ -113,7 +113,7 @@ public final class ReplicatedWrites {
     this.listener = listener;
     this.ticker = ticker;
     this.waiting = new WaitingRequests(settings.timeout(), scheduler, ticker);
-    this.batches = new BatchQueue(scheduler);
+    this.batches = new BatchQueue(scheduler, ticker);
   }
 
   /** Returns the queue in which an app's batch waits before it writes anything. */

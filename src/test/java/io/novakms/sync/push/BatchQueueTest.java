@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.novakms.model.AppId;
 import io.novakms.model.Scheduler;
 import io.novakms.testing.InstantTimeouts;
+import io.novakms.testing.ManualTime;
 import io.novakms.testing.OwnThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,8 @@ class BatchQueueTest {
   private static final AppId APP = AppId.of(2);
   private static final Duration DEADLINE = Duration.ofSeconds(60);
 
-  private final BatchQueue queue = new BatchQueue(new InstantTimeouts(() -> {}));
+  private final ManualTime time = new ManualTime();
+  private final BatchQueue queue = new BatchQueue(new InstantTimeouts(() -> {}), time);
 
   @ParameterizedTest
   @CsvSource({"400, 2, 100, true", "401, 2, 100, false", "500, 2, 0, true", "500, 3, 100, true"})
@@ -57,10 +59,22 @@ class BatchQueueTest {
     assertThat(queue.run(APP, MAX_WRITES, () -> "ran")).contains("ran");
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 0, 1", "20, 0, 5", "1000, 0, 15", "1000, 10, 5", "1000, 60, 1"})
+  void pauseGrowsWithTheAppsRefusalsAndShrinksWithTime(int refusals, int elapsed, int seconds) {
+    for (int i = 0; i < refusals; i++) {
+      queue.run(APP, MAX_WRITES, () -> queue.run(APP, 1, () -> "ran"));
+    }
+    time.advance(Duration.ofSeconds(elapsed));
+
+    assertThat(queue.retryAfter(APP)).hasSeconds(seconds);
+    assertThat(queue.retryAfter(AppId.of(3))).hasSeconds(1);
+  }
+
   @Test
   void waitingBatchesRunInTheOrderOfTheirArrival() {
     Semaphore waits = new Semaphore(0);
-    BatchQueue patient = new BatchQueue(new LongWaits(waits));
+    BatchQueue patient = new BatchQueue(new LongWaits(waits), time);
     List<Integer> order = new ArrayList<>();
     List<CompletableFuture<?>> batches = new ArrayList<>();
 
