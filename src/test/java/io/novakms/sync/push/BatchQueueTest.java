@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,10 +72,23 @@ class BatchQueueTest {
     assertThat(queue.retryAfter(AppId.of(3))).hasSeconds(1);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 1000", "4, 1000", "5, 200"})
+  void waitIsShortAfterRepeatedRefusals(int refusals, int millis) {
+    List<Duration> waits = new ArrayList<>();
+    BatchQueue observed = new BatchQueue(new FixedWaits(Duration.ZERO, waits::add), time);
+
+    for (int i = 0; i <= refusals; i++) {
+      observed.run(APP, MAX_WRITES, () -> observed.run(APP, 1, () -> "ran"));
+    }
+
+    assertThat(waits.get(refusals)).hasMillis(millis);
+  }
+
   @Test
   void waitingBatchesRunInTheOrderOfTheirArrival() {
     Semaphore waits = new Semaphore(0);
-    BatchQueue patient = new BatchQueue(new LongWaits(waits), time);
+    BatchQueue patient = new BatchQueue(new FixedWaits(DEADLINE, asked -> waits.release()), time);
     List<Integer> order = new ArrayList<>();
     List<CompletableFuture<?>> batches = new ArrayList<>();
 
@@ -89,6 +103,9 @@ class BatchQueueTest {
                     () -> patient.run(APP, writes, () -> order.add(writes)), OwnThread.EXECUTOR));
             await().atMost(DEADLINE).until(waits::tryAcquire);
           }
+          assertThat(patient.run(APP, 0, () -> order.size()))
+              .as("a batch without writes overtakes them")
+              .contains(0);
           return "ran";
         });
 
@@ -96,13 +113,13 @@ class BatchQueueTest {
     assertThat(order).containsExactly(MAX_WRITES, 1);
   }
 
-  /** Announces each wait, and extends it so that a loaded machine causes no time-out. */
-  private record LongWaits(Semaphore waits) implements Scheduler {
+  /** Reports the time of each wait, and waits for {@code limit} instead. */
+  private record FixedWaits(Duration limit, Consumer<Duration> asked) implements Scheduler {
     @Override
     public <T> T await(CompletableFuture<T> future, Duration time)
         throws InterruptedException, ExecutionException, TimeoutException {
-      waits.release();
-      return future.get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+      asked.accept(time);
+      return future.get(limit.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override
