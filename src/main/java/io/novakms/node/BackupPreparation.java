@@ -329,7 +329,8 @@ public final class BackupPreparation {
           .thenAccept(done)
           .exceptionally(
               failure -> {
-                problems.put(peer.wallet(), PushFailure.of(failure).detail());
+                problems.put(
+                    peer.wallet(), PushFailure.logged("preparing a backup", failure).detail());
                 return null;
               });
     }

@@ -4,6 +4,7 @@ import io.novakms.diagnostics.LogContext;
 import io.novakms.message.NotAcknowledgedException;
 import io.novakms.model.Ticker;
 import io.novakms.model.Wallet;
+import io.novakms.peer.Failures;
 import io.novakms.peer.Peer;
 import io.novakms.peer.PeerSet;
 import io.novakms.peer.PeerStatus;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -278,9 +280,12 @@ public final class Repair {
       LOG.log(Level.DEBUG, "compared with peer {0}: {1}", peer, result);
       return;
     }
-    PushFailure why = PushFailure.of(failed);
-    if (state.failed(ticker.nanos(), interval)) {
-      LOG.log(Level.WARNING, "no comparison with peer {0}: {1}", peer, why.detail());
+    if (!stopped && state.failed(ticker.nanos(), interval)) {
+      String why =
+          Failures.cause(failed) instanceof CancellationException
+              ? "no response in time"
+              : PushFailure.logged("a comparison", failed).detail();
+      LOG.log(Level.WARNING, "no comparison with peer {0}: {1}", peer, why);
     }
   }
 

@@ -132,7 +132,7 @@ public final class SnapshotDownload {
       } catch (TimeoutException e) {
         return late(time);
       } catch (ExecutionException e) {
-        return failed(PushFailure.of(e.getCause()), time);
+        return failed(PushFailure.logged("a snapshot", e.getCause()), time);
       } catch (NotAcknowledgedException e) {
         return new End(Outcome.FAILED_FOR_GOOD, e.getMessage(), time);
       }

@@ -14,6 +14,7 @@ import io.novakms.sync.FakeNetwork.Sent;
 import io.novakms.sync.FakeNetwork.Weather;
 import io.novakms.sync.Replica;
 import io.novakms.sync.TestCluster;
+import io.novakms.testing.LogLines;
 import io.novakms.testing.Members;
 import io.novakms.wiring.server.ExecutorScheduler;
 import java.nio.charset.StandardCharsets;
@@ -251,6 +252,43 @@ class RepairTest {
     cluster.tick(a);
 
     assertThat(hanging).isCancelled();
+  }
+
+  @Test
+  void comparisonThatHangsIsLoggedAsUnanswered() {
+    hangingComparison();
+
+    try (LogLines log = new LogLines("io.novakms.sync")) {
+      cluster.tickAfter(Replica.REQUEST_TIME.multipliedBy(2), a);
+
+      assertThat(log.lines())
+          .anyMatch(line -> line.matches("no comparison with peer .*: no response in time"));
+    }
+  }
+
+  @Test
+  void stoppingDuringAComparisonIsNotReportedAsAFailure() {
+    hangingComparison();
+
+    try (LogLines log = new LogLines("io.novakms.sync")) {
+      a.repair.stop();
+      cluster.tasks.runAll();
+
+      assertThat(log.lines()).isEmpty();
+      assertThat(a.repair.failingPeers()).isZero();
+    }
+  }
+
+  @Test
+  void ownFaultDuringAComparisonIsLogged() {
+    CompletableFuture<?> hanging = hangingComparison();
+
+    try (LogLines log = new LogLines("io.novakms.sync")) {
+      hanging.completeExceptionally(new IllegalStateException());
+      cluster.tasks.runAll();
+
+      assertThat(log.lines()).contains("a comparison failed");
+    }
   }
 
   @Test
