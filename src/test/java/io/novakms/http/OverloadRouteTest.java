@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ class OverloadRouteTest extends ServedApp {
   }
 
   @Test
+  @Tag("ci")
   void repeatedRefusalsAskForALongerPause() {
     Stream<String> pauses =
         Stream.generate(() -> duringFullBatches(() -> batch("put", value("key", "value"))))
