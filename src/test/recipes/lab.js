@@ -72,6 +72,15 @@ export async function startChain(definition) {
     return receipt;
   }
 
+  // Anvil can give two simultaneous transactions of one account the same nonce, and the modules that
+  // deploy contracts load at the same time.
+  let previous = Promise.resolve();
+  function minedInTurn(send) {
+    const receipt = previous.then(() => mined(send()));
+    previous = Promise.allSettled([receipt]);
+    return receipt;
+  }
+
   return {
     url,
     client,
@@ -81,11 +90,13 @@ export async function startChain(definition) {
     person,
     mined,
     call: (account, contract, functionName, ...args) =>
-      mined(wallet(account).writeContract({ ...contract, functionName, args })),
+      minedInTurn(() => wallet(account).writeContract({ ...contract, functionName, args })),
     read: (contract, functionName, ...args) =>
       client.readContract({ ...contract, functionName, args }),
     async deploy({ abi, bytecode }, ...args) {
-      const receipt = await mined(wallet(deployer).deployContract({ abi, bytecode, args }));
+      const receipt = await minedInTurn(() =>
+        wallet(deployer).deployContract({ abi, bytecode, args }),
+      );
       return { abi, address: receipt.contractAddress };
     },
   };

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import agentKit from './agentkit.js';
+import { deployDollar } from './contracts.js';
 import generated from './generated.js';
 import { MANUAL, stopPrograms } from './lab.js';
 import payer from './payer.js';
@@ -16,6 +17,11 @@ describe('the recipes of the manual', () => {
   after(stopPrograms);
 
   it('all have a suite', () => assert.deepEqual([...MANUAL.keys()], Object.keys(SUITES)));
+
+  it('can deploy their contracts at the same time', async () => {
+    const tokens = await Promise.all(Array.from({ length: 10 }, deployDollar));
+    assert.equal(new Set(tokens.map((token) => token.address)).size, 10);
+  });
 
   Object.values(SUITES).forEach((suite) => suite());
   agentKit();
