@@ -70,6 +70,7 @@ public final class SimulationMain {
   }
 
   private void many(long first, int seeds) {
+    System.out.println("starting with seed " + first);
     for (long seed = first; seed < first + seeds; seed++) {
       Plan plan = plan(seed);
       add(plan, silent(plan));

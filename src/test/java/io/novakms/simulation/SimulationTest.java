@@ -119,6 +119,8 @@ class SimulationTest {
     OrphanGuard.ofThisJvm().add(process.toHandle());
     if (!process.waitFor(10, TimeUnit.MINUTES)) {
       process.destroyForcibly();
+      throw new AssertionError(
+          "the simulation took over ten minutes: " + Files.readString(printed));
     }
     return Files.readString(printed);
   }
