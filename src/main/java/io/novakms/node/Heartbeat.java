@@ -93,7 +93,7 @@ public final class Heartbeat {
 
   /**
    * To be called about every second by a watchdog on the monotonic clock: does the same as {@link
-   * #beat} where the timer is late. Returns at once.
+   * #beat} if the timer is late, or has not fired yet. Returns at once.
    */
   public void watch() {
     if (timer.isSilent()) {

@@ -52,6 +52,6 @@ final class TimerWatch {
               + "steps back or the server is suspended; the watchdog starts ticks instead",
           Duration.ofNanos(silent).toSeconds());
     }
-    return silent >= SILENCE.toNanos();
+    return !hasBeaten || silent >= SILENCE.toNanos();
   }
 }

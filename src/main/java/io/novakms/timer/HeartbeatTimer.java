@@ -55,7 +55,8 @@ public class HeartbeatTimer {
   /** The first beat, with the start of the application; and the watchdog's. */
   @PostConstruct
   void start() {
-    beat();
+    // This must not count as a timer event, because the server may start its timers much later.
+    watch();
     try {
       watchdog = Executors.newSingleThreadScheduledExecutor(threads);
       watchdog.scheduleWithFixedDelay(this::watch, 1, 1, TimeUnit.SECONDS);

@@ -240,6 +240,21 @@ class HeartbeatTest {
   }
 
   @Test
+  void firstTickStartsAtOnceAndASlowDeploymentCausesNoWarning() {
+    try (LogLines log = new LogLines("io.novakms.timer")) {
+      heart.watch();
+      assertThat(ran).containsExactly(1L);
+
+      time.advance(Duration.ofMinutes(1));
+      heart.watch();
+      heart.beat();
+
+      assertThat(ran).containsExactly(1L, 2L);
+      assertThat(log.lines()).isEmpty();
+    }
+  }
+
+  @Test
   void heartWhoseTicksDoNotBeginIsDead() {
     heart.beat();
     time.advance(INTERVAL.plus(TIMEOUT).plusSeconds(30));
