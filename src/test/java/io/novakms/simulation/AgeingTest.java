@@ -11,8 +11,11 @@ import org.junit.jupiter.api.Test;
 
 /** Checks {@code steady}: a constant workload needs no more in an old cluster than in a new one. */
 class AgeingTest {
-  /** Less than the manual's bound for the tables that fill slowly, for three nodes together. */
-  private static final long MAX_HEAP_GROWTH = 6 << 20;
+  /**
+   * For three nodes together: 3 MiB for the replay guards, and 6 MiB for the other tables that fill
+   * slowly. The run is too short to reach their bounds in {@code docs/design/replication.md}.
+   */
+  private static final long MAX_HEAP_GROWTH = 9 << 20;
 
   @Test
   @Tag("ci")
