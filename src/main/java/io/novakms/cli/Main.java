@@ -44,7 +44,11 @@ public final class Main {
   }
 
   private static int runInThisProcess(String[] args) {
-    ProcessText.requireIntact(args);
+    // The script passes a program's arguments itself, so they may contain any bytes.
+    ProcessText.requireIntact(
+        Stream.of(args)
+            .takeWhile(word -> !(word.equals("--") && LauncherPipe.exists()))
+            .toArray(String[]::new));
     return run(Shell.ofProcess(), args);
   }
 

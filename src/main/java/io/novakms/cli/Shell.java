@@ -38,7 +38,7 @@ public record Shell(
   static Shell ofProcess() {
     Optional<Prompt> prompt =
         Optional.ofNullable(System.console()).filter(Shell::isTerminal).map(Shell::promptAt);
-    return new Shell(System.in, System.out, System.err, System.getenv(), prompt);
+    return new Shell(System.in, System.out, System.err, CallerEnvironment.withOwnLocale(), prompt);
   }
 
   /** Returns an environment variable; empty if it is unset or blank. */

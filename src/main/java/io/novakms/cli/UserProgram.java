@@ -1,6 +1,7 @@
 package io.novakms.cli;
 
 import io.novakms.tool.ToolException;
+import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -19,6 +21,9 @@ public final class UserProgram {
 
   /** Java reports E2BIG only in the text of its exception. */
   private static final Pattern TOO_LARGE = Pattern.compile("error[=:] ?7\\b");
+
+  private static final List<String> PASSWORDS =
+      List.of("KMS_OWNER_PASSWORD", "KMS_CUSTODIAN_PASSWORD");
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -57,18 +62,69 @@ public final class UserProgram {
   public int run(Map<String, String> variables, Optional<Duration> killAfter, Runnable afterStop) {
     NovaKmsCommand root = NovaKmsCommand.of(spec);
     ProcessBuilder program = new ProcessBuilder(words);
-    Utf8Locale.restore(program.environment());
+    warnAboutPasswords(variables);
+    CallerEnvironment.restore(program.environment());
     program.environment().putAll(variables);
     try {
       return new SignalRelay(root.shell(), killAfter).run(program, afterStop);
     } catch (IOException e) {
-      String failure = words.get(0) + " can't be started. ";
       if (TOO_LARGE.matcher(String.valueOf(e.getMessage())).find()) {
         throw new ToolException(
-            failure + "Its variables and arguments together exceed the system's limit. Pass fewer");
+            words.get(0)
+                + " can't be started. Its variables and arguments together exceed the system's"
+                + " limit. Pass fewer");
       }
-      root.output().progress(failure + "Check its name and permissions");
-      return NOT_STARTED;
+      return notStarted();
+    }
+  }
+
+  /**
+   * Has the launcher script start the program once this process has exited with the returned
+   * status.
+   *
+   * @param variables are added to the environment, and replace those of the same name
+   */
+  public int handOver(Map<String, String> variables, LauncherPipe launcher) {
+    // The script's exec would report a file that is not executable with another status.
+    if (isMissing(variables.getOrDefault("PATH", System.getenv("PATH")))) {
+      return notStarted();
+    }
+    warnAboutPasswords(variables);
+    launcher.send(variables);
+    return 0;
+  }
+
+  /** Returns whether the program is known not to be an executable file. */
+  private boolean isMissing(String searchPath) {
+    String name = words.get(0);
+    if (name.contains("/")) {
+      return !isExecutable(new File(name));
+    }
+    return searchPath != null
+        && Stream.of(searchPath.split(":", -1))
+            .map(directory -> new File(directory.isEmpty() ? "." : directory, name))
+            .noneMatch(UserProgram::isExecutable);
+  }
+
+  private static boolean isExecutable(File file) {
+    return file.isFile() && file.canExecute();
+  }
+
+  private int notStarted() {
+    NovaKmsCommand.of(spec)
+        .output()
+        .progress(words.get(0) + " can't be started. Check its name and permissions");
+    return NOT_STARTED;
+  }
+
+  private void warnAboutPasswords(Map<String, String> replaced) {
+    NovaKmsCommand root = NovaKmsCommand.of(spec);
+    for (String name : PASSWORDS) {
+      if (root.shell().variable(name).isPresent() && !replaced.containsKey(name)) {
+        String warning =
+            "WARNING: %s inherits %s. Unset it unless the program needs that password.";
+        root.output().progress(warning.formatted(words.get(0), name));
+      }
     }
   }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,9 +21,6 @@ import java.util.regex.Pattern;
  * script, starts itself again.
  */
 final class Utf8Locale {
-  /** Holds the user's {@code LC_ALL}, possibly empty, if the script or this class replaced it. */
-  private static final String SAVED = "NOVA_KMS_SAVED_LC_ALL";
-
   private static final String LC_ALL = "LC_ALL";
   private static final String PARENT_PROPERTY = "nova-kms.parent";
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
@@ -72,21 +68,15 @@ final class Utf8Locale {
     }
   }
 
-  /** Gives a program that the user named the user's own locale. */
-  static void restore(Map<String, String> environment) {
-    String saved = environment.remove(SAVED);
-    if (saved != null) {
-      environment.compute(LC_ALL, (name, ours) -> saved.isEmpty() ? null : saved);
-    }
-  }
-
   private static ProcessBuilder again() throws IOException {
+    // In this locale, Java can pass only ASCII to another program.
     List<String> line = new ArrayList<>(List.of("/bin/sh", "-c", UNESCAPE, "nova-kms"));
-    line.add(escaped(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+    line.add(
+        LauncherPipe.escaped(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
     line.add("-D" + PARENT_PROPERTY + "=" + ProcessHandle.current().pid());
     ProcessText.undecoded("cmdline").stream()
         .skip(1)
-        .forEach(word -> line.add(escaped(reachable(word))));
+        .forEach(word -> line.add(LauncherPipe.escaped(reachable(word))));
     ProcessBuilder program = new ProcessBuilder(line);
     Map<String, String> environment = program.environment();
     System.getenv()
@@ -96,7 +86,7 @@ final class Utf8Locale {
                 environment.put(name, reachable(value));
               }
             });
-    environment.put(SAVED, environment.getOrDefault(LC_ALL, ""));
+    environment.put(CallerEnvironment.SAVED + LC_ALL, environment.getOrDefault(LC_ALL, ""));
     environment.put(LC_ALL, "C.UTF-8");
     return program;
   }
@@ -107,14 +97,5 @@ final class Utf8Locale {
     return name.matches() && Files.exists(Path.of("/proc/self" + name.group(2)))
         ? name.replaceFirst("$1/proc/" + ProcessHandle.current().pid() + "$2")
         : word;
-  }
-
-  /** In this locale, Java can pass only ASCII to another program. */
-  private static String escaped(String bytes) {
-    StringBuilder text = new StringBuilder();
-    for (char c : bytes.toCharArray()) {
-      text.append(c > '~' || c == '\\' ? String.format(Locale.ROOT, "\\0%03o", (int) c) : c);
-    }
-    return text.toString();
   }
 }

@@ -73,7 +73,7 @@ class RunCommandIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {SCRIPT, JAR, OLDEST_JAVA})
+  @ValueSource(strings = {SCRIPT, JAR})
   void valueInputLocaleAndStatusPassUnchanged(String command) {
     Result result =
         launcher.run(
@@ -89,16 +89,13 @@ class RunCommandIT {
   void anotherDefaultEncodingNeverChangesAValue() {
     launcher.with("NOVA_KMS_JAVA_OPTIONS", "-Dfile.encoding=ISO-8859-1");
 
-    assertThat(launcher.run(OLDEST_JAVA + " run --secret KEY -- printenv KEY"))
-        .satisfiesAnyOf(
-            passed -> assertThat(passed.out()).isEqualTo(VALUE + "\n"),
-            refused -> assertThat(refused.err()).contains("remove -Dfile.encoding"));
+    assertThat(launcher.run(OLDEST_JAVA + " run --secret KEY -- printenv KEY").out())
+        .isEqualTo(VALUE + "\n");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {OLDEST_JAVA, JAR})
-  void programGetsEachSignalOnceDecidesTheStatusAndLeavesNoProcess(String command) {
-    try (Running run = launcher.start(EXEC + command + " run --secret KEY -- sh report")) {
+  @Test
+  void programGetsEachSignalOnceDecidesTheStatusAndLeavesNoProcess() {
+    try (Running run = launcher.start(EXEC + JAR + " run --secret KEY -- sh report")) {
       awaitLine(run, "ready");
       List<ProcessHandle> started = run.process().descendants().toList();
       assertThat(started).noneMatch(one -> one.info().commandLine().orElse("").contains("0101 %s"));
@@ -119,7 +116,10 @@ class RunCommandIT {
 
   @Test
   void controlCAtATerminalReachesTheProgramOnce() {
-    String atTerminal = "script -qec 'exec nova-kms run --secret KEY -- sh report < /dev/null'";
+    String atTerminal =
+        "script -qec 'exec env LC_ALL=C.UTF-8 "
+            + JAR
+            + " run --secret KEY -- sh report < /dev/null'";
     try (Running run =
         launcher.start("mkfifo keys; " + EXEC + atTerminal + " /dev/null 0<> keys")) {
       awaitLine(run, "ready");

@@ -4,6 +4,7 @@ import io.novakms.caller.CallException;
 import io.novakms.caller.ClusterCaller;
 import io.novakms.cli.CommandException;
 import io.novakms.cli.ExitCode;
+import io.novakms.cli.LauncherPipe;
 import io.novakms.cli.RunnableJar;
 import io.novakms.cli.UserProgram;
 import io.novakms.cli.Wait;
@@ -31,8 +32,8 @@ import picocli.CommandLine.Option;
     description = {
       "Start a program with an app's secrets in its environment.",
       "COMMAND starts only if every named secret was read. Otherwise the exit code is 4 if one is"
-          + " not set, and 3 if its value is unknown. COMMAND gets the standard streams and"
-          + " signals, and its exit status becomes that of nova-kms."
+          + " not set, and 3 if its value is unknown. COMMAND replaces the process of"
+          + " nova-kms. With java -jar, it runs as a child that gets the streams and signals."
     },
     footer = {
       "  nova-kms run --app-keys app --secret DATABASE_URL -- python app.py",
@@ -71,6 +72,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
   private final Map<String, String> values = new HashMap<>();
   private List<SecretVariable> variables;
   private Optional<Policy> policy;
+  private Optional<LauncherPipe> launcher;
   private int programStatus;
 
   @Override
@@ -78,11 +80,15 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
     if (program.name().isEmpty()) {
       throw new ToolException("Name the program: nova-kms run [OPTIONS] -- COMMAND...");
     }
+    launcher = LauncherPipe.open();
     variables = parseVariables();
     policy = Optional.ofNullable(policyFile).map(this::readPolicy);
     awaitValues();
     RunnableJar.removeLibraries();
-    programStatus = program.run(values, Optional.empty(), () -> {});
+    programStatus =
+        launcher.isPresent()
+            ? program.handOver(values, launcher.get())
+            : program.run(values, Optional.empty(), () -> {});
     return ExitCode.OK;
   }
 
@@ -95,7 +101,7 @@ public final class RunCommand extends AppCommand implements IExitCodeGenerator {
       reader
           .read(variable.secret())
           .ifPresentOrElse(
-              value -> values.put(variable.name(), variable.text(value)),
+              value -> values.put(variable.name(), variable.text(value, launcher.isEmpty())),
               () -> missing.add(variable.secret().text()));
     }
     if (!missing.isEmpty()) {

@@ -6,7 +6,6 @@ import io.novakms.model.SecretName;
 import io.novakms.tool.ProcessText;
 import io.novakms.tool.ToolException;
 import java.io.File;
-import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
@@ -17,9 +16,6 @@ record SecretVariable(String name, SecretName secret) {
 
   /** Linux's {@code MAX_ARG_STRLEN}, less the equals sign and the final zero. */
   private static final int MAX_BYTES = 131_070;
-
-  /** Until this release, Java encodes variables in {@code file.encoding}. */
-  private static final int LAST_JAVA_WITH_FILE_ENCODING = 18;
 
   /**
    * Parses {@code NAME} or {@code VARIABLE=NAME}.
@@ -42,11 +38,12 @@ record SecretVariable(String name, SecretName secret) {
   }
 
   /**
-   * Returns the text that Java passes to a program as exactly {@code value}.
+   * Returns the text that reaches a program as exactly {@code value}.
    *
+   * @param isPassedByJava whether Java starts the program, rather than the launcher script
    * @throws ToolException if there is none
    */
-  String text(byte[] value) {
+  String text(byte[] value, boolean isPassedByJava) {
     String text = new String(value, UTF_8);
     if (text.indexOf(0) >= 0) {
       throw unfit("it contains a zero byte. Store it as UTF-8 text, for example in Base64");
@@ -59,7 +56,7 @@ record SecretVariable(String name, SecretName secret) {
       throw unfit("it has more than " + room + " bytes. Read it with a client instead");
     }
     boolean isAscii = text.length() == value.length;
-    if (!isAscii && !passesUnicode()) {
+    if (isPassedByJava && !isAscii && !passesUnicode()) {
       throw unfit(
           "Java would change its characters. Set LC_ALL to a UTF-8 locale that 'locale -a' lists,"
               + " and remove -Dfile.encoding from Java's options");
@@ -69,10 +66,7 @@ record SecretVariable(String name, SecretName secret) {
 
   private static boolean passesUnicode() {
     boolean isWindows = File.separatorChar == '\\';
-    return isWindows
-        || ProcessText.isUtf8()
-            && (Runtime.version().feature() > LAST_JAVA_WITH_FILE_ENCODING
-                || Charset.defaultCharset().equals(UTF_8));
+    return isWindows || ProcessText.isUtf8() && ProcessText.variableCharset().equals(UTF_8);
   }
 
   private ToolException unfit(String why) {
