@@ -138,6 +138,15 @@ public final class ProofOfPossession {
     return "NovaKMS:Response:" + signature + ":" + responder;
   }
 
+  /**
+   * Returns the text that a node signs if {@code signer} is not an admin of the requested app. It
+   * names the signer, because the same signature yields another wallet if a front alters the
+   * request.
+   */
+  public static String notAdminMessage(String signature, Wallet signer, Wallet responder) {
+    return "NovaKMS:NotAdmin:" + signature + ":" + signer + ":" + responder;
+  }
+
   /** Returns the text that a node signs at {@code GET /identity}, only while it is unregistered. */
   public static String identityMessage(String nonce, TeePublicKey key) {
     return "NovaKMS:Identity:" + nonce + ":" + key.hex();

@@ -40,6 +40,16 @@ public final class ResponseSigner {
   }
 
   /**
+   * Signs that the caller of {@code proof} is not an admin of the app that its request names.
+   *
+   * @throws io.novakms.tee.TeeException if the TEE does not sign
+   */
+  public String notAdmin(Proof proof) {
+    return tee.sign(
+        ProofOfPossession.notAdminMessage(proof.signature(), proof.wallet(), tee.wallet()));
+  }
+
+  /**
    * This node's two public keys, and what proves that they belong together and are its own.
    *
    * @param signature the wallet's, of {@code NovaKMS:Identity:<nonce>:<teePubkey in hex>} (EIP-191)

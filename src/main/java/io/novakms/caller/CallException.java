@@ -19,6 +19,7 @@ public final class CallException extends RuntimeException {
   private final String code;
   private final transient JsonNode sealed;
   private boolean isUnsent;
+  private boolean provesNotAdmin;
 
   private CallException(int status, String code, String message, JsonNode sealed, Throwable cause) {
     super(printable(message), cause);
@@ -61,7 +62,20 @@ public final class CallException extends RuntimeException {
 
   /** Returns the same failure with another message. */
   CallException withMessage(String message) {
-    return new CallException(status, code, message, sealed, this);
+    return new CallException(status, code, message, sealed, this).provingNotAdmin(provesNotAdmin);
+  }
+
+  /** Records the result of {@link #provesNotAdmin}, and returns this exception. */
+  CallException provingNotAdmin(boolean isProven) {
+    provesNotAdmin = isProven;
+    return this;
+  }
+
+  /**
+   * Returns whether a node signed, for this request, that the caller is not an admin of the app.
+   */
+  public boolean provesNotAdmin() {
+    return provesNotAdmin;
   }
 
   /** Records that the failure came before the request was sent, and returns this exception. */

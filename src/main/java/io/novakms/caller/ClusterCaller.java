@@ -148,10 +148,12 @@ public final class ClusterCaller {
     CallException first = failures.values().iterator().next();
     CallException telling =
         failures.values().stream().filter(one -> one.status() != 0).findFirst().orElse(first);
-    return telling.withMessage(
-        failures.entrySet().stream()
-            .map(failure -> failure.getKey() + ": " + failure.getValue().getMessage())
-            .collect(Collectors.joining("; ")));
+    return telling
+        .withMessage(
+            failures.entrySet().stream()
+                .map(failure -> failure.getKey() + ": " + failure.getValue().getMessage())
+                .collect(Collectors.joining("; ")))
+        .provingNotAdmin(failures.values().stream().anyMatch(CallException::provesNotAdmin));
   }
 
   private static boolean pause() {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.novakms.auth.Binding;
 import io.novakms.auth.CallerKind;
+import io.novakms.auth.NotAdminException;
 import io.novakms.auth.ProofOfPossession;
 import io.novakms.crypto.DecryptionException;
 import io.novakms.model.Hex;
@@ -97,12 +98,25 @@ record ResponseCheck(NodeAddress node, CallerKeys keys, Binding binding, String 
       throw CallException.refused(status, open(status, body.get("sealed")), true);
     }
     if (UNSEALED.contains(status) || !node.binds()) {
-      throw CallException.refused(status, body, false);
+      throw CallException.refused(status, body, false).provingNotAdmin(provesNotAdmin(response));
     }
     throw CallException.untrusted(
         status,
         "HTTP " + status + " without proof that the node sent it: " + body.path("message").asText(),
         null);
+  }
+
+  private boolean provesNotAdmin(PeerHttp.Answer response) {
+    String message = ProofOfPossession.notAdminMessage(signature, keys.wallet(), node.wallet());
+    try {
+      return response
+          .head()
+          .header(NotAdminException.HEADER)
+          .filter(signed -> keys.signerOf(message, signed).equals(node.wallet()))
+          .isPresent();
+    } catch (KmsException e) {
+      return false;
+    }
   }
 
   private JsonNode open(int status, JsonNode envelope) {

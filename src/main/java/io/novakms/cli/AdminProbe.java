@@ -14,9 +14,6 @@ import java.util.Optional;
 
 /** Finds out whether a wallet administers apps, by requesting the names of their secrets. */
 record AdminProbe(ClusterOptions cluster, Output output) implements AdminCheck {
-  /** Nodes of every release use these words. Other refusals have the same status and code. */
-  private static final String REFUSAL = "which is not an admin of app ";
-
   /**
    * An attempt that meets a rate limit pauses for two seconds, so these outlast a minute's limit.
    */
@@ -31,22 +28,30 @@ record AdminProbe(ClusterOptions cluster, Output output) implements AdminCheck {
     output.progress("Asking the nodes which apps " + key.wallet() + " administers ...");
     try (ClusterNodes nodes = new ClusterNodes(cluster)) {
       ClusterCaller caller = nodes.asPerson(key);
-      apps.forEach(app -> accepted.put(app, isAdmin(caller, app)));
+      for (AppId app : apps) {
+        isAdmin(caller, app).ifPresent(verdict -> accepted.put(app, verdict));
+      }
     } catch (CallException | CommandException | KmsException e) {
       output.progress("WARNING: the nodes could not be asked. " + e.getMessage());
     }
     return accepted;
   }
 
-  private static boolean isAdmin(ClusterCaller caller, AppId app) {
+  /** Returns nothing after a refusal that anyone on the way could have written. */
+  private Optional<Boolean> isAdmin(ClusterCaller caller, AppId app) {
     Optional<ObjectNode> request = Optional.of(Output.object().put("limit", 1));
     for (int attempt = 1; ; attempt++) {
       try {
         caller.call("POST", "/apps/" + app + "/secrets/list", request);
-        return true;
+        return Optional.of(true);
       } catch (CallException e) {
-        if (e.getMessage().contains(REFUSAL + app + ":")) {
-          return false;
+        if (e.provesNotAdmin()) {
+          return Optional.of(false);
+        }
+        if (e.status() == 403) {
+          output.progress(
+              "WARNING: no node proved the refusal for app " + app + ". " + e.getMessage());
+          return Optional.empty();
         }
         if (e.status() != 429 || attempt == MAX_ATTEMPTS) {
           throw e;

@@ -22,6 +22,7 @@ final class FormerApps {
   private final boolean canMoveApps;
   private final Wallet registryOwner;
   private final List<Kept> kept = new ArrayList<>();
+  private final List<AppId> unchecked = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private Optional<String> doubt = Optional.empty();
 
@@ -54,10 +55,12 @@ final class FormerApps {
       List<AppId> asked = apps.stream().filter(this::usesSecrets).map(AppEntry::id).toList();
       Map<AppId, Boolean> accepted = key.map(known -> nodes.accepts(known, asked)).orElse(Map.of());
       if (key.isPresent() && !accepted.keySet().containsAll(asked)) {
+        asked.stream().filter(app -> !accepted.containsKey(app)).forEach(unchecked::add);
         doubt =
             Optional.of(
                 "it is unknown whether the nodes still accept the former key. Run"
-                    + " `nova-kms registry transfer` again when they serve");
+                    + " `nova-kms registry transfer` again when they serve. Nodes before release"
+                    + " 1.6.0 can't prove a refusal; with them, use `nova-kms secret admins`");
       }
       apps.forEach(app -> judge(app, Optional.ofNullable(accepted.get(app.id()))));
     }
@@ -65,6 +68,11 @@ final class FormerApps {
 
   List<Kept> kept() {
     return kept;
+  }
+
+  /** Returns the apps for which no node proved that it accepts or refuses the former key. */
+  List<AppId> unchecked() {
+    return unchecked;
   }
 
   List<String> notes() {

@@ -2,6 +2,7 @@ package io.novakms.registrar;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.novakms.crypto.WalletKey;
+import io.novakms.model.AppId;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppEntry;
 import io.novakms.registry.OwnedContracts;
@@ -116,6 +117,13 @@ record HandoverReport(
     for (String line : apps.kept().isEmpty() ? List.<String>of() : remedy()) {
       owner.explain(label, line);
       label = "";
+    }
+    ArrayNode unchecked = owner.result().putArray("unchecked_apps");
+    for (AppId app : apps.unchecked()) {
+      unchecked.add(app.value());
+      owner.explain(
+          "unknown",
+          "app " + app + " was not checked: no node proved that it refuses the former key");
     }
     apps.notes().forEach(note -> owner.explain("note", note));
   }

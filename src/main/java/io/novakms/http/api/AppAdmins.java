@@ -1,10 +1,10 @@
 package io.novakms.http.api;
 
 import io.novakms.auth.AdminList;
+import io.novakms.auth.NotAdminException;
 import io.novakms.crypto.StoredValues;
 import io.novakms.model.AppId;
 import io.novakms.model.KmsException;
-import io.novakms.model.KmsException.Kind;
 import io.novakms.model.Wallet;
 import io.novakms.registry.AppOwners;
 import io.novakms.secret.VerifiedSecret;
@@ -49,31 +49,21 @@ public class AppAdmins {
     Wallet owner = owners.of(app);
     Optional<DataRecord> list = reads.read(secret, app, AdminList.KEY);
     if (list.isEmpty() && !owner.equals(wallet)) {
-      throw refusal(wallet, app, "its only admin is its owner, " + owner);
+      throw new NotAdminException(wallet, app, "its only admin is its owner, " + owner);
     }
     if (list.isEmpty()) {
       return;
     }
     Set<Wallet> admins =
         AdminList.parse(open(secret, app, list.get()))
-            .orElseThrow(() -> refusal(wallet, app, MALFORMED));
+            .orElseThrow(() -> new NotAdminException(wallet, app, MALFORMED));
     if (!admins.contains(wallet)) {
-      throw refusal(wallet, app, "the app names its admins under the key " + AdminList.KEY);
+      throw new NotAdminException(
+          wallet, app, "the app names its admins under the key " + AdminList.KEY);
     }
   }
 
   private byte[] open(VerifiedSecret secret, AppId app, DataRecord record) {
     return values.open(secret.keys().dataKey(app), record.ciphertext());
-  }
-
-  private static KmsException refusal(Wallet wallet, AppId app, String why) {
-    return new KmsException(
-        Kind.FORBIDDEN,
-        "the request is signed by "
-            + wallet
-            + ", which is not an admin of app "
-            + app
-            + ": "
-            + why);
   }
 }

@@ -8,6 +8,7 @@ import io.novakms.auth.Binding;
 import io.novakms.auth.CallerAuthentication;
 import io.novakms.auth.CallerKind;
 import io.novakms.auth.NonceStore;
+import io.novakms.auth.NotAdminException;
 import io.novakms.auth.Proof;
 import io.novakms.auth.RateLimits;
 import io.novakms.auth.ResponseSigner;
@@ -86,6 +87,18 @@ public class PersonGuard {
       JsonNode envelope,
       Envelope parsed) {}
 
+  /** The refusal of a wallet that is not an admin, with this node's signature of that fact. */
+  private static final class SignedRefusal extends KmsException {
+    private static final long serialVersionUID = 1L;
+
+    private final String signature;
+
+    SignedRefusal(NotAdminException refusal, String signature) {
+      super(refusal.kind(), refusal.getMessage(), refusal);
+      this.signature = signature;
+    }
+  }
+
   /** Creates the guard of this node. */
   @Inject
   public PersonGuard(
@@ -132,7 +145,7 @@ public class PersonGuard {
                     request,
                     audit,
                     Optional.empty(),
-                    wallet -> requireOperator(wallet, admitsBackupOperators)),
+                    proof -> requireOperator(proof.wallet(), admitsBackupOperators)),
                 (permitted, body) -> handler.apply(new OperatorRequest(body, audit))));
   }
 
@@ -154,12 +167,31 @@ public class PersonGuard {
         () -> {
           try (GatePermit open = enter()) {
             open.requireChain("requests of an app's admins");
-            Consumer<Wallet> permission = wallet -> requireAdmin.accept(open.secret(), wallet);
+            Consumer<Proof> permission = proof -> admit(requireAdmin, open.secret(), proof);
             return answer(
                 permit(request, audit, Optional.of(app), permission),
                 (permitted, body) -> audited(handler, asApp(permitted, body, app, open)));
+          } catch (SignedRefusal e) {
+            audit.refused(e);
+            return Response.fromResponse(Errors.answer(e))
+                .header(NotAdminException.HEADER, e.signature)
+                .build();
           }
         });
+  }
+
+  /**
+   * Signs a refusal instead of sealing it. Callers take a sealed error as proof that a write did
+   * not happen, and a front could obtain this one with an altered copy of a request that it
+   * delivered.
+   */
+  private void admit(
+      BiConsumer<VerifiedSecret, Wallet> requireAdmin, VerifiedSecret secret, Proof proof) {
+    try {
+      requireAdmin.accept(secret, proof.wallet());
+    } catch (NotAdminException e) {
+      throw new SignedRefusal(e, signer.notAdmin(proof));
+    }
   }
 
   /**
@@ -201,10 +233,7 @@ public class PersonGuard {
   }
 
   private Permitted permit(
-      InboundRequest request,
-      RequestAudit audit,
-      Optional<AppId> app,
-      Consumer<Wallet> permission) {
+      InboundRequest request, RequestAudit audit, Optional<AppId> app, Consumer<Proof> permission) {
     GuardStep step = GuardStep.RATE_LIMIT;
     try {
       request.requireJsonType();
@@ -223,7 +252,7 @@ public class PersonGuard {
       limits.checkProven(request.client(), proof.wallet());
 
       step = GuardStep.REGISTRY;
-      permission.accept(proof.wallet());
+      permission.accept(proof);
       limits.known().add(proof.wallet());
       audit.known(app);
 
