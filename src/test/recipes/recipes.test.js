@@ -7,6 +7,7 @@ import { deployDollar } from './contracts.js';
 import generated from './generated.js';
 import { MANUAL, stopPrograms } from './lab.js';
 import payer from './payer.js';
+import registryOwner from './registry-owner.js';
 import safeOwner from './safe-owner.js';
 import smartAccount from './smart-account.js';
 import trader from './trader.js';
@@ -26,4 +27,5 @@ describe('the recipes of the manual', () => {
   Object.values(SUITES).forEach((suite) => suite());
   agentKit();
   generated();
+  registryOwner();
 });

@@ -68,6 +68,9 @@ final class RegisterCommand extends RegistryCommand.Change {
       description = "Its P-384 public key. A wallet that moves keeps its key without it.")
   private String teePubkey;
 
+  @Option(names = "--force", description = RegistryCommand.FORCE)
+  private boolean force;
+
   @Override
   Optional<ObjectNode> run(RegistryCommands commands, Arguments arguments) {
     return identities == null

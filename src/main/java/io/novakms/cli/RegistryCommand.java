@@ -7,6 +7,7 @@ import io.novakms.registrar.RegistryCommands;
 import io.novakms.tool.Arguments;
 import io.novakms.tool.Terminal;
 import java.net.URI;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,8 +23,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Deploy the contracts, and register nodes and apps.",
       "A change is shown and confirmed before it is sent. Without --key, its transaction is"
-          + " printed for a hardware wallet or a multisig. Only deploy and enroll --new-app need a"
-          + " key."
+          + " printed for a hardware wallet or a multisig. Only deploy needs a key."
     },
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
@@ -40,6 +40,7 @@ import picocli.CommandLine.Parameters;
       RegistryCommand.Listing.class,
       RegistryCommand.Apps.class,
       RegistryCommand.Fund.class,
+      RegistryCommand.ResetHash.class,
       HandoverCommands.Transfer.class,
       HandoverCommands.Accept.class
     },
@@ -47,6 +48,7 @@ import picocli.CommandLine.Parameters;
 final class RegistryCommand {
   static final String APP = "The app's id. Default: the KMS's own app.";
   static final String URL = "The URL at which others reach the node. Default: --node.";
+  static final String FORCE = "Go on even if another member has the same URL.";
   private static final String UNLINKED =
       "Accept an app whose dappContract is not this KMSRegistry. Check its id carefully.";
 
@@ -89,16 +91,29 @@ final class RegistryCommand {
   }
 
   /** An operation that sends transactions. */
-  abstract static class Change extends OnCluster {
+  abstract static class Sending extends OnCluster {
     @Mixin WalletOptions wallet;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
+  }
+
+  /** An operation whose transactions another wallet can send. */
+  abstract static class Change extends Sending {
+    @Option(
+        names = "--safe-batch",
+        paramLabel = "FILE",
+        description =
+            "Send nothing, and write a new file that Safe's Transaction Builder imports."
+                + " NOVA_KMS_KEY_FILE is ignored.")
+    private Path safeBatch;
 
     @Override
     void complete(Map<String, String> values) {
       super.complete(values);
-      wallet.file().ifPresent(file -> values.put("--key", file.toString()));
+      if (safeBatch == null) {
+        wallet.file().ifPresent(file -> values.put("--key", file.toString()));
+      }
     }
   }
 
@@ -136,7 +151,7 @@ final class RegistryCommand {
         "  nova-kms registry deploy --rpc https://rpc.example.org --app-registry 0x0f68...4cc8"
             + " --settings cluster.env --key owner.json"
       })
-  static final class Deploy extends Change {
+  static final class Deploy extends Sending {
     @Option(
         names = "--app-registry",
         paramLabel = "ADDRESS",
@@ -201,7 +216,11 @@ final class RegistryCommand {
     @Option(names = "--app", paramLabel = "ID", description = APP)
     private AppId app;
 
-    @Option(names = "--new-app", description = "Register a new app with this name first.")
+    @Option(
+        names = "--new-app",
+        description =
+            "Register a new app with this name first. Without a key, run the command again once the"
+                + " app exists, to enroll its version.")
     private boolean newApp;
   }
 
@@ -215,6 +234,9 @@ final class RegistryCommand {
 
     @Option(names = "--url", paramLabel = "URL", description = URL)
     private URI url;
+
+    @Option(names = "--force", description = FORCE)
+    private boolean force;
   }
 
   @Command(
@@ -225,6 +247,15 @@ final class RegistryCommand {
     @Parameters(paramLabel = "WALLET", description = "The instance's wallet.")
     private Wallet instance;
   }
+
+  @Command(
+      name = "reset-hash",
+      description = {
+        "Clear the master secret's hash, if a runbook says so.",
+        "All nodes close until one of them sets a hash. To rotate the secret, use rotate commit."
+      },
+      footer = "  nova-kms registry reset-hash --key owner.json")
+  static final class ResetHash extends Change {}
 
   @Command(
       name = "list",

@@ -25,7 +25,8 @@ public final class Eip55 {
     return has && !digits.equals(checksummed(lower));
   }
 
-  private static String checksummed(String lower) {
+  /** Returns 40 lower-case hex digits in the case of their checksum. */
+  static String checksummed(String lower) {
     KeccakDigest keccak = new KeccakDigest(BITS);
     keccak.update(lower.getBytes(StandardCharsets.US_ASCII), 0, lower.length());
     byte[] hash = new byte[BITS / Byte.SIZE];

@@ -25,4 +25,9 @@ public final class TypedAddress {
     require(!Eip55.isWrong(meant), "its checksum is wrong (EIP-55): a digit is mistyped");
     return address;
   }
+
+  /** Returns {@code address} in the mixed case of EIP-55, as wallets show it. */
+  public static String checksummed(Wallet address) {
+    return "0x" + Eip55.checksummed(address.address().substring(2));
+  }
 }

@@ -2,7 +2,9 @@ package io.novakms.registrar;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.model.SecretHash;
 import io.novakms.model.Wallet;
+import io.novakms.registry.OwnedContracts;
 import io.novakms.registry.rpc.ContractRead;
 import io.novakms.registry.rpc.Quantity;
 import io.novakms.registry.rpc.RpcCall;
@@ -26,7 +28,8 @@ public final class HashReset implements AutoCloseable {
   /**
    * Opens the chain, and the owner's key file if there is one.
    *
-   * @param arguments {@code --key}, {@code --yes} and {@code --ca}, as for the registry commands
+   * @param arguments {@code --key}, {@code --safe-batch}, {@code --yes} and {@code --ca}, as for
+   *     the registry commands
    * @throws ToolException if the key file can't be read, or is not the owner's
    */
   public HashReset(Terminal terminal, Arguments arguments, ClusterSettings cluster) {
@@ -41,6 +44,30 @@ public final class HashReset implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** Runs {@code registry reset-hash}, which the runbooks use while no node serves. */
+  static void withoutRotation(Owner owner, ClusterSettings cluster) {
+    Wallet contract = cluster.kmsRegistry();
+    OwnedContracts contracts = owner.contracts(cluster.appRegistry(), contract);
+    owner.requireIs(contracts.owner(contract), contract);
+    Optional<SecretHash> hash = contracts.masterSecretHash();
+    if (hash.isEmpty()) {
+      owner.explain("done", "the chain has no hash, so there is nothing to reset");
+      return;
+    }
+    owner.warn(
+        "all nodes close until one of them sets a hash. If none has the master secret, a new"
+            + " one can replace it, which changes every key. A prepared rotation takes effect"
+            + " without the checks of `nova-kms rotate commit`");
+    owner.change(reset(contract, "which is now " + hash.get()));
+  }
+
+  private static Change reset(Wallet contract, String detail) {
+    return Change.call(
+        "reset the master secret's hash in " + contract + ", " + detail,
+        contract,
+        ContractRead.callData("resetMasterSecretHash"));
   }
 
   /** Returns whether a transaction of the owner waits to be mined. It may be an earlier reset. */
@@ -61,13 +88,10 @@ public final class HashReset implements AutoCloseable {
    * @return the block that includes the reset; empty if it was only printed
    */
   public Optional<Long> send(String purpose, long block, Runnable lastCheck) {
-    Change change =
-        Change.call(
-            "reset the master secret's hash in " + contract + ", " + purpose,
-            contract,
-            ContractRead.callData("resetMasterSecretHash"));
+    Change change = reset(contract, purpose);
     if (!owner.hasKey()) {
       owner.change(change);
+      owner.saveBatch();
       return Optional.empty();
     }
     BigInteger nonce = nonceAt("0x" + Long.toHexString(block));

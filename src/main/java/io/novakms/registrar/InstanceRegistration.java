@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
 record InstanceRegistration(
     Owner owner, Arguments arguments, ClusterSettings cluster, OwnedContracts contracts) {
   /** The transactions for one wallet. {@code stop} is present if the wallet moves. */
-  private record Step(Wallet wallet, Optional<Change> stop, Change register) {
+  private record Step(Wallet wallet, String url, Optional<Change> stop, Change register) {
     Stream<Change> changes() {
       return Stream.concat(stop.stream(), Stream.of(register));
     }
@@ -56,6 +57,10 @@ record InstanceRegistration(
     for (NewInstance added : instances) {
       step(id, version, added, Optional.ofNullable(former.get(added))).ifPresent(steps::add);
     }
+    if (id.equals(cluster.app())) {
+      new MemberUrls(owner, arguments, contracts)
+          .requireFree(id, steps.stream().collect(Collectors.toMap(Step::wallet, Step::url)));
+    }
     checkAvailability(id, steps);
     return steps.isEmpty() || send(steps);
   }
@@ -72,7 +77,7 @@ record InstanceRegistration(
     String url = added.url().orElse(kept);
     if (active.isEmpty() || namesVersion() && !active.get().versionId().equals(version.id())) {
       Change register = registration(app, version, added.identity(), url);
-      return Optional.of(new Step(added.wallet(), active.map(this::stop), register));
+      return Optional.of(new Step(added.wallet(), url, active.map(this::stop), register));
     }
     Instance known = active.get();
     if (!added.identity().hasKeyOf(known) || !url.equals(kept)) {

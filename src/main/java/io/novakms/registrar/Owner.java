@@ -18,10 +18,15 @@ import io.novakms.tool.OwnerKeyFile;
 import io.novakms.tool.ProcessOutput;
 import io.novakms.tool.Terminal;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import io.novakms.wiring.World;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +46,7 @@ final class Owner implements AutoCloseable {
   private final ObjectNode result = JsonNodeFactory.instance.objectNode();
   private final Optional<WalletKey> key;
   private final Optional<Account> account;
+  private final List<Change> printed = new ArrayList<>();
 
   /**
    * An owner on the chain of {@code provider}.
@@ -50,6 +56,7 @@ final class Owner implements AutoCloseable {
   Owner(Terminal terminal, Arguments arguments, URI provider, CryptoProviders crypto) {
     this.terminal = terminal;
     this.arguments = arguments;
+    arguments.path(SafeBatch.OPTION).ifPresent(this::checkBatchFile);
     World world = Machine.world(arguments.path("--ca"));
     this.rpc = new PatientRpc(Machine.provider(world, provider));
     this.key =
@@ -57,6 +64,37 @@ final class Owner implements AutoCloseable {
             .path("--key")
             .map(file -> new OwnerKeyFile(file, crypto).read(terminal::password));
     this.account = key.map(known -> new Account(rpc, known));
+  }
+
+  private void checkBatchFile(Path file) {
+    if (arguments.value("--key").isPresent()) {
+      throw new ToolException(
+          "--safe-batch leaves the signing to a Safe, so it can't be combined with the owner's key."
+              + " Nothing was sent");
+    }
+    ToolFiles.requireFileName(file);
+    if (Files.exists(file)) {
+      throw new ToolException(file + " already exists and was not changed. Name a new file");
+    }
+  }
+
+  /** Writes the printed transactions to the file that {@code --safe-batch} names, if any. */
+  void saveBatch() {
+    Optional<Path> file = arguments.path(SafeBatch.OPTION);
+    if (file.isEmpty()) {
+      return;
+    }
+    if (printed.isEmpty()) {
+      explain("note", "there is nothing to send, so " + file.get() + " was not written");
+      return;
+    }
+    BigInteger chain = chainId();
+    ToolFiles.createForOwner(
+        file.get(), SafeBatch.of(chain, printed, Instant.now()).toPrettyString() + "\n");
+    result.put("safe_batch", file.get().toString());
+    explain(
+        "wrote",
+        file.get() + ". Import it in the Transaction Builder of the Safe on chain " + chain);
   }
 
   /** The contracts at these addresses. */
@@ -221,6 +259,7 @@ final class Owner implements AutoCloseable {
         .println("The owner's key was not given, so nothing is sent. This would " + change.what());
     ProcessOutput.printProduct(terminal.out(), unsigned.toString());
     result.withArray("unsigned").add(unsigned);
+    printed.add(change);
     return Optional.empty();
   }
 

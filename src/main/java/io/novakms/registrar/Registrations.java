@@ -9,6 +9,8 @@ import io.novakms.model.AppId;
 import io.novakms.model.Hex;
 import io.novakms.model.TeePublicKey;
 import io.novakms.model.Wallet;
+import io.novakms.registry.AppEntry;
+import io.novakms.registry.AppStatus;
 import io.novakms.registry.Instance;
 import io.novakms.registry.InstanceStatus;
 import io.novakms.registry.OwnedContracts;
@@ -24,6 +26,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -65,8 +68,10 @@ final class Registrations {
             .value("--measurement", Measurements::codeMeasurement)
             .orElseGet(() -> new byte[MEASUREMENT_BYTES]);
     requireOwner("The platform enrolls each version that it builds");
-    warnOfDuplicate(name);
-    Optional<AppId> app = arguments.has("--new-app") ? registerApp(name) : Optional.of(app());
+    Optional<AppId> existing =
+        arguments.has("--new-app") ? unfinishedApp(name) : Optional.of(app());
+    warnOfDuplicate(name, existing);
+    Optional<AppId> app = existing.or(() -> registerApp(name));
     if (app.isEmpty()) {
       return;
     }
@@ -77,7 +82,7 @@ final class Registrations {
             OwnerCalls.enrollVersion(app.get(), name, measurement));
     // A new app was agreed to, and is of no use without a version.
     Optional<Receipt> receipt =
-        arguments.has("--new-app") ? Optional.of(owner.send(change)) : owner.change(change);
+        existing.isEmpty() ? Optional.of(owner.send(change)) : owner.change(change);
     receipt
         .map(done -> done.topic(cluster.appRegistry(), VERSION_TOPIC))
         .ifPresent(
@@ -88,11 +93,13 @@ final class Registrations {
   }
 
   /** Also fails for an unknown app, which nothing else would notice without a key. */
-  private void warnOfDuplicate(String name) {
+  private void warnOfDuplicate(String name, Optional<AppId> app) {
     Optional<String> existing =
-        arguments.has("--new-app")
+        app.isEmpty()
             ? contracts().appNamed(name).map(id -> "app " + id)
-            : contracts().versionNamed(app(), name).map(id -> "version " + id + " of app " + app());
+            : contracts()
+                .versionNamed(app.get(), name)
+                .map(id -> "version " + id + " of app " + app.get());
     existing.ifPresent(
         what -> owner.warn(what + " is already called '" + name + "'; this creates another one"));
   }
@@ -103,17 +110,45 @@ final class Registrations {
         : " with the measurement " + Hex.encodePrefixed(measurement);
   }
 
+  /** Returns the app that an earlier run registered, if it still lacks its first version. */
+  private Optional<AppId> unfinishedApp(String name) {
+    Wallet wallet = contracts().owner(cluster.appRegistry());
+    return contracts().apps().stream()
+        .filter(
+            app -> app.listing().metadata().equals(name) && app.listing().owner().equals(wallet))
+        .filter(
+            app ->
+                app.state().status() == AppStatus.ACTIVE
+                    && app.state().latestVersionId().signum() == 0)
+        .map(AppEntry::id)
+        // An instance of the KMS's own app would be given the master secret.
+        .filter(id -> !contracts().kmsApp().equals(Optional.of(id)))
+        .findFirst();
+  }
+
+  /**
+   * Returns the new app, or nothing if its transaction was only printed. The id is not predicted,
+   * because another app may be waiting in a multisig's queue, and would then get this one's
+   * version.
+   */
   private Optional<AppId> registerApp(String name) {
-    Wallet wallet = owner.account().wallet();
+    Wallet wallet = contracts().owner(cluster.appRegistry());
     Change change =
         Change.call(
-            "register the app '" + name + "', and enroll its first version",
+            "register the app '"
+                + name
+                + (owner.hasKey() ? "', and enroll its first version" : "'"),
             cluster.appRegistry(),
             OwnerCalls.registerApp(wallet, Wallet.NOBODY, name));
     Optional<AppId> app =
         owner.change(change).map(done -> new AppId(done.topic(cluster.appRegistry(), 1)));
-    // If the next transaction fails, --app continues from here.
-    app.ifPresent(id -> owner.line("created", "app " + id));
+    app.ifPresentOrElse(
+        id -> owner.line("created", "app " + id),
+        () ->
+            owner.explain(
+                "next",
+                "the app gets its id from this transaction. Once it is mined, run this command"
+                    + " again to enroll the first version"));
     return app;
   }
 
@@ -164,6 +199,10 @@ final class Registrations {
     NodeIdentity identity = proven();
     Instance known = registered(identity.wallet());
     String url = registeredUrl();
+    if (known.appId().equals(cluster.app())) {
+      new MemberUrls(owner, arguments, contracts())
+          .requireFree(known.appId(), Map.of(known.wallet(), url));
+    }
     change(
         identity.wallet(),
         "change instance " + known.id() + " from " + Terminal.shown(known.url()) + " to " + url,
@@ -225,7 +264,7 @@ final class Registrations {
     Optional<Path> authorities = arguments.path("--ca");
     NodeClient node = new NodeClient(arguments.url("--node"), authorities);
     return NodeIdentity.prove(
-        node, crypto, this::isRegistered, warning -> owner.line("WARNING", warning));
+        node, crypto, this::isRegistered, warning -> owner.explain("WARNING", warning));
   }
 
   private boolean isRegistered(NodeIdentity identity) {

@@ -68,6 +68,7 @@ public final class RegistryCommands {
               "remove",
               "list",
               "fund",
+              "reset-hash",
               "revoke",
               "deprecate",
               "reinstate",
@@ -122,6 +123,7 @@ public final class RegistryCommands {
             case "set-app" -> new AppBinding(owner, arguments, cluster).run();
             case "revoke", "deprecate", "reinstate" ->
                 new StatusChange(StatusCommand.named(command), owner, arguments, cluster).run();
+            case "reset-hash" -> HashReset.withoutRotation(owner, cluster);
             case "apps" ->
                 new AppCatalog(
                         owner,
@@ -136,6 +138,7 @@ public final class RegistryCommands {
   private ObjectNode as(Arguments arguments, URI rpc, Consumer<Owner> work) {
     try (Owner owner = new Owner(terminal, arguments, rpc, crypto)) {
       work.accept(owner);
+      owner.saveBatch();
       return owner.result();
     }
   }

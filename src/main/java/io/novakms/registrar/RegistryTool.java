@@ -60,16 +60,19 @@ public final class RegistryTool {
         transfer ADDRESS [--app ID]  offer both contracts to a new owner, or give it one app
         transfer --cancel            withdraw the offers
         accept                       take over the contracts, as their new owner
+        reset-hash                   clear the master secret's hash, if a runbook says so
       All but new-key and deploy find the cluster by --settings FILE, or in the environment. What
       changes something takes --key KEYFILE, and --yes not to be asked; without a key it prints
       the transaction for another wallet. The password of KEYFILE is read from
-      KMS_OWNER_PASSWORD, or asked for.""";
+      KMS_OWNER_PASSWORD, or asked for. --safe-batch FILE also writes the printed transactions for
+      Safe's Transaction Builder. With --force, register and update accept another member's URL.""";
 
   private static final Set<String> WITH_VALUE =
       Set.of(
           "--settings",
           "--rpc",
           "--key",
+          "--safe-batch",
           "--node",
           "--url",
           "--ca",

@@ -56,6 +56,13 @@ final class RotateCommitCommand extends NodeSubcommand {
       description = "A file with that key's password. Default: KMS_OWNER_PASSWORD, else a prompt.")
   private Path ownerPassword;
 
+  @Option(
+      names = "--safe-batch",
+      paramLabel = "FILE",
+      description =
+          "Also write the printed transaction to a new file that Safe's Transaction Builder imports.")
+  private Path safeBatch;
+
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
@@ -87,6 +94,7 @@ final class RotateCommitCommand extends NodeSubcommand {
   private HashReset openOwner() {
     Map<String, String> values = new HashMap<>();
     Optional.ofNullable(ownerKey).ifPresent(file -> values.put("--key", file.toString()));
+    Optional.ofNullable(safeBatch).ifPresent(file -> values.put("--safe-batch", file.toString()));
     cluster().authorities().ifPresent(file -> values.put("--ca", file.toString()));
     return new HashReset(
         new OwnerTerminal(shell(), input(), output(), Optional.ofNullable(ownerPassword)),

@@ -212,11 +212,13 @@ class RotateCommandTest {
   }
 
   @Test
-  void printedTransactionCommitsAndIsNotRepeatedWhilePendingOrAfterIt() {
+  void printedTransactionCommitsAndIsNotRepeatedWhilePendingOrAfterIt(@TempDir Path files) {
     prepare();
-    Result printed = rotate("commit", "--wait", 0, "--json");
+    Path batch = files.resolve("batch.json");
+    Result printed = rotate("commit", "--wait", 0, "--json", "--safe-batch", batch);
     assertThat(printed.status()).isEqualTo(3);
     JsonNode unsigned = StrictJson.value(printed.out()).at("/unsigned/0");
+    assertThat(batch).content().contains(unsigned.path("data").asText());
     long sent = ownerNonce("pending");
 
     mineAtOnce(false);

@@ -1,0 +1,80 @@
+package io.novakms.registrar;
+
+import io.novakms.model.AppId;
+import io.novakms.model.Wallet;
+import io.novakms.peer.UrlPolicy;
+import io.novakms.registry.Instance;
+import io.novakms.registry.Member;
+import io.novakms.registry.OwnedContracts;
+import io.novakms.tool.Arguments;
+import io.novakms.tool.ToolException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Keeps two members from having one URL. Only one of them could answer, but both would count in
+ * every majority.
+ */
+record MemberUrls(Owner owner, Arguments arguments, OwnedContracts contracts) {
+  /**
+   * Checks the URLs that nodes of the app {@code kms} are about to get.
+   *
+   * @throws ToolException if one is taken; with {@code --force}, that is only a warning
+   */
+  void requireFree(AppId kms, Map<Wallet, String> urls) {
+    Map<URI, Wallet> wanted = new HashMap<>();
+    List<String> conflicts = new ArrayList<>();
+    for (Wallet wallet : new TreeSet<>(urls.keySet())) {
+      Optional<URI> url = normalized(urls.get(wallet));
+      url.map(valid -> wanted.putIfAbsent(valid, wallet))
+          .ifPresent(
+              other ->
+                  conflicts.add(
+                      other
+                          + " and "
+                          + wallet
+                          + " both have "
+                          + url.get()
+                          + ". Give each node its own URL."));
+    }
+    for (Instance other : contracts.activeInstances(contracts.app(kms))) {
+      Optional<URI> url = normalized(other.url()).filter(wanted::containsKey);
+      if (url.isPresent() && !urls.containsKey(other.wallet()) && isMember(other)) {
+        conflicts.add(
+            "Instance "
+                + other.id()
+                + " is already a member at "
+                + url.get()
+                + ". If its node was replaced, remove it first:");
+        conflicts.add("  nova-kms registry remove " + other.wallet());
+      }
+    }
+    if (arguments.has("--force")) {
+      conflicts.forEach(owner::warn);
+    } else if (!conflicts.isEmpty()) {
+      throw new ToolException(
+          String.join("\n", conflicts)
+              + "\nTwo records with one URL both count in every majority. Nothing was sent."
+              + " If the removal is already under way, add --force");
+    }
+  }
+
+  private boolean isMember(Instance instance) {
+    return new Member(instance, contracts.version(instance.appId(), instance.versionId()).status())
+        .isEligible();
+  }
+
+  /** Returns the URL as nodes read it, or nothing if they can't use it. */
+  private static Optional<URI> normalized(String url) {
+    try {
+      return Optional.of(new UrlPolicy(false, true).check(url));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}

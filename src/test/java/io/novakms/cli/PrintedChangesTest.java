@@ -1,0 +1,62 @@
+package io.novakms.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.novakms.cli.TestShell.Result;
+import io.novakms.crypto.StrictJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The owner's commands without its key. {@code registry-owner.js} gives them to a real Safe. */
+@Tag("ci")
+class PrintedChangesTest extends WithAppOnAnvil {
+  @Test
+  void appsThatWaitInOneQueueEachGetTheirOwnVersion() {
+    shell.with("NOVA_KMS_KEY_FILE", "");
+    for (int round = 0; round < 2; round++) {
+      long before = transactions();
+      sendPrinted(
+          change("enroll", "a", "--new-app").ok().out()
+              + change("enroll", "b", "--new-app").ok().out());
+      await().atMost(Duration.ofSeconds(30)).until(() -> transactions() == before + 2);
+    }
+
+    assertThat(app(3).findValuesAsText("name")).containsExactly("a", "a");
+    assertThat(app(4).findValuesAsText("name")).containsExactly("b", "b");
+  }
+
+  @Test
+  void newAppIsNeverTheKmsItself() {
+    JsonNode added = change("enroll", app(1).path("name").asText(), "--new-app", "--json").json();
+
+    assertThat(added.path("app_id").asInt()).isEqualTo(3);
+  }
+
+  @Test
+  void batchSendsNothingAndReplacesNoFile() throws IOException {
+    Path file = directory.resolve("batch.json");
+    long before = transactions();
+
+    assertThat(change("reset-hash", "--safe-batch", file).ok().err())
+        .contains("nothing to reset", "was not written");
+    assertThat(
+            change("remove", wallet, "--safe-batch", file, "--key", directory.resolve("owner.key"))
+                .err())
+        .contains("can't be combined");
+    Result moved =
+        change("register", "--app=2", "--identity", keys, "--version=2", "--safe-batch", file);
+    assertThat(change("remove", wallet, "--safe-batch", file).err()).contains("already exists");
+
+    assertThat(StrictJson.value(Files.readString(file)).findValues("data"))
+        .hasSize(2)
+        .isEqualTo(
+            moved.ok().out().lines().map(line -> StrictJson.value(line).get("data")).toList());
+    assertThat(transactions()).isEqualTo(before);
+  }
+}
