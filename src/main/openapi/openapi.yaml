@@ -1565,6 +1565,11 @@ components:
       headers:
         <<: *app-error
         Retry-After: {$ref: "#/components/headers/RetryAfterIfKnown"}
+        X-KMS-Not-Admin-Signature:
+          description: >-
+            Present if the signer is not an admin of the app. It is the node wallet's EIP-191
+            signature of `NovaKMS:NotAdmin:<x-wallet-signature as sent>:<signer>:<the node's wallet>`.
+          schema: {type: string}
     BadRequest:
       description: "The request is malformed: the message names what is wrong."
       content:
