@@ -37,7 +37,7 @@ final class DotEnv {
   /**
    * Returns the values in the order of the file.
    *
-   * @param ambiguities is told of each value that other readers would read differently
+   * @param ambiguities is told of each value that other tools would read or mean differently
    * @throws ToolException with the line number, if any part of the file is invalid
    */
   static Map<SecretName, String> parse(byte[] file, Consumer<String> ambiguities) {
@@ -96,7 +96,10 @@ final class DotEnv {
     }
     int open = position;
     String value = quoted(opening, first);
-    if (DotEnvSpelling.isAmbiguousIn(opening, text.substring(open + 1, position - 1))) {
+    String written = text.substring(open + 1, position - 1);
+    if (DotEnvSpelling.keepsExportedEscape(written, opening == '"')) {
+      reportBackslash(first);
+    } else if (DotEnvSpelling.isAmbiguousIn(opening, written)) {
       report(first, value);
     }
     int last = line;
@@ -118,7 +121,9 @@ final class DotEnv {
     if (value.contains("${")) {
       throw variable(first);
     }
-    if (DotEnvSpelling.isAmbiguousUnquoted(written)) {
+    if (DotEnvSpelling.keepsExportedEscape(value, false)) {
+      reportBackslash(first);
+    } else if (DotEnvSpelling.isAmbiguousUnquoted(written)) {
       report(first, value);
     }
     return value;
@@ -130,6 +135,14 @@ final class DotEnv {
             + first
             + ": the .env readers of Python, Node.js and Compose disagree on this value; "
             + DotEnvSpelling.advice(value));
+  }
+
+  private void reportBackslash(int first) {
+    ambiguities.accept(
+        "Line "
+            + first
+            + ": this value keeps a backslash that some tools export as an escape, such as \\n for a"
+            + " line break; import it as JSON, or store it with secret set");
   }
 
   private String quoted(char quote, int first) {

@@ -19,7 +19,22 @@ final class DotEnvSpelling {
   /** Python has two escapes in single quotes, and expands ${NAME} there too. */
   private static final Pattern SINGLE_QUOTED = Pattern.compile("\\\\\\\\|\\\\\\z|\\$\\{");
 
+  /** Some exporters write a line break like this, although readers keep the backslash. */
+  private static final Pattern EXPORTED_LINE_BREAK = Pattern.compile("\\\\[nr]");
+
+  /** Others use the escapes of a shell, JSON or Go in double quotes. */
+  private static final Pattern EXPORTED_ESCAPE = Pattern.compile("\\\\([!`]|[uUx]\\p{XDigit}{2})");
+
   private DotEnvSpelling() {}
+
+  /**
+   * Returns whether {@code text} keeps a backslash that an exporter may have meant as an escape.
+   */
+  static boolean keepsExportedEscape(String text, boolean isDoubleQuoted) {
+    return isDoubleQuoted
+        ? EXPORTED_ESCAPE.matcher(text.replace("\\\\", " ")).find()
+        : EXPORTED_LINE_BREAK.matcher(text).find();
+  }
 
   /** Returns whether readers disagree on {@code text}, the rest of a line after the equals sign. */
   static boolean isAmbiguousUnquoted(String text) {
@@ -33,6 +48,9 @@ final class DotEnvSpelling {
 
   /** Returns how to write {@code value} so that all readers agree, without repeating it. */
   static String advice(String value) {
+    if (keepsExportedEscape(value, false)) {
+      return "import it as JSON, or store it with secret set";
+    }
     if (!value.contains("'") && !value.contains("\r") && !isAmbiguousIn('\'', value)) {
       return "write the value in single quotes, without escapes or a comment";
     }

@@ -35,7 +35,7 @@ final class ImportCommand extends SecretSubcommand {
 
   @Option(
       names = "--strict",
-      description = "Store nothing if other .env readers would read a value differently.")
+      description = "Store nothing if other tools would read a .env value differently.")
   private boolean isStrict;
 
   @Mixin private PolicyOption policyOption;

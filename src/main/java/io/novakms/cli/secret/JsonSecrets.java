@@ -15,12 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Reads secrets from a flat JSON object, as other secret managers export them. A number or a
- * boolean is taken as it is written. Messages name the line, never its value.
+ * Reads secrets from a flat JSON object. A number or a boolean is taken as it is written. Messages
+ * name the line, never its value.
  */
 final class JsonSecrets {
   private static final JsonFactory JSON = new JsonFactory();
   private static final String FORM = "one object of the form {\"NAME\": \"value\"}";
+
+  private static final String CONVERT =
+      ". To convert another manager's export, see docs/guide/secrets.md";
 
   private JsonSecrets() {}
 
@@ -57,7 +60,7 @@ final class JsonSecrets {
 
   private static Map<SecretName, String> entries(JsonParser parser) throws IOException {
     if (parser.nextToken() != JsonToken.START_OBJECT) {
-      throw error(parser, "expected " + FORM + ", or lines of the form NAME=value");
+      throw error(parser, "expected " + FORM + ", or lines of the form NAME=value" + CONVERT);
     }
     Map<SecretName, String> values = new LinkedHashMap<>();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
@@ -91,7 +94,8 @@ final class JsonSecrets {
       throw error(parser, name + " is null. Give it a value, or remove it");
     }
     if (!token.isScalarValue()) {
-      throw error(parser, name + " holds an object or an array. The file must be " + FORM);
+      throw error(
+          parser, name + " holds an object or an array. The file must be " + FORM + CONVERT);
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(parser.getText())) {
       throw error(parser, name + " has half of a surrogate pair, which UTF-8 can't store");

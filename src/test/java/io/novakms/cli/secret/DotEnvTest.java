@@ -58,6 +58,13 @@ class DotEnvTest {
         arguments("\"hunter2\\$b\"", "in single quotes"),
         arguments("\"hunter2$HOME\"", "in single quotes"),
         arguments("\"hunter2\\tb\"", "in single quotes"),
+        arguments("hunter2\\nsecond", "keeps a backslash"),
+        arguments("'hunter2\\r\\nsecond'", "keeps a backslash"),
+        arguments("\"hunter2\\!b\"", "keeps a backslash"),
+        arguments("\"hunter2\\`b\"", "keeps a backslash"),
+        arguments("\"hunter2\\u0026b\"", "keeps a backslash"),
+        arguments("\"hunter2\\\\!b\"", "in single quotes"),
+        arguments("\"hunter2\\\\nb\"", "as JSON"),
         arguments("`hunter2`", "in single quotes"),
         arguments("hunter2's#1", "in double quotes"),
         arguments("'hunter2\\\\b'", "without quotes"),
@@ -90,7 +97,8 @@ class DotEnvTest {
         "a\\\\b",
         "it's",
         "\"a\\nb#c\\d\"",
-        "'a$b$$ #\"\\n'",
+        "'a$b$$ #\"\\!'",
+        "a # not \\n",
         "'x'#c"
       })
   void reportsNothingIfReadersAgree(String value) {

@@ -1,0 +1,63 @@
+package io.novakms.cli.secret;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import io.novakms.model.SecretName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Runs the guide's conversions of other secret managers' exports. Vault wrote its two samples. The
+ * others follow AWS's GetSecretValue response, and Infisical's type SingleEnvironmentVariable.
+ */
+class ManagerExportsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "secret/shop, vault-2",
+    "kv/shop, vault-1",
+    "aws secretsmanager, aws",
+    "infisical export, infisical"
+  })
+  void conversionOfTheGuideYieldsTheExactValues(String command, String sample) throws IOException {
+    Path export = Path.of("src/test/resources/exports", sample + ".json");
+    assertThatThrownBy(() -> JsonSecrets.parse(Files.readAllBytes(export)))
+        .hasMessageContaining("docs/guide/secrets.md");
+
+    assertThat(JsonSecrets.parse(run(conversionAfter(command), export)))
+        .contains(
+            Map.of(
+                new SecretName("PEM"),
+                "first\nsecond\n",
+                new SecretName("db.password"),
+                "a\\n!&\"\u00e9"));
+  }
+
+  private static List<String> conversionAfter(String command) throws IOException {
+    String pipeline =
+        Files.readAllLines(Path.of("docs/guide/secrets.md"), UTF_8).stream()
+            .filter(line -> line.contains(command))
+            .findFirst()
+            .orElseThrow();
+    return List.of(pipeline.split(" \\| ")[1].replace("'", "").split(" "));
+  }
+
+  private static byte[] run(List<String> conversion, Path export) {
+    try {
+      return new ProcessBuilder(conversion)
+          .redirectInput(export.toFile())
+          .start()
+          .getInputStream()
+          .readAllBytes();
+    } catch (IOException e) {
+      return abort("needs jq");
+    }
+  }
+}
