@@ -2,6 +2,7 @@ package io.novakms.custodian;
 
 import io.novakms.attestation.OriginRecord;
 import io.novakms.crypto.CryptoProviders;
+import io.novakms.journal.DurableFiles;
 import io.novakms.secret.custody.CustodyFile;
 import io.novakms.secret.custody.CustodyFileReader;
 import io.novakms.secret.custody.CustodyOrigins;
@@ -43,11 +44,12 @@ record SavedCopy(Path path, CustodyFile file, List<OriginRecord> origins) {
                 ToolFiles.read(path, CustodyFileReader.MAX_COPY_BYTES, "a custody file"))
             .isEmpty()) {
       try {
-        Files.write(beside(path), CustodyOrigins.withoutFile(List.of(origin)));
+        DurableFiles.overwriteOnAnyVolume(
+            beside(path), CustodyOrigins.withoutFile(List.of(origin)));
         return "saved in " + beside(path) + ": keep that file with the custody file";
       } catch (IOException e) {
-        return beside(path)
-            + " can't be written: download a copy with the record from /custody/copy";
+        return ToolFiles.unwritable(beside(path), e)
+            + ". Download a copy with the record from /custody/copy";
       }
     }
     return "your copy lacks this record: download a new one from /custody/copy";

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * The operating system does not let this process use the directory or a file in it. The message
- * says whose it is and what to do.
+ * says whose it is, or which operation the volume refuses, and what to do.
  */
 public final class DiskAccessException extends IOException {
   private static final long serialVersionUID = 1L;

@@ -1,10 +1,13 @@
 package io.novakms.journal;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -12,11 +15,58 @@ import java.util.regex.Pattern;
  * Says what the operating system means by a failure. Java has no exception of its own for a full
  * disk, and none that names the owner of what a process may not use.
  */
-final class DiskFault {
+public final class DiskFault {
   private static final Pattern FULL = Pattern.compile("(?i)no space left|quota exceeded");
+  private static final Pattern UNSUPPORTED =
+      Pattern.compile("(?i)invalid argument|not supported|not implemented");
   private static final Path THIS_PROCESS = Path.of("/proc/self");
 
   private DiskFault() {}
+
+  /** Returns the system's reason for {@code failure}, without the names of files. */
+  public static String reason(IOException failure) {
+    if (failure instanceof AccessDeniedException) {
+      return "Permission denied";
+    }
+    if (failure instanceof NoSuchFileException) {
+      return "No such file or directory";
+    }
+    if (failure instanceof FileAlreadyExistsException) {
+      return "File exists";
+    }
+    String reason =
+        failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
+    return reason == null ? "the system gave no reason" : reason;
+  }
+
+  /** Returns {@code failure} with the name of the operation in its message. */
+  static IOException of(String operation, IOException failure) {
+    return new IOException(operation + " failed (" + reason(failure) + ")", failure);
+  }
+
+  /** Returns the failure of an operation that a node needs, and that its volume does not offer. */
+  static DiskAccessException refused(String operation, IOException failure) {
+    return new DiskAccessException(
+        "the volume refuses %s (%s). A node needs a volume that supports this, such as a local disk"
+            .formatted(operation, reason(failure)),
+        failure);
+  }
+
+  /**
+   * Returns whether an fsync failed because the file system has none, and not because of a fault.
+   */
+  static boolean isUnsupportedSync(IOException failure) {
+    if (UNSUPPORTED.matcher(reason(failure)).find()) {
+      return true;
+    }
+    // Java reports EINVAL only as translated text, so this compares it with a real one.
+    try (FileChannel device = FileChannel.open(Path.of("/dev/null"))) {
+      device.force(true);
+      return false;
+    } catch (IOException invalid) {
+      return invalid.getMessage() != null && invalid.getMessage().equals(failure.getMessage());
+    }
+  }
 
   /** What is done with files. */
   @FunctionalInterface

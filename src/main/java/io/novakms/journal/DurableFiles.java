@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
  * Writes whole files so that a crash or a loss of power leaves either the old state or the new one.
  * Each method returns only when the content and the name are on the disk. Only the owner can access
  * the files, if the file system has POSIX permissions.
+ *
+ * <p>Some network shares can't sync a directory. The methods that are named {@code ...OnAnyVolume}
+ * accept that, and are meant for a command's output. The others fail, as a node's state requires.
  *
  * <p>Files in a node's data directory go through {@link Disk} instead, so that the simulation can
  * interrupt each step.
@@ -40,6 +45,30 @@ public final class DurableFiles {
 
   /** Creates or replaces {@code target}, whose directory must exist. */
   public static void replace(Path target, byte[] content) throws IOException {
+    replaceContent(target, content);
+    syncDirectory(directoryOf(target));
+  }
+
+  /** Like {@link #replace}, but the name is synced only if the volume can do that. */
+  public static void replaceOnAnyVolume(Path target, byte[] content) throws IOException {
+    replaceContent(target, content);
+    syncNameIfPossible(target);
+  }
+
+  /**
+   * Creates {@code target} with the default permissions, or writes into the existing file, which
+   * keeps its owner, permissions and links. Unlike the other methods, this one is not atomic.
+   */
+  public static void overwriteOnAnyVolume(Path target, byte[] content) throws IOException {
+    try (FileChannel file =
+        FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      Channels.newOutputStream(file).write(content);
+      sync(file.truncate(content.length));
+    }
+    syncNameIfPossible(target);
+  }
+
+  private static void replaceContent(Path target, byte[] content) throws IOException {
     Path draft = draftBeside(target);
     try (FileChannel file = openLocked(draft)) {
       write(file, contentOf(content));
@@ -47,7 +76,6 @@ public final class DurableFiles {
     } finally {
       Files.deleteIfExists(draft);
     }
-    syncDirectory(draft.getParent());
   }
 
   /**
@@ -56,14 +84,37 @@ public final class DurableFiles {
    * @throws FileAlreadyExistsException if the name is taken, even by a concurrent call
    */
   public static void create(Path target, byte[] content) throws IOException {
-    create(target, contentOf(content));
+    createContent(target, contentOf(content));
+    syncDirectory(directoryOf(target));
   }
 
   /**
-   * Like {@link #create(Path, byte[])}, and returns the result of {@code content}, which is not
-   * called if the name is already taken or the directory can't be written.
+   * Like {@link #create}, but the name is synced only if the volume can do that. Returns the result
+   * of {@code content}, which is not called if the name is already taken or the directory can't be
+   * written.
    */
-  public static <T> T create(Path target, Content<T> content) throws IOException {
+  public static <T> T createOnAnyVolume(Path target, Content<T> content) throws IOException {
+    T result = createContent(target, content);
+    syncNameIfPossible(target);
+    return result;
+  }
+
+  /** Creates {@code directory} and its missing parents, and syncs their names if possible. */
+  public static void createDirectories(Path directory, FileAttribute<?>... attributes)
+      throws IOException {
+    List<Path> missing =
+        Stream.iterate(
+                directory.toAbsolutePath(),
+                path -> path != null && Files.notExists(path),
+                Path::getParent)
+            .toList();
+    Files.createDirectories(directory, attributes);
+    for (Path created : missing) {
+      syncNameIfPossible(created);
+    }
+  }
+
+  private static <T> T createContent(Path target, Content<T> content) throws IOException {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new FileAlreadyExistsException(target.toString());
     }
@@ -77,7 +128,6 @@ public final class DurableFiles {
     } finally {
       Files.deleteIfExists(draft);
     }
-    syncDirectory(draft.getParent());
     return result;
   }
 
@@ -114,13 +164,36 @@ public final class DurableFiles {
   /**
    * Makes the new and the deleted names in {@code directory} durable. Does nothing on Windows,
    * which can't open a directory.
+   *
+   * @throws DiskAccessException if the volume does not support that
    */
   public static void syncDirectory(Path directory) throws IOException {
     if (isPosix(directory)) {
       try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
         channel.force(true);
+      } catch (FileSystemException e) {
+        // The directory could not be opened.
+        throw e;
+      } catch (IOException e) {
+        String operation = "fsync of a directory";
+        throw DiskFault.isUnsupportedSync(e)
+            ? DiskFault.refused(operation, e)
+            : DiskFault.of(operation, e);
       }
     }
+  }
+
+  /** Makes the name of {@code file} durable, if its volume and its directory allow that. */
+  public static void syncNameIfPossible(Path file) throws IOException {
+    try {
+      syncDirectory(directoryOf(file));
+    } catch (DiskAccessException | AccessDeniedException e) {
+      // Nothing more can be done on such a share, or in a directory that may only be written.
+    }
+  }
+
+  private static Path directoryOf(Path file) {
+    return file.toAbsolutePath().getParent();
   }
 
   /** Returns the attributes that give a new file {@code permissions}, if it can have any. */
@@ -133,12 +206,13 @@ public final class DurableFiles {
   }
 
   private static Path draftBeside(Path target) throws IOException {
-    Path directory = target.toAbsolutePath().getParent();
+    Path directory = directoryOf(target);
     return Files.createTempFile(
         directory, DRAFT_PREFIX, DRAFT_SUFFIX, permissions(directory, "rw-------"));
   }
 
-  private static Content<Void> contentOf(byte[] bytes) {
+  /** Returns the content that consists of {@code bytes}. */
+  public static Content<Void> contentOf(byte[] bytes) {
     return file -> {
       file.write(bytes);
       return null;
@@ -157,8 +231,16 @@ public final class DurableFiles {
 
   private static <T> T write(FileChannel file, Content<T> content) throws IOException {
     T result = content.writeTo(Channels.newOutputStream(file));
-    file.force(true);
+    sync(file);
     return result;
+  }
+
+  private static void sync(FileChannel file) throws IOException {
+    try {
+      file.force(true);
+    } catch (IOException e) {
+      throw DiskFault.of("fsync of the file", e);
+    }
   }
 
   /** Unlike a move, a link fails atomically if another process has just taken the name. */

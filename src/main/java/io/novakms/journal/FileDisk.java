@@ -42,11 +42,7 @@ public final class FileDisk implements Disk {
 
   private void requireDirectory() throws IOException {
     if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory, owner("rwx------"));
-      Path parent = directory.toAbsolutePath().getParent();
-      if (parent != null) {
-        DurableFiles.syncDirectory(parent);
-      }
+      DurableFiles.createDirectories(directory, owner("rwx------"));
     }
   }
 
@@ -130,6 +126,12 @@ public final class FileDisk implements Disk {
   public Optional<Closeable> lock(String name) throws IOException {
     // The directory may have been removed under the running node.
     requireDirectory();
+    // An unsuitable volume is reported now, and not as a failed disk at the first write.
+    named(
+        () -> {
+          sync();
+          return null;
+        });
     Optional<FileChannel> ofThisProcess = lockFile(name + WITHIN_PROCESS);
     if (ofThisProcess.isEmpty()) {
       return Optional.empty();
@@ -167,6 +169,9 @@ public final class FileDisk implements Disk {
       }
     } catch (OverlappingFileLockException e) {
       // Another part of this process has it.
+    } catch (IOException e) {
+      channel.close();
+      throw DiskFault.refused("a file lock", e);
     }
     channel.close();
     return Optional.empty();

@@ -1,7 +1,9 @@
 package io.novakms.registrar;
 
+import io.novakms.journal.DurableFiles;
 import io.novakms.tool.SettingsFile;
 import io.novakms.tool.ToolException;
+import io.novakms.tool.ToolFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,8 +59,10 @@ final class DeploymentLog {
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND,
           StandardOpenOption.SYNC);
+      DurableFiles.syncNameIfPossible(file);
     } catch (IOException e) {
-      throw new ToolException(file + " can't be written, so the next transaction was not sent");
+      throw new ToolException(
+          ToolFiles.unwritable(file, e) + ". The next transaction was not sent");
     }
   }
 

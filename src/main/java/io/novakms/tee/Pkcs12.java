@@ -3,9 +3,11 @@ package io.novakms.tee;
 import io.novakms.config.TypedText;
 import io.novakms.crypto.KeyStores;
 import io.novakms.diagnostics.LogContext;
+import io.novakms.journal.DiskFault;
 import io.novakms.journal.DurableFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -162,19 +164,23 @@ final class Pkcs12 {
     return new TeeException(
         "the keystore "
             + path
-            + " can't be read or written: is KMS_KEYSTORE_FILE right, and may this process use it?",
+            + " can't be read or written: "
+            + DiskFault.reason(why)
+            + (why instanceof FileSystemException
+                ? ". Is KMS_KEYSTORE_FILE right, and may this process use it?"
+                : ""),
         why);
   }
 
   /** Creates or replaces the file with {@code keys}, which are wiped. */
   void write(Map<String, byte[]> keys) throws IOException {
-    Files.createDirectories(path.getParent());
+    DurableFiles.createDirectories(path.getParent());
     DurableFiles.replace(path, encode(keys));
   }
 
   /** Like {@link #write}, but fails if the file exists. */
   void create(Map<String, byte[]> keys) throws IOException {
-    Files.createDirectories(path.getParent());
+    DurableFiles.createDirectories(path.getParent());
     DurableFiles.create(path, encode(keys));
   }
 

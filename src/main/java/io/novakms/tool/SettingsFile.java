@@ -1,7 +1,9 @@
 package io.novakms.tool;
 
 import io.novakms.config.TypedText;
+import io.novakms.journal.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -94,9 +96,11 @@ public final class SettingsFile {
             .map(line -> line + "\n")
             .collect(Collectors.joining());
     try {
-      Files.writeString(path, others + line(name, value));
+      DurableFiles.overwriteOnAnyVolume(
+          path, (others + line(name, value)).getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      throw new ToolException(path + " can't be written. Add " + name + "=" + value + " to it");
+      throw new ToolException(
+          ToolFiles.unwritable(path, e) + ". Add " + name + "=" + value + " to it");
     }
   }
 }

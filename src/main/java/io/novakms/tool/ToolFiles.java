@@ -1,16 +1,13 @@
 package io.novakms.tool;
 
+import io.novakms.journal.DiskFault;
+import io.novakms.journal.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
 /** Reads and makes the files of a tool, and says in words why that fails. */
 public final class ToolFiles {
@@ -54,27 +51,28 @@ public final class ToolFiles {
 
   /**
    * Makes the file {@code path} with {@code text}. Only its owner may read it, where the file
-   * system knows owners.
+   * system knows owners. It is complete and synced when this method returns.
    *
    * @throws ToolException where it already exists and was not changed, or can't be written
    */
   public static void createForOwner(Path path, String text) {
+    createForOwner(path, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Like {@link #createForOwner(Path, String)}, for binary content. */
+  public static void createForOwner(Path path, byte[] content) {
     requireFileName(path);
-    boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
-    FileAttribute<?>[] ownerOnly =
-        posix
-            ? new FileAttribute<?>[] {
-              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-            }
-            : new FileAttribute<?>[0];
-    try (SeekableByteChannel channel =
-        Files.newByteChannel(
-            path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly)) {
-      channel.write(StandardCharsets.UTF_8.encode(text));
+    try {
+      DurableFiles.createOnAnyVolume(path, DurableFiles.contentOf(content));
     } catch (FileAlreadyExistsException e) {
       throw new ToolException(path + " already exists and was not changed");
     } catch (IOException e) {
-      throw new ToolException(path + " can't be written");
+      throw new ToolException(unwritable(path, e));
     }
+  }
+
+  /** Returns a message that names {@code path} and the system's reason for {@code failure}. */
+  public static String unwritable(Path path, IOException failure) {
+    return path + " can't be written: " + DiskFault.reason(failure);
   }
 }

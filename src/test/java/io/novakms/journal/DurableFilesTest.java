@@ -63,7 +63,7 @@ class DurableFilesTest {
   void createKeepsAFileThatAppearedMeanwhile() {
     Path file = directory.resolve("note");
 
-    assertThatThrownBy(() -> DurableFiles.create(file, draft -> Files.write(file, OLD)))
+    assertThatThrownBy(() -> DurableFiles.createOnAnyVolume(file, draft -> Files.write(file, OLD)))
         .isInstanceOf(FileAlreadyExistsException.class);
 
     assertThat(file).hasBinaryContent(OLD);
@@ -78,7 +78,7 @@ class DurableFilesTest {
           throw new IOException("disk full");
         };
 
-    assertThatThrownBy(() -> DurableFiles.create(directory.resolve("note"), failing))
+    assertThatThrownBy(() -> DurableFiles.createOnAnyVolume(directory.resolve("note"), failing))
         .hasMessage("disk full");
 
     assertThat(directory).isEmptyDirectory();

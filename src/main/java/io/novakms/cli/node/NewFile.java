@@ -1,5 +1,6 @@
 package io.novakms.cli.node;
 
+import io.novakms.journal.DiskFault;
 import io.novakms.journal.DurableFiles;
 import io.novakms.tool.ToolException;
 import io.novakms.tool.ToolFiles;
@@ -24,11 +25,11 @@ final class NewFile {
     DurableFiles.deleteAbandonedDrafts(
         target.toAbsolutePath().getParent(), Instant.now().minusSeconds(60));
     try {
-      return DurableFiles.create(target, content);
+      return DurableFiles.createOnAnyVolume(target, content);
     } catch (FileAlreadyExistsException e) {
       throw new ToolException(target + " already exists. Name a new file");
     } catch (IOException e) {
-      throw unwritable(target);
+      throw unwritable(target, e);
     }
   }
 
@@ -39,14 +40,17 @@ final class NewFile {
    */
   static void replace(Path target, byte[] content) {
     try {
-      DurableFiles.replace(target, content);
+      DurableFiles.replaceOnAnyVolume(target, content);
     } catch (IOException e) {
-      throw unwritable(target);
+      throw unwritable(target, e);
     }
   }
 
-  private static ToolException unwritable(Path target) {
+  private static ToolException unwritable(Path target, IOException failure) {
     return new ToolException(
-        target + " cannot be written. Check that its directory exists, is writable and has space");
+        target
+            + " cannot be written: "
+            + DiskFault.reason(failure)
+            + ". Check that its directory exists, is writable and has space");
   }
 }

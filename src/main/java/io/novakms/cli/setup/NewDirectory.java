@@ -1,5 +1,7 @@
 package io.novakms.cli.setup;
 
+import io.novakms.journal.DiskFault;
+import io.novakms.journal.DurableFiles;
 import io.novakms.tool.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,14 +36,28 @@ final class NewDirectory {
   /** Creates {@code directory}, and closes it to other users if the file system can. */
   static void create(Path directory) {
     try {
-      Files.createDirectories(directory);
+      DurableFiles.createDirectories(directory);
       PosixFileAttributeView view =
           Files.getFileAttributeView(directory, PosixFileAttributeView.class);
       if (view != null) {
         view.setPermissions(PosixFilePermissions.fromString("rwx------"));
       }
     } catch (IOException e) {
-      throw new ToolException(directory + " can't be created. Check its parent's permissions");
+      throw new ToolException(
+          directory
+              + " can't be created and made private: "
+              + DiskFault.reason(e)
+              + ". Check its parent's permissions");
+    }
+  }
+
+  /** Like {@link #create}, but refuses a volume on which a node could not keep its keys. */
+  static void createForNode(Path directory) {
+    create(directory);
+    try {
+      DurableFiles.syncDirectory(directory);
+    } catch (IOException e) {
+      throw new ToolException(directory + " can't hold a node: " + DiskFault.reason(e));
     }
   }
 }

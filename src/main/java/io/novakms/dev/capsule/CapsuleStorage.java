@@ -98,7 +98,7 @@ final class CapsuleStorage {
     if (request.hasNonNull(CONTENT_TYPE)) {
       saved.put(CONTENT_TYPE, text(request, CONTENT_TYPE));
     }
-    DurableFiles.replace(file(key), utf8(saved.toString()));
+    DurableFiles.replaceOnAnyVolume(file(key), utf8(saved.toString()));
     keys.add(key);
     return Response.json(OK, object().put("success", true));
   }

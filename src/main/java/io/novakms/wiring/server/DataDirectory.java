@@ -1,6 +1,7 @@
 package io.novakms.wiring.server;
 
 import io.novakms.journal.Disk;
+import io.novakms.journal.DiskFault;
 import io.novakms.journal.FileDisk;
 import io.novakms.model.KmsException;
 import io.novakms.model.KmsException.Kind;
@@ -33,7 +34,8 @@ final class DataDirectory {
               + directory
               + " has to be a directory that the user of this process ("
               + who
-              + ") can write to, or one that it can create",
+              + ") can write to, or one that it can create: "
+              + DiskFault.reason(e),
           e);
     }
   }
